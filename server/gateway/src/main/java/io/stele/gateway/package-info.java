@@ -8,7 +8,7 @@
  *       A watch response is one HTTP chunk, because some clients parse each chunk on its own.
  *   <li>Malformed input gets an error response and no stack trace, so a client cannot fill the log ({@code AbuseTest}).
  *   <li>{@code hasleader} metadata costs one status request per call. Open streams share one check, and end after three
- *       election timeouts, and at least 3 s, without a leader ({@code LeaderMonitor}). The node itself ends such
+ *       election timeouts, and at least 3 s, without a leader ({@code RequireLeaderMonitor}). The node itself ends such
  *       watches.
  *   <li>A WebSocket is one call, with text messages of up to 64 KiB. {@code --cors} applies to WebSockets too, since
  *       browsers do not enforce it there.

@@ -272,7 +272,7 @@ final class Commands {
         }
     }
 
-    /** What {@link MachineRestore} does to a stopped state, except to its members. */
+    /** Raises the revision as {@link MachineRestore} does in a stopped state, but keeps the members. */
     private void jumpRevision() {
         space.jump(sequence.decode(new RevisionJumpRequestDecoder()).amount());
         ApiError refusal = compactor.compact(space.revision());

@@ -37,7 +37,10 @@ public final class FeatureLevel {
     /** Each type of Raft message has its own layout on the wire. */
     public static final int RAFT_MESSAGE_TYPES = 5;
 
-    /** Log surveys and the revision jump. No leader can raise the level for them, so all members must offer it. */
+    /**
+     * Log surveys and the revision jump. They are used while there is no leader to raise the level, so all members must
+     * offer it.
+     */
     public static final int CONTINUE = 5;
 
     /**

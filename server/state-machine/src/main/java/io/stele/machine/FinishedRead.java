@@ -3,7 +3,7 @@ package io.stele.machine;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 
-/** Stands for a read whose only slice has been written, and keeps its history for the values that are cut from it. */
+/** A read whose only slice has been written. It retains the history until the values cut from that slice are sent. */
 record FinishedRead(HistoryHold hold) implements SlicedRead {
     @Override
     public boolean next(ReplyEncoder reply, int bytes) {

@@ -80,7 +80,7 @@ public interface MachineView {
 
     IndexesView indexes();
 
-    /** Client sessions that writes may name to be done exactly once. */
+    /** The number of client sessions, which deduplicate writes. */
     long sessionCount();
 
     /** Whether entries and reads need a dry run with {@code fetch} first. */

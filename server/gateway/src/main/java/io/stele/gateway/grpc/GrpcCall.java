@@ -376,8 +376,8 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     }
 
     /**
-     * gRPC's clients discard a status that follows half a message, and report an internal error. They take a refused
-     * stream for UNAVAILABLE, or repeat the call at once.
+     * gRPC's clients discard a status that follows half a message, and report an internal error. So the stream is
+     * refused instead, which they report as UNAVAILABLE or retry at once.
      */
     @Override
     public void failRepeatable(Status status) {

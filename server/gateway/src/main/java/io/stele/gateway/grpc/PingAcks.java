@@ -46,7 +46,7 @@ final class PingAcks {
         }
     }
 
-    /** Precedes the write of response data. */
+    /** Call before writing response data. */
     void onData(int length) {
         if (timer != null && dataBytes + length > SHORT_BYTES_MAX) {
             acknowledge();

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Takes the long values of one request past protobuf's JSON parser, which would hold each on the heap about five times.
- * It sees a short placeholder instead: a random marker and the value's number.
+ * Keeps the long values of one request away from protobuf's JSON parser, which would hold each on the heap about five
+ * times. The parser sees a short placeholder instead: a random marker and the value's number.
  */
 final class LongValues {
     /** Values from this length on are set aside. */

@@ -47,7 +47,7 @@ final class StatusPage {
         }
     }
 
-    /** What a script cannot find out about its own connection. */
+    /** Tells the page's script the facts about its connection that the browser hides from it. */
     private void answerSession() {
         JsonObject body = new JsonObject();
         body.addProperty("acceptsPassword", !isMetricsListener);

@@ -28,7 +28,9 @@ public final class PacedReply implements ReplyHandler {
 
     private static final int FRAME_BYTES_ESTIMATE = 128 * 1024;
 
-    /** A client without credit gets this much, whose departure shows that it has credit again. */
+    /**
+     * A client without credit still gets a frame of this length. When that frame leaves, the client has credit again.
+     */
     private static final int FRAME_LENGTH_MIN = 4 * 1024;
 
     /** A shorter response is never dropped. */

@@ -21,7 +21,7 @@ import java.util.Map;
  * <p>A very slow client must not block the others forever: see {@link Share#stall}. Its response keeps its memory
  * while the account has some.
  *
- * <p>Bytes that several responses hold count once: for the first of them, and after its end for the next.
+ * <p>Bytes that several responses hold are charged only to the first of them. When it ends, the next is charged.
  */
 public final class RevisionBudget {
     /** Limits the total, in budgets, while responses are being sent. The oldest alone may exceed it. */
@@ -241,7 +241,8 @@ public final class RevisionBudget {
 
     /**
      * Aborts the newest stalled responses and lets the oldest finish. If the oldest were aborted, many slow clients
-     * would keep aborting each other and none would complete. It goes only when the member has no memory left.
+     * would keep aborting each other and none would complete. The oldest is aborted only when the member has no memory
+     * left.
      */
     private void reclaim() {
         updateAccount();

@@ -36,7 +36,7 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
         private int length;
         private boolean isHeld;
 
-        /** Whether the bytes have come from the node, so that it is the client that keeps them. */
+        /** Whether the bytes have come from the node, so that only the client delays their release. */
         private boolean isFilled;
 
         private boolean isRevision;

@@ -20,7 +20,7 @@ import org.agrona.concurrent.NanoClock;
 final class Applier {
     private static final int ENTRIES_PER_CYCLE = 1024;
 
-    /** Reading an entry may verify it, and what the slice does not reach is read again. */
+    /** Limits wasted work: reading an entry may verify it, and entries that the slice does not reach are read again. */
     private static final int READ_AHEAD_BYTES_MAX = 64 * 1024;
 
     private final ReplicatedLog log;

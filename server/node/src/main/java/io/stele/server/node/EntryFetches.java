@@ -8,9 +8,9 @@ import io.stele.storage.wal.EntryView;
 import java.util.Arrays;
 
 /**
- * While the store is cold, has the blocks of the next entries read, from the moment that they are appended. The reads
+ * While the store is cold, prefetches the blocks that the next entries need, as soon as they are appended. The reads
  * overlap each other, the fsync and the replication. The dry run of an entry sees the state before the entries that
- * precede it; what those change is cached anyway.
+ * precede it; the blocks that those entries change are cached anyway.
  */
 final class EntryFetches {
     /** How far beyond the applied index entries get a dry run. */

@@ -138,7 +138,7 @@ final class PeerTraffic implements PeerHandler {
 
     /**
      * Entries and snapshots share a stream with the replies to forwarded requests, and can fill it for as long as its
-     * follower is behind. So the two take turns in being first at the room that a poll has opened.
+     * follower is behind. So the two take turns in being the first to use the capacity that a poll has freed.
      */
     private int sendWaiting(long nowNs) {
         int replyCount = areRepliesFirst ? pipeline.retryReplies() : 0;

@@ -82,7 +82,8 @@ final class RaftSender {
     }
 
     void send(Message message, long nowNs) {
-        views.publishRaft(); // no probe may return less than the peer is about to learn
+        // A read probe must not return an older term or commit index than the peer is about to learn.
+        views.publishRaft();
         PeerVersion version = peers.version(message.to());
         if (!peers.maySend(message.to(), message.type()) && message.type() != MessageType.SNAPSHOT) {
             if (message.type() == MessageType.APPEND) {
@@ -114,7 +115,8 @@ final class RaftSender {
         if (outbox.appends.size() >= APPENDS_WAITING_MAX) {
             return;
         }
-        // Raft repeats a probe with every heartbeat, and a long entry takes many heartbeats to send.
+        // In its probe state, Raft repeats an append with every heartbeat, and a long entry takes many heartbeats to
+        // send.
         if (!outbox.appends.isEmpty()
                 && isBlocked(outbox)
                 && outbox.appends.peekLast().isRepeatedBy(message)) {

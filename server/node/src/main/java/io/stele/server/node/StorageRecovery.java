@@ -323,7 +323,7 @@ final class StorageRecovery implements AutoCloseable {
                 isEndKnown ? salvage.lastIndex() : WalSalvage.UNKNOWN,
                 isEndKnown ? salvage.lastTerm() : metadata.term());
         if (state.machine().appliedIndex() > 0 && !metadata.origin().equals(ClusterOrigin.UNDRAWN)) {
-            // Without the entries that it has applied, the directory would pass for a restored one.
+            // Without the entries that it has applied, the directory would be mistaken for a restored one.
             metadata.saveOrigin(OriginRules.afterCommit(metadata.origin()));
         }
         salvage.cut();

@@ -31,7 +31,10 @@ import picocli.CommandLine.Spec;
                 + " the newest. Run it once for each member, with the same point, --initial-cluster and"
                 + " --initial-cluster-token.")
 final class BackupRestoreCommand implements Callable<Integer> {
-    /** The default revision is a round number, so that copies of a backup that end a little apart yield the same. */
+    /**
+     * The default revision is a round number, so that copies of a backup that end at slightly different revisions yield
+     * the same one.
+     */
     private static final long REVISION_STEP = 1_000_000_000;
 
     @Mixin

@@ -187,7 +187,7 @@ final class ClusterJobCommands {
                 throw new ConfigException("--previous-replicas must not be negative, got " + previousReplicas);
             }
             Surveyor surveyor = settings == null ? access.surveyor() : access.hookSurveyor();
-            // Argo CD also runs the hook before the installation, when nothing has recorded a number.
+            // Argo CD also runs the hook before the installation, when no number of replicas is recorded yet.
             int previous = previousReplicas == 0 && settings != null
                     ? surveyor.roster().replicas()
                     : previousReplicas;

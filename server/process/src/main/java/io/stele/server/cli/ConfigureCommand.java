@@ -41,7 +41,9 @@ final class ConfigureCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** By hand, a missing directory must stay missing: with an empty one, the member could bootstrap. */
+    /**
+     * In a manual installation, a missing directory is not created, because the member could bootstrap in an empty one.
+     */
     private static void prepare(HostFile file) throws IOException {
         HostSettings settings = new HostSettings(file.path());
         if (!settings.value("host-dir").isEmpty()) {
@@ -52,7 +54,7 @@ final class ConfigureCommand implements Callable<Integer> {
             Path open = service.changeableIn(file.path());
             if (open == null) {
                 file.convergence(host).system(text, service);
-            } else { // the service could have root give it any new directory, and open its sandbox
+            } else { // otherwise the service could make root give it any new directory, and widen its sandbox
                 file.warn("the service's user can change " + open + ", so this start repairs nothing; let only root"
                         + " write it, or run 'stele configure' after each edit");
             }

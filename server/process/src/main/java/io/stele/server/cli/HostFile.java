@@ -164,7 +164,7 @@ final class HostFile {
         return host;
     }
 
-    /** A converged host that has its CA, so its certificates are valid even if its member has long been stopped. */
+    /** A host that has its CA. Its certificates are renewed first, so they are valid even after a long stop. */
     Host withCa() throws IOException {
         Host host = member();
         if (!host.hasCa()) {
@@ -180,7 +180,7 @@ final class HostFile {
                 + "; run this command on a host where one has");
     }
 
-    /** Keeps other commands out. An installation by hand has only the lock of its data directory. */
+    /** Locks the host against other commands. An installation by hand has only the lock of its data directory. */
     Closeable lock(Host host) throws IOException {
         return host.directory() == null ? () -> {} : host.directory().lock(SystemdUnit.account(path(), host));
     }
@@ -189,7 +189,7 @@ final class HostFile {
         return converge(ConfigText.read(path()));
     }
 
-    /** Gives the host these settings, and all that follows from them. */
+    /** Writes these settings, and all files that are derived from them. */
     Host converge(ConfigText settings) throws IOException {
         Host host = describe(settings);
         convergence(host).run(settings, SystemdUnit.account(path(), host));

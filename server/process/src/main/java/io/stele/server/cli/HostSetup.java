@@ -105,7 +105,10 @@ final class HostSetup {
         return isNameFixed;
     }
 
-    /** Returns the host as it is; null without a configuration. Settings that a set-up host has lost come back. */
+    /**
+     * Returns the host as it is; null without a configuration. If a host that was set up has lost settings, they are
+     * restored.
+     */
     Host open() throws IOException {
         checkFlags();
         settings = new HostSettings(file.path());
@@ -123,7 +126,9 @@ final class HostSetup {
         return present;
     }
 
-    /** The host as it will be with a new member. A setting comes from a flag, the file or a default, in that order. */
+    /**
+     * The host's planned settings for a new member. A setting comes from a flag, the file or a default, in that order.
+     */
     Host planNewMember(AddressSource source) throws IOException {
         boolean isFirst = present == null
                 || !present.flag("peer-cert-file")
@@ -157,7 +162,7 @@ final class HostSetup {
         return planned;
     }
 
-    /** The host as it will be with the member that it has. */
+    /** The host's planned settings if it keeps its existing member. */
     Host planSameMember() throws IOException {
         Host planned = applyFlags();
         for (Path directory : planned.dataDirectories()) {
@@ -185,7 +190,7 @@ final class HostSetup {
         return host.dataDirectories().stream().anyMatch(directory -> Files.exists(directory.resolve("wal.headers")));
     }
 
-    /** Gives the flags to the member that the host has. */
+    /** Applies the flags to the host's existing member. */
     Host reconfigure() throws IOException {
         Closeable lock = file.lock(planSameMember());
         try (lock) {
@@ -218,7 +223,7 @@ final class HostSetup {
         return host;
     }
 
-    /** How all three commands end. */
+    /** The last step of all three commands. */
     void start(Host host) throws IOException, InterruptedException {
         file.convergeUserContext(host, true);
         if (host.hasCa() && !SystemdUnit.isPackaged(file.path())) {

@@ -95,7 +95,7 @@ final class JoinCommand implements Callable<Integer> {
                     + " add --set-aside");
         }
         cluster.inherit(setup.settings());
-        setup.applyFlags(); // they have the last word, as they will in a repeated run
+        setup.applyFlags(); // the flags take precedence, as they will in a repeated run
         SystemdUnit service = setup.service();
         boolean resumes = (former.isSetUp() || former.hasData()) && service.stop(); // the checks need its ports
         try {

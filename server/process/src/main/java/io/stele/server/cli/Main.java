@@ -147,7 +147,7 @@ public final class Main implements Callable<Integer> {
         return run(commandLine, args);
     }
 
-    /** Whichever of these comes first opens every jar, so they run beside the thread that reads the flags. */
+    /** The first of these calls opens every jar, which is slow. So they run in parallel with parsing the flags. */
     private static void prepare(boolean isServer) {
         NameCache.disable();
         NativeLibraries.skipSystemSearch();
@@ -387,7 +387,7 @@ public final class Main implements Callable<Integer> {
                         .close());
     }
 
-    /** Whatever its flags say, such a member never bootstraps. */
+    /** A member with {@code --host-dir} never bootstraps, whatever its other flags say. */
     private int serveHost(LaunchSettings settings, CountDownLatch ended) throws IOException, InterruptedException {
         Host host = HostFile.hostOf(command.commandLine());
         if (ServiceTrial.isRequested(host.directory())) {

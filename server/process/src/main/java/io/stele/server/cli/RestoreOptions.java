@@ -56,7 +56,10 @@ final class RestoreOptions {
                     + " before-restore-N of each.")
     private boolean setsAside;
 
-    /** From {@code stele restore} and {@code stele cluster restore}, whose operator has given up the other members. */
+    /**
+     * Set by {@code stele restore} and {@code stele cluster restore}, whose operator has declared the other members
+     * lost.
+     */
     @Option(names = "--supersede", hidden = true)
     private boolean supersedes;
 

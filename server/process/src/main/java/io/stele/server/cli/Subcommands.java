@@ -34,7 +34,10 @@ final class Subcommands {
 
     private Subcommands() {}
 
-    /** In a pod, which has a volume and no configuration file, two commands stand for those of {@code cluster}. */
+    /**
+     * In a pod, which has a volume and no configuration file, two commands are aliases of {@code stele cluster}
+     * commands.
+     */
     static String[] resolve(String[] args, Map<String, String> environment) {
         if (args.length == 0 || !(args[0].equals("recover") || args[0].equals("restore"))) {
             return args;

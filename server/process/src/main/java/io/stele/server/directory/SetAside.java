@@ -97,7 +97,7 @@ public final class SetAside {
         }
     }
 
-    /** The superblock first: it makes a directory a member's, so it leaves first and arrives last. */
+    /** Lists the superblock first. It marks a directory as a member's, so it is moved out first and moved in last. */
     private static List<Path> stateIn(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(entry -> entry.getFileName().toString().matches(STATE) && !entry.endsWith(MARKER))

@@ -12,7 +12,7 @@ final class SplitFileStore implements FileStore {
     private final FileStore wal;
     private final long walLowBytes;
 
-    /** {@code walLowBytes}: above the free space at which the member starts to refuse writes. */
+    /** {@code walLowBytes} must exceed the free space at which the member starts to refuse writes. */
     SplitFileStore(FileStore data, FileStore wal, long walLowBytes) {
         this.data = data;
         this.wal = wal;

@@ -39,7 +39,7 @@ public final class WalDirectory {
      * All files of the member whose data directory is open as {@code data}. Closes that if it fails.
      *
      * @param wanted null for the WAL directory that the data directory names, if any
-     * @param walLowBytes the free space of the WAL's volume below which it counts as the member's
+     * @param walLowBytes the free space of the WAL's volume below which it is reported as the member's free space
      */
     public static FileStore attach(DiskFileStore data, Path dataDirectory, Path wanted, long walLowBytes) {
         try {

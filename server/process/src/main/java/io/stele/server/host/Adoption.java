@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Makes a host of a member that was installed by hand. Its data, its identity and its users stay. With the key of its
- * CA, the host also issues its certificates from then on; without it, those stay the operator's.
+ * Converts a member that was installed by hand into a managed host. Its data, its identity and its users stay. With the
+ * key of its CA, the host also issues its certificates from then on; without it, those stay the operator's.
  */
 public final class Adoption {
     private final Host present;
@@ -44,7 +44,7 @@ public final class Adoption {
         }
     }
 
-    /** Fills the host directory. The member goes by it once the settings are written. */
+    /** Fills the host directory. The member uses it once the settings are written. */
     public void install(Host planned) throws IOException {
         if (!present.isSetUp()) {
             directory.beginSetUp(HostDirectory.SET_UP_BY_ADOPTION);

@@ -26,7 +26,7 @@ public final class CaReplacement {
         RETIRE
     }
 
-    /** Has another member's host {@link #take} a step. */
+    /** Asks another member's host to {@link #take} a step. */
     interface Link {
         void send(InitialMember member, Fields request) throws IOException;
     }
@@ -82,7 +82,7 @@ public final class CaReplacement {
         }
     }
 
-    /** This host comes last, so that it can repeat what an interruption has left. */
+    /** This host takes each step last, so that it can resume an interrupted replacement. */
     private void onAllHosts(Step step) throws IOException {
         Fields request = request(step, ClusterCa.loadNewest(host.directory()).authority());
         for (InitialMember member : others) {

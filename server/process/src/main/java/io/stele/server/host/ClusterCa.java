@@ -115,7 +115,7 @@ public final class ClusterCa {
         directory.owner().write(directory.caCertificate(), authority.certificates(), Owner.PUBLIC);
     }
 
-    /** The member and the commands take turns, because a key and its certificate are two files. */
+    /** Locks out the member and other commands, because a key and its certificate are two files that must match. */
     static synchronized void exclusively(HostDirectory directory, Change change) throws IOException {
         try (FileChannel lock = FileLocks.open(directory.path().resolve(".certificates"))) {
             lock.lock();
@@ -168,7 +168,7 @@ public final class ClusterCa {
         return pin(certificate);
     }
 
-    /** A code for the text that only members can make or check. */
+    /** A message authentication code for the text, which only members can compute or verify. */
     String authenticate(String text) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
@@ -282,7 +282,8 @@ public final class ClusterCa {
             throws IOException {
         X509Certificate previous = usable(files);
         PublicKey publicKey;
-        // A CA is replaced after a theft. Certificates are public, so a new one for a stolen key would serve the thief.
+        // A new CA gets new keys, because it is replaced after a theft. Certificates are public, so the thief could use
+        // a new certificate for a stolen key.
         if (previous == null || !isSignedBy(previous, certificate)) {
             KeyPair keys = CertificateSigner.newKeys();
             owner.write(files.keyFile(), pem(keys.getPrivate()), Owner.PRIVATE);

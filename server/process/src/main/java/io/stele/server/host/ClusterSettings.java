@@ -91,7 +91,9 @@ public final class ClusterSettings {
         });
     }
 
-    /** A line for each setting that another member has otherwise. Leaves out the members that do not tell theirs. */
+    /**
+     * A line for each setting in which another member differs. Members that do not report their settings are left out.
+     */
     public static List<String> differences(Host host) throws IOException {
         List<String> lines = new ArrayList<>();
         for (InitialMember member : host.members().stream().skip(1).toList()) {
@@ -110,7 +112,7 @@ public final class ClusterSettings {
         return lines;
     }
 
-    /** With a request that release 0.6.0 knows too, so that it logs no refusal. */
+    /** Uses a request that release 0.6.0 knows too, so that such a member logs no refusal. */
     private static Fields ask(Host host, InitialMember member) {
         ListenUrl url = Host.joinUrl(member.peerUrls().get(0));
         try (JoinConnection connection =

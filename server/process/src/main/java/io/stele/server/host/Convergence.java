@@ -29,7 +29,10 @@ import java.util.stream.Stream;
  * and {@link #credentials} in the member, which also {@linkplain LocalAdmin#publish publishes} its URLs.
  */
 public final class Convergence {
-    /** Gives the service what is its own in a directory. Returns whether anything had another owner. */
+    /**
+     * Makes the service's user the owner of the member's files in a directory. Returns whether anything had another
+     * owner.
+     */
     private interface Handover {
         boolean give(Path directory) throws IOException;
     }
@@ -57,7 +60,7 @@ public final class Convergence {
         configuration(settings, service);
     }
 
-    /** A certificate loses a name only as the member starts, because a running member may still go by it. */
+    /** A certificate loses a name only as the member starts, because a running member may still be reached under it. */
     public void credentials(boolean isStarting) throws IOException {
         if (!host.hasCa()) {
             return;
@@ -132,7 +135,7 @@ public final class Convergence {
             writable.add(directory(directory, service, Owner.PRIVATE_DIRECTORY, real -> giveData(real, service)));
         }
         if (host.directory() == null) {
-            return; // by hand, the rest is the operator's
+            return; // in a manual installation, the operator does the other steps
         }
         writable.add(directory(
                 host.directory().path(),
@@ -180,7 +183,10 @@ public final class Convergence {
         return real;
     }
 
-    /** Only the member's files change hands, and the directory only if it has no others and is not open to all. */
+    /**
+     * Changes the owner of the member's files. The directory's owner changes only if it holds no other files and is not
+     * open to all users.
+     */
     private boolean giveData(Path directory, Owner service) throws IOException {
         List<Path> entries = Owner.entries(directory);
         List<Path> own = entries.stream()
@@ -265,7 +271,7 @@ public final class Convergence {
         }
     }
 
-    /** Writes only an edit, and only over the text that it was made to. */
+    /** Writes the file only if the settings were edited, and only if it still has the text from before the edit. */
     public void configuration(ConfigText wanted, Owner service) throws IOException {
         if (!Files.exists(wanted.path())) {
             Owner.CALLER.write(wanted.path(), wanted.text(), Owner.PUBLIC);

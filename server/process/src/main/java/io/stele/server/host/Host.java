@@ -59,12 +59,15 @@ public record Host(
         return directory != null && directory.hasCa();
     }
 
-    /** Where the requests of commands and the member's history are. By hand, that is the data directory. */
+    /**
+     * The directory for the requests of commands and the record of the member's timeline. In a manual installation,
+     * that is the data directory.
+     */
     public HostDirectory records() {
         return directory == null ? new HostDirectory(config.dataDirectory()) : directory;
     }
 
-    /** Whether a process on this host has the data directory open. Not for that process. */
+    /** Whether a process on this host has the data directory open. That process itself must not call this. */
     public boolean isRunning() throws IOException {
         return FileLocks.isHeld(config.dataDirectory().resolve("lock"));
     }

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds this host's address where no member can be asked. */
+/** Finds this host's address without asking a member. */
 public final class HostAddress {
     private static final Path ROUTES = Path.of("/proc/net/route");
 

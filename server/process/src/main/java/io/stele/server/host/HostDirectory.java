@@ -164,7 +164,7 @@ public record HostDirectory(Path path) {
         return aside;
     }
 
-    /** Moves a CA with another key to a subdirectory, because this host may have its last copy. */
+    /** Moves an existing CA that has another key to a subdirectory, because this host may have its last copy. */
     void keepCaUnless(String key) throws IOException {
         if (!Files.exists(caKey())
                 || Files.readString(caKey(), StandardCharsets.ISO_8859_1).equals(key)) {

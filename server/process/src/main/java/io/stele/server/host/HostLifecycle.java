@@ -89,7 +89,10 @@ public final class HostLifecycle {
         return members;
     }
 
-    /** A member that has moved does not answer as itself, but its disk shows its log. No serving member is stopped. */
+    /**
+     * A member that has moved does not answer at its listed address, so it is stopped and its log is read from disk. No
+     * serving member is stopped.
+     */
     public boolean needsStopForCheck() throws IOException {
         Survey survey = survey();
         return survey.quorum() == null && !survey.pod(SELF).hasMember() && host.isRunning();
@@ -158,7 +161,7 @@ public final class HostLifecycle {
         return new Surveyor(new Roster(members, members.size()), host.config()).survey();
     }
 
-    /** The rule's own reasons for waiting name the chart's commands. */
+    /** Rewords the reason for a host, because the rule's own text names the chart's commands. */
     private static String reasonToWait(StartRule.Decision decision, Survey survey) {
         if (decision.action() == StartRule.Action.REFUSE) {
             return forHosts(decision.reason());

@@ -25,7 +25,7 @@ public final class HostSettings {
     private static final String HEADER = "# Any flag of `stele --help` can be set here, without its dashes.\n";
     private static final String ANY = "0.0.0.0";
 
-    /** Each with the distance of its port from the first of the host's four. */
+    /** Each flag with the offset of its port from the first of the host's four ports. */
     private static final List<Map.Entry<String, Integer>> URL_FLAGS = List.of(
             Map.entry("listen-client-urls", 0),
             Map.entry("advertise-client-urls", 0),
@@ -168,7 +168,7 @@ public final class HostSettings {
         }
     }
 
-    /** An address that a command has detected follows the host. One that the operator has given stays. */
+    /** A detected address is updated when the host's address changes. One that the operator has given stays. */
     public void followAddress() throws IOException {
         ListenUrl url = peerUrl();
         InetAddress next =

@@ -66,7 +66,7 @@ final class JoinAdmission {
                         || !added.name().isEmpty())) {
             throw TokenStore.used(token);
         }
-        // A member that has never started is what an abandoned join left, and the host takes its place.
+        // A listed member that has never started is left from an abandoned join, and this host replaces it.
         if (added != null && (replaces || !added.name().isEmpty())) {
             String name = added.name().isEmpty() ? Long.toHexString(added.memberId()) : added.name();
             throw new JoinRefusedException("member " + name + " already has the address " + host.peerUrl()

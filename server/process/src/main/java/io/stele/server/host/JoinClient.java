@@ -81,7 +81,7 @@ public final class JoinClient {
         }
         if (listed == null || listed.name().isEmpty()) {
             return listed != null
-                    && !host.hasData(); // beside a member that has never started, data is an earlier one's
+                    && !host.hasData(); // if the listed member has never started, the data belongs to an earlier member
         }
         try {
             return !new JoinClient(token, host, true).mayReplace();

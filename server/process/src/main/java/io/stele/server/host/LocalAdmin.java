@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** Requests to this host's own member, as the user root. Those that fail for a passing reason are repeated. */
+/** Requests to this host's own member, as the user root. Transient failures are retried. */
 public final class LocalAdmin implements JoinAdmission.Members {
     private static final int TIMEOUT_MS = 10_000;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(15);
@@ -48,7 +48,7 @@ public final class LocalAdmin implements JoinAdmission.Members {
 
     /**
      * Puts the member's peer URLs into the member list, and returns whether that had others. A quorum must confirm the
-     * list first: without one, an update would vouch for a member that may be a copy.
+     * list first: otherwise a copy of the member could take over its entry.
      */
     boolean publish() throws IOException {
         return call(member -> {

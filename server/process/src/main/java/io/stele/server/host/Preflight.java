@@ -54,7 +54,7 @@ public final class Preflight {
         }
     }
 
-    /** Likewise. Of the ports that a running member may have with its {@code present} settings, checks the address. */
+    /** Likewise. For a port that the running member may already use, it checks only the address. */
     public void checkPorts(Host present) throws IOException {
         List<Integer> own = present == null
                 ? List.of()
@@ -112,7 +112,7 @@ public final class Preflight {
         }
     }
 
-    /** The part of the difference that no delay of the request or its reply explains. */
+    /** The clock offset that remains after allowing for the delays of the request and its reply. */
     static long provenOffsetMs(long beforeMs, long theirsMs, long afterMs) {
         return Math.max(0, Math.max(beforeMs - theirsMs, theirsMs - afterMs));
     }
@@ -175,8 +175,9 @@ public final class Preflight {
     }
 
     /**
-     * A member refuses a peer whose certificate does not cover the address that it connects from. So its view of this
-     * host's name counts. Release 0.6.0 tells none, and this host's own may be a loopback address.
+     * A member refuses a peer whose certificate does not cover the address that it connects from. So the check uses the
+     * addresses to which that member resolves this host's name. Release 0.6.0 does not report them, and on this host
+     * the name may resolve to a loopback address.
      */
     private void checkSource(String member, String source, List<String> resolvedThere) {
         List<String> addresses = resolvedThere.isEmpty() && !host.peerUrl().isLoopback()

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Shows that a member could start, before its cluster gives up another for it. The real service runs a scratch member
- * with the host's settings, so its user, its sandbox and its Java take part. That member has a CA of its own, and
- * listens only on a free loopback port.
+ * Shows that a member could start, before its cluster removes the member that it replaces. The real service runs a
+ * scratch member with the host's settings, so its user, its sandbox and its Java take part. That member has a CA of its
+ * own, and listens only on a free loopback port.
  */
 public final class ServiceTrial {
     /** Starts a member with these flags in place of the configured ones, and stops it. Null unsets a flag. */

@@ -200,7 +200,7 @@ public final class SystemdUnit {
         long earlierRestarts = Long.MAX_VALUE;
         long reportedNs = startNs;
         while (true) {
-            Fields state = state(); // first, because a trial meets its purpose and then stops
+            Fields state = state(); // checked first, because a trial stops once it has succeeded
             String obstacle = purpose.find();
             if (obstacle == null) {
                 return;
@@ -226,7 +226,7 @@ public final class SystemdUnit {
         }
     }
 
-    /** Prints the journal's last lines. The error names the member's own last complaint. */
+    /** Prints the journal's last lines. The error quotes the member's last error line. */
     private IOException withJournal(String failure) {
         List<String> lines = journal();
         lines.forEach(line -> out.accept("journal: " + line));

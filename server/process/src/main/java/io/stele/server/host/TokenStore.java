@@ -109,7 +109,8 @@ public final class TokenStore {
     }
 
     private List<Path> files() throws IOException {
-        if (Files.isSymbolicLink(directory.tokens())) { // root would write and delete wherever the service points
+        // Otherwise root would write and delete wherever a link of the service points.
+        if (Files.isSymbolicLink(directory.tokens())) {
             throw new IOException(directory.tokens() + " must not be a link; remove it");
         }
         if (!Files.isDirectory(directory.tokens())) {

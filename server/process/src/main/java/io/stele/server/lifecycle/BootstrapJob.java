@@ -13,7 +13,7 @@ import org.slf4j.event.Level;
 
 /**
  * Collects the pods' reports of empty volumes, and gives out one {@link BootstrapPermit}. It keeps nothing on disk, so
- * each run is a new permit and must be an operator's act.
+ * each run can give out a new permit, and only an operator may start one.
  *
  * <pre>
  *  report:  empty PEER_URL BOOT_ID ROUND        reply:  round ROUND | bootstrap | unknown

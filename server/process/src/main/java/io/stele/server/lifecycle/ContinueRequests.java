@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Carries {@code stele continue} to the member on the same host. No login works without a quorum, so the permission is
- * that to read the member's files. Once its cluster waits for lost writes, the member listens on a loopback port, which
- * it writes to its data directory with a secret. The secret ends with the process.
+ * Carries {@code stele continue} to the member on the same host. No login works without a quorum, so any user who can
+ * read the member's files may run it. Once its cluster waits for lost writes, the member listens on a loopback port,
+ * which it writes to its data directory with a secret. The secret ends with the process.
  *
  * <pre>
  *  request:  SECRET COMMAND_ID REVISION_BUMP        reply:  pending | done TEXT | failed TEXT

@@ -13,7 +13,7 @@ public final class PodStop {
     private static final long POLL_MS = 1_000;
     private static final long PENDING_POLL_MS = 200;
 
-    /** The time that a member gets to take its place, which may need an election. */
+    /** The timeout for joining the queue, which may need an election. */
     private static final long JOIN_NS = TimeUnit.SECONDS.toNanos(15);
 
     private final int self;
@@ -30,7 +30,7 @@ public final class PodStop {
     /**
      * Throws with the reason if the quorum still needs the member after the timeout.
      *
-     * @param shutdownNs how long all voters must have wanted to stop, for the quorum not to count any more
+     * @param shutdownNs once all voters have wanted to stop for this long, the member stops regardless of the quorum
      */
     public void await(long timeoutNs, long shutdownNs) throws IOException, InterruptedException {
         long startNs = System.nanoTime();

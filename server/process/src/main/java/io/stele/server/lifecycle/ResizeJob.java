@@ -87,7 +87,7 @@ public final class ResizeJob {
         }
     }
 
-    /** Null on success, or a failure that may pass. */
+    /** Returns null on success, or else a failure that may be transient. */
     private String change(Step step, Survey survey) throws IOException {
         ListenUrl url = clientUrl(survey, step.pod());
         if (url == null) {
@@ -125,8 +125,8 @@ public final class ResizeJob {
     }
 
     /**
-     * Of a voter that has a quorum: a survivor of an earlier cluster may answer too, but can change nothing. The voters
-     * take turns, because one that is warming up keeps its client port closed.
+     * The URL of a voter that has a quorum. A survivor of an earlier cluster may answer too, but can change nothing.
+     * The voters take turns, because one that is warming up keeps its client port closed.
      */
     private ListenUrl clientUrl(Survey survey, int changedPod) {
         List<String> urls = new ArrayList<>();

@@ -80,7 +80,8 @@ public final class RunningPod {
                 volume.endBootstrap();
             }
             node.others().forEach(member -> missing.remove(roster.podOf(member.peerUrls())));
-            // No pod joins before the invitations end, so beside a started member the mark is from a failed recovery.
+            // No pod joins before the invitations end. So if another member has started, the mark is left from a failed
+            // recovery.
             if (missing.isEmpty()
                     || node.others().stream().anyMatch(member -> !member.name().isEmpty())) {
                 volume.endInvitations();

@@ -133,7 +133,7 @@ public final class Surveyor {
 
     private PodStatus ask(int pod, MemberConnection member) throws IOException {
         String name = roster.name(pod);
-        // Before the list: if the invitations have ended by now, the list has all of them.
+        // Asked before the list. If the invitations have ended by now, the list then has all invited pods.
         MemberConnection.Status status = member.status();
         MemberList list = listOrNull(member, false);
         MemberList confirmed = list == null || list.leaderId() == 0 ? null : listOrNull(member, true);

@@ -149,7 +149,10 @@ public final class Volume {
         return lock;
     }
 
-    /** The member could not read what another user prepares, least of all root. */
+    /**
+     * Only the member's own user may prepare a request, because the member could not read the files of root or another
+     * user.
+     */
     private void requireMembersUser() throws IOException {
         Path testFile = Files.createTempFile(root, ".user", "");
         try {

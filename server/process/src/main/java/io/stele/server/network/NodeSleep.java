@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * Otherwise it parks, and the I/O threads and the peer thread wake it.
  */
 public final class NodeSleep {
-    /** The node names an earlier deadline in each duty cycle. */
+    /** The longest sleep. In each duty cycle the node sets an earlier deadline. */
     private static final long SLEEP_NS_MAX = TimeUnit.HOURS.toNanos(1);
 
     private final NettyClientLink link;

@@ -146,7 +146,7 @@ public final class WarmUp implements AutoCloseable {
         isStopped = true;
     }
 
-    /** A method of its own, so that nothing refers to the scratch members when it has returned. */
+    /** This is a separate method, so that the scratch members can be garbage collected once it has returned. */
     private String sendLoad() {
         IS_SCRATCH.set(true);
         SampleLoad load = new SampleLoad();

@@ -102,7 +102,7 @@ final class AuthOptions {
                 GoDuration.parseNs(options.getOrDefault("ttl", "5m")));
     }
 
-    /** The flag's name invites a token or a secret as its value. */
+    /** Because of the flag's name, users may pass a token or a secret as its value, which an error must not quote. */
     private static String got(String text) {
         return isWord(text) ? ", got '" + text + "'" : "; it takes the type of tokens, not a token or a secret";
     }

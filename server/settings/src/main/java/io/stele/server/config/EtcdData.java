@@ -55,7 +55,7 @@ public final class EtcdData {
 
     /**
      * Without {@code --data-dir}, the same command line makes etcd open another directory. The member must not start
-     * empty beside it, nor ignore a restore into it. One that is left from the migration does no harm.
+     * empty beside it, nor ignore a restore into it. A directory that is left from the migration is accepted.
      */
     static void checkDefaultDirectory(ServerConfig config, Path etcdDefault) {
         if (!isIn(etcdDefault)) {

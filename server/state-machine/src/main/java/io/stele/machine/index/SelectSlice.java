@@ -168,7 +168,10 @@ final class SelectSlice {
         }
     }
 
-    /** Counts and sends a key if it matched at the revision. {@code known} is its version then, if that was read. */
+    /**
+     * Counts and sends a key if it matched at the revision. {@code known} is its version at that revision, if that was
+     * read.
+     */
     private void consider(DirectBuffer buffer, int offset, int length, KeyRecord known) {
         KeyRecord version = known;
         if (!readStoredLabels(buffer, offset, length)) {

@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * takes, in 4 bytes, little endian. Every entry is counted.
  */
 public final class CompactedVersions {
-    /** A leaf refers to far more bytes than it takes, so little space waits for a copy that is rarely needed. */
+    /** A leaf's extents are far larger than the leaf. So this factor wastes little space, and saves most copies. */
     private static final int EXTENT_DISCOUNT = 8;
 
     private final PageStore store;
@@ -73,7 +73,8 @@ public final class CompactedVersions {
         }
         from.putBytes(0, leaf.firstKey().buffer(), leaf.firstKey().offset(), KEY_LENGTH);
         to.putBytes(0, leaf.lastKey().buffer(), leaf.lastKey().offset(), KEY_LENGTH);
-        // Takes the leaf's other listed versions to be as long as this one. A longer one decides for itself.
+        // Assumes that the leaf's other listed versions are as long as this one. A longer one is weighed when it is
+        // discarded.
         long listedCount = listed.countRange(from, 0, KEY_LENGTH, to, 0, KEY_LENGTH + 1);
         if (2 * (listedCount + 1) * (leaf.entryBytes() + leaf.outsideBytes() / EXTENT_DISCOUNT) >= leaf.usedBytes()) {
             revisions.removeFound();

@@ -15,7 +15,10 @@ final class EntryChecksum {
     private final Slice entry = new Slice();
     private int entryCrc;
 
-    /** Whether a value takes its checksum from its entry. A smaller share is cheaper to read than all the rest. */
+    /**
+     * Whether a value takes its checksum from its entry. If the value is a smaller part of the entry, it is cheaper to
+     * checksum the value than the rest.
+     */
     static boolean isDerived(int valueLength, int entryLength) {
         return valueLength > entryLength / 2;
     }

@@ -31,7 +31,7 @@ final class IndexLookup {
      * before this call.
      */
     boolean answer(RangeQuery query, long revision, int at, int end, ReplyEncoder reply) {
-        extents.enter(); // only a place that is found after entering is kept from reuse
+        extents.enter(); // an extent is protected from reuse only if its place is looked up after entering
         try {
             return find(query.range(), revision) && answerFromEntry(query, at, end, reply);
         } finally {
@@ -73,7 +73,10 @@ final class IndexLookup {
         return isDamaged;
     }
 
-    /** An entry was the newest at some moment of the lookup, so it holds for every applied revision from its own on. */
+    /**
+     * The entry was the key's newest version at some moment of the lookup. So it is valid at every revision from its
+     * mod revision up to the one that was applied before the lookup.
+     */
     private boolean find(KeyRange key, long revision) {
         int length = reader.get(key.buffer(), key.keyOffset(), key.keyLength(), entry.buffer());
         isDamaged = length != KeyIndex.MISS && !entry.verify(length, key.buffer(), key.keyOffset(), key.keyLength());

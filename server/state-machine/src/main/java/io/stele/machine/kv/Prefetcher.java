@@ -79,7 +79,7 @@ public final class Prefetcher {
 
     /**
      * Whether a slice that began without a dry run should end after this many rows, because they have waited for the
-     * disk. That is asked after 4, 16, 64 and so on, which keeps its cost low.
+     * disk. The kernel is asked only after 4, 16, 64, ... rows, which keeps the cost low.
      */
     public boolean shouldEndSlice(int rowCount) {
         boolean isPowerOfFour = Integer.bitCount(rowCount) == 1 && Integer.numberOfTrailingZeros(rowCount) % 2 == 0;
@@ -128,7 +128,7 @@ public final class Prefetcher {
         }
     }
 
-    /** From a key's newest version or its tombstone, the way to its version at a revision. */
+    /** From a key's newest version or its tombstone, the links to its version at a revision. */
     void versionAt(KeyRecord newest, long revision, boolean wantsValue) {
         if (newest.modRevision > revision) {
             if (space.chain.find(newest.modRevision, newest.modSubRevision, revision)) {

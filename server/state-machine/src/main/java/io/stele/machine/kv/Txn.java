@@ -205,7 +205,7 @@ public final class Txn {
         return null;
     }
 
-    /** Unlike a range outside, one in a transaction takes only 0 for "newest": less is compacted. */
+    /** In a transaction, only revision 0 means "newest". A negative revision counts as compacted. */
     private ApiError checkRange() {
         sequence.decode(range);
         long revision = range.revision();

@@ -52,7 +52,7 @@ public final class VersionSummary implements ValueSummary {
         return HEADER + copiedLength;
     }
 
-    /** Precedes a put whose {@link #valueHash} will be asked for. */
+    /** Call before a put whose {@link #valueHash} is needed. */
     public void reset() {
         hasHashed = false;
     }

@@ -62,7 +62,9 @@ public final class MachineLimits {
         return this;
     }
 
-    /** The bytes of long values that a range copies before it lends any, so that a short one costs no loan. */
+    /**
+     * A range copies this many bytes of long values itself before it lends any, so that a short reply needs no loan.
+     */
     public MachineLimits copiedValuesLength(int length) {
         copiedValuesLength = length;
         return this;

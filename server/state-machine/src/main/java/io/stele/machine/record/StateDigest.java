@@ -151,8 +151,8 @@ public final class StateDigest {
     }
 
     /**
-     * Computes {@link #valueHash} and {@link #hash} in one pass, into elements 0 and 1. Each step of a hash waits for
-     * the one before, so the second one takes almost no time.
+     * Computes {@link #valueHash} and {@link #hash} in one pass, into elements 0 and 1. The steps of one hash depend on
+     * each other, so the processor computes the second hash almost for free meanwhile.
      */
     public static void hashBoth(long seed, DirectBuffer value, int offset, int length, long[] into) {
         long first = fold(SEED_VALUE ^ length, FACTOR_C);

@@ -15,7 +15,7 @@ public final class BackgroundBudget {
     /** A node that had no foreground work for this long is idle; shorter gaps are waits for the disk or for clients. */
     private static final long IDLE_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** Unused time of this long ago can still be spent, so that short steps need not sleep one by one. */
+    /** A task may save up its unused share for this long, so that short steps need not sleep one by one. */
     private static final long CREDIT_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** The tasks, with their shares while the node is busy and idle, and the shortest and longest rest. */

@@ -12,7 +12,7 @@ import io.stele.storage.file.BallastedFileStore;
  * <p>{@link #measure} runs on the space agent's thread; the node thread reads its flags.
  */
 public final class SpaceGuard {
-    /** Files that give way before any write is refused. */
+    /** Files that are deleted for space before any write is refused. */
     public interface Reclaimable {
         /** Returns whether it freed space. */
         boolean reclaim(boolean isDiskShort);

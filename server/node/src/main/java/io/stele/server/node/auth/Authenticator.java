@@ -120,7 +120,10 @@ public final class Authenticator {
         tokens.onTick(nowNs);
     }
 
-    /** A certificate does not depend on the auth state, so no revision makes it old, however far this member lags. */
+    /**
+     * A certificate does not depend on the auth state. So its principal is valid at every auth revision, however far
+     * this member lags.
+     */
     private Principal certificateUser(String name) {
         Principal principal = byCertificate.get(name);
         if (principal == null) {

@@ -76,7 +76,7 @@ final class JwtKey {
             Path directory =
                     config.privateKey() == null ? null : config.privateKey().getParent();
             if (!(e instanceof AccessDeniedException) && (directory == null || !Files.isDirectory(directory))) {
-                // The value may be the secret itself, which has no shape to know it by.
+                // The value may be the secret itself, which the log's masking cannot recognize by its form.
                 throw new ConfigException("--auth-token: cannot read the file that priv-key names; it takes the name of"
                         + " a file, not the secret");
             }

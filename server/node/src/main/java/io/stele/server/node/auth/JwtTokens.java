@@ -90,7 +90,10 @@ final class JwtTokens implements TokenProvider {
         return isValid ? principal(found) : null;
     }
 
-    /** For a token of another password, a principal from before every auth revision: its client logs in again. */
+    /**
+     * A token that was issued for another password gets a principal that is too old at every auth revision, so that its
+     * client logs in again.
+     */
     @SuppressWarnings("ReferenceEquality")
     private Principal principal(Verified token) {
         AuthTable auth = host.machine().auth();
@@ -105,7 +108,7 @@ final class JwtTokens implements TokenProvider {
         return token.principal;
     }
 
-    /** Tells nothing of the password, because the hash's salt stays secret. Empty if there is no such user. */
+    /** It reveals nothing about the password, because the hash's salt stays secret. Empty if there is no such user. */
     private String credential(String name) {
         AuthRecord.User user = host.machine().auth().user(name.getBytes(UTF_8));
         return user == null

@@ -62,7 +62,10 @@ final class PasswordChecks {
         return workCount;
     }
 
-    /** The throttle comes first, and only now: neither the cache nor pipelining may offer extra guesses. */
+    /**
+     * The throttle is checked before the cache, and when the check starts rather than when it is queued. Otherwise the
+     * cache or pipelining would allow extra guesses.
+     */
     private void start(Attempt attempt, long nowNs) {
         String userOnHost = attempt.host + " " + attempt.user;
         if (byHost.isThrottled(attempt.host, nowNs) || byUser.isThrottled(userOnHost, nowNs)) {

@@ -97,7 +97,7 @@ final class LeaseCheckpoints {
         return 1;
     }
 
-    /** Leaves out a checkpoint that rounds up to the full TTL, which the leader would take for a pending renewal. */
+    /** Leaves out a checkpoint that rounds up to the full TTL, which the leader would mistake for a pending renewal. */
     private void put(long leaseId, long seconds) {
         if (state.machine().leases().find(leaseId, record) && seconds < record.ttl()) {
             items.putLong(length, leaseId, LITTLE_ENDIAN);

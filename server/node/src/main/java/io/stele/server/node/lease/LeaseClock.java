@@ -46,8 +46,8 @@ public final class LeaseClock {
     }
 
     /**
-     * The clock plus as much of the time since it last advanced as may still count: one gap up to a poll that it has
-     * not been given yet, and one after that poll. The rest is a pause, which must not be added to a TTL.
+     * The clock's value plus the time since it last advanced, but at most two gaps: one up to a poll that the clock has
+     * not seen yet, and one after that poll. Any further time is a pause, which must not be added to a TTL.
      */
     public long nowMs(long nowNs) {
         return TimeUnit.NANOSECONDS.toMillis(ranNs + Math.min(Math.max(nowNs - lastNs, 0), 2 * gapNs));

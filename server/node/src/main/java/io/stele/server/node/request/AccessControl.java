@@ -35,8 +35,8 @@ import org.agrona.concurrent.SystemEpochClock;
 /**
  * The pipeline's authentication and authorization step, and the handler of logins.
  *
- * <p>The member that a client talks to establishes the principal. What its own state allows passes at once, and is
- * authorized again where it takes effect. What its state denies is judged once more after a read index, so that a
+ * <p>The member that a client talks to establishes the principal. A request that its own state allows passes at once,
+ * and is authorized again where it takes effect. A denied request is checked once more after a read index, so that a
  * lagging member does not reject a new token or a new permission. After a restart, nothing passes until the state has
  * reached the {@link AuthFloor}.
  */

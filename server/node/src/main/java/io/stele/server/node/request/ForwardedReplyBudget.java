@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Limits the bytes of replies that a leader sends its followers whole, although it could send their outlines.
  *
- * <p>A follower passes a whole reply on at once, even while it catches up. But it cannot put one off, so it has to
- * close a connection on which too many wait, and the leader does not see how fast that connection is read.
+ * <p>A follower passes a whole reply on at once, even while it catches up. But it cannot defer one, so it has to close
+ * a connection on which too many wait, and the leader does not see how fast that connection is read.
  */
 final class ForwardedReplyBudget {
     /** Several seconds' worth fit into a connection's queue. */

@@ -14,7 +14,7 @@ import java.util.function.LongPredicate;
  *
  * <p>Each waits for a read index, so that a deposed leader renews nothing. It then waits for the apply only if the
  * entries that are committed and not applied can change its answer. So a leader whose apply waits for the disk still
- * renews leases, and neither the memory nor the turn of other reads holds a keep-alive up.
+ * renews leases, and a keep-alive never waits for the memory or the turn of other reads.
  */
 final class KeepAliveQueue implements LinearizableReads.Server {
     /** Heap bytes of the keep-alives that wait for the apply. */

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Requests whose credentials cannot be judged yet. Later requests of the same caller queue behind them, so that each
+ * Requests whose credentials cannot be checked yet. Later requests of the same caller queue behind them, so that each
  * caller's order is kept; other callers, even on the same gateway connection, are not delayed.
  */
 final class ParkedRequests {
@@ -80,7 +80,7 @@ final class ParkedRequests {
         return request == released ? releasedAfter : Wait.NOTHING;
     }
 
-    /** Why the read index for the request that is being resubmitted could not be had; null if it could. */
+    /** Why the read index for the request that is being resubmitted could not be obtained; null if it was. */
     ApiError readIndexFailure() {
         return finished.peek().failure;
     }

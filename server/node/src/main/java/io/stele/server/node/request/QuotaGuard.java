@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
  *
  * <p>The pages in use include compacted versions that the sweep has not reached, for example because a reader holds
  * them. An excess is then in doubt: writes continue, readers give way, and the guard decides when the sweep has passed
- * the compaction that was the latest at that time. So further compactions cannot put the decision off.
+ * the compaction that was the latest at that time. So further compactions cannot postpone the decision.
  */
 public final class QuotaGuard {
     private static final long NO_DOUBT = 0;
@@ -77,7 +77,7 @@ public final class QuotaGuard {
         return doubtedRevision != NO_DOUBT || (quotaBytes > 0 && state.spaceUsed() > quotaBytes);
     }
 
-    /** Whether all that is in use is data. If not, the excess is in doubt from now on. */
+    /** Whether the pages in use hold no compacted versions. If they may, the excess is in doubt from now on. */
     private boolean confirmsExcess() {
         long compactRevision = state.machine().compactRevision();
         if (state.machine().hasSwept(compactRevision)) {

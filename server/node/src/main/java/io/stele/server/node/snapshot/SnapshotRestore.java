@@ -77,7 +77,7 @@ public final class SnapshotRestore {
         this(new SteleSnapshotSource(snapshot), cluster, name, revisionBump, marksCompacted);
     }
 
-    /** Whether to give up the snapshot's other members, if the new member has the peer URL of one of them. */
+    /** Whether to declare the snapshot's other members lost, if the new member has the peer URL of one of them. */
     public SnapshotRestore supersedesSource(boolean value) {
         supersedesSource = value;
         return this;
@@ -136,7 +136,7 @@ public final class SnapshotRestore {
         }
     }
 
-    /** A state has no origin, so only its member IDs tell its history. */
+    /** A snapshot has no origin, so only its member IDs identify its timeline. */
     private void supersedeSource(PageStore store, DiskFileStore files) {
         List<MemberRecord> members = MemberTable.in(store).members();
         List<String> urls =

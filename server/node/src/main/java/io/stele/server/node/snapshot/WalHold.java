@@ -1,6 +1,6 @@
 package io.stele.server.node.snapshot;
 
-/** A bounded wish to keep WAL that a checkpoint or a snapshot covers. */
+/** Asks the node to retain a bounded amount of WAL that a checkpoint or a snapshot already covers. */
 public interface WalHold {
     /** The index up to which the WAL may be released. */
     default long releasableIndex() {

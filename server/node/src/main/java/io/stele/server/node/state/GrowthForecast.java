@@ -8,7 +8,7 @@ final class GrowthForecast {
     /** The time between compactions, in windows, before one has been seen: 5 minutes, as in Kubernetes. */
     private static final long FIRST_CYCLE_WINDOWS = 60;
 
-    /** The same for a store that is compacted rarely: an hour. */
+    /** The longest time between compactions that is assumed, in windows: an hour. */
     private static final long CYCLE_WINDOWS_MAX = 720;
 
     /** Covers the time that the sweep and the next checkpoint take, and variation of the rate. */

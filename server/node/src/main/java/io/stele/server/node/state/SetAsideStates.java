@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>The first and the latest state whose digest differed from the majority's. Only the operator deletes the first.
- *   <li>The latest other state, which was behind or damaged. It gives way to the next snapshot and to a full disk.
+ *   <li>The latest other state, which was behind or damaged. It is deleted when the next snapshot begins, or when the
+ *       disk is full.
  * </ul>
  *
  * <p>The node thread adds files, and the space agent's thread deletes them.
@@ -90,7 +91,10 @@ public final class SetAsideStates {
         return hasDiverged;
     }
 
-    /** Deletes what has to give way, and notices what the operator has deleted. Returns whether it freed space. */
+    /**
+     * Deletes the state whose space is needed, and notices the files that the operator has deleted. Returns whether it
+     * freed space.
+     */
     public synchronized boolean reclaim(boolean isDiskShort) {
         if (hasDiverged) {
             hasDiverged = findsDiverged();

@@ -64,7 +64,7 @@ final class FrameWriter {
     private int runFrom;
     private int runTo;
     private int runEvents;
-    /** The revision of which a watcher of the run has a part already; else {@link #NONE}. */
+    /** The revision that a watcher of the run has received in part; else {@link #NONE}. */
     private long runRestOf;
 
     /** The run's events if the pool has them already; else null, and they are in {@link #frame}. */

@@ -122,7 +122,7 @@ public final class RecoveryRule {
         return !own.isProvisional() && other.isProvisional() && !other.equals(ClusterOrigin.UNDRAWN);
     }
 
-    /** Terms and indexes order only the logs of one history. */
+    /** Terms and indexes order only the logs of one timeline. */
     private static boolean isForeign(ClusterOrigin own, ClusterOrigin other) {
         return !other.isProvisional() && !other.matches(own);
     }
@@ -165,7 +165,7 @@ public final class RecoveryRule {
                 return foreignData(pod);
             }
         }
-        all.sort(Comparator.comparing(pod -> pod.survivor().isFenced())); // of equals, name one that is intact
+        all.sort(Comparator.comparing(pod -> pod.survivor().isFenced())); // among equal logs, name an intact one
         PodStatus newest = LogEnd.newest(all, pod -> pod.survivor().log());
         if (newest.name().equals(own.name())) {
             return null;

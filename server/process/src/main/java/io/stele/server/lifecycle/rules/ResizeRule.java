@@ -45,7 +45,7 @@ public final class ResizeRule {
             return step(Action.WAIT, survey.conflict());
         }
         for (ListedMember member : quorum.members()) {
-            // Not removed unasked: a mistyped roster looks the same.
+            // Such a member is not removed automatically, because a mistyped roster looks the same.
             if (member.pod() == ListedMember.NO_POD) {
                 return step(
                         Action.WAIT,

@@ -6,8 +6,8 @@ import io.stele.server.lifecycle.rules.VolumeState.Data;
  * Decides what a pod does before its member runs. The pod observes, takes the one step that {@link #decide} returns,
  * and observes again until a step starts the member. So it may crash between any two steps.
  *
- * <p>A cluster begins only with the reply to {@link Action#REPORT_EMPTY}, which dies with the process, or with a
- * request that an operator has left on the volume, and that serves once.
+ * <p>A cluster begins only with the reply to {@link Action#REPORT_EMPTY}, which is valid only for this process, or with
+ * a request that an operator has left on the volume, and that is used only once.
  */
 public final class StartRule {
     /** The steps. */
@@ -97,7 +97,10 @@ public final class StartRule {
                 || survey.pods().stream().anyMatch(pod -> pod.hasMember() && pod.clusterId() == data.clusterId());
     }
 
-    /** The member would contact the peers in its own list, and take its original's place among them. */
+    /**
+     * The member would contact the peers in its own list, and they would mistake it for the member whose volume was
+     * copied.
+     */
     private static Decision refuseMisplaced(Data data) {
         String id = Long.toHexString(data.memberId());
         return new Decision(

@@ -15,7 +15,8 @@ public final class StopRule {
         PodStatus quorum = survey.quorum();
         PodStatus list = quorum == null ? own : quorum;
         ListedMember listed = list.listedAt(self);
-        // One or two members can never spare one. But two that are left of more are in the middle of a resize.
+        // A cluster of one or two members always loses its quorum when one stops, so waiting is useless. The exception
+        // is two members that remain of a larger cluster, whose resize is still in progress.
         int memberCount = list.members().size();
         if (listed == null || memberCount == 1 || (memberCount == 2 && survey.replicas() == 2)) {
             return null;
@@ -30,7 +31,7 @@ public final class StopRule {
             boolean mayElect = Survey.voterCount(list, pod -> survey.isRunning(list, pod)) >= list.majority();
             return mayElect ? "a majority of the voters runs, and is electing a leader" : null;
         }
-        // No overtaking: a member ahead may still be deciding, and counts on this one.
+        // A member that is ahead in the queue may still be deciding, and assumes that this one keeps running.
         for (ListedMember other : list.members()) {
             if (place.ahead().contains(other.id())
                     && other.pod() != ListedMember.NO_POD
