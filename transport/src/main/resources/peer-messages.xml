@@ -53,7 +53,7 @@
         | Introduction{incarnation, bootId, asks=1}  ====> |    persisted if it is higher
         | <====   Introduction{knownIncarnation, knownBootId} |
 
-  ORIGIN. Each Introduction carries the origin of the sender's history; a member that sends none has the legacy origin.
+  ORIGIN. Each Introduction carries the origin of the sender's timeline; a member that sends none has the legacy origin.
   Until a peer's Introduction has shown an acceptable origin, a member sends it no Raft message and drops what it sends.
 
   PROVISIONAL PEERS. A member that was down while others were added does not know them, and one of them may lead. If its
@@ -259,7 +259,7 @@
         <field name="floorIndex" id="6" type="int64" description="Of its vote floor; 0: none"/>
         <field name="mayLead" id="7" type="int8" description="1: it is a voter with an intact state"/>
         <field name="hasLeader" id="8" type="int8" description="1: it leads, or has recently heard a leader"/>
-        <field name="unlistedId" id="9" type="int64" description="A member of its history that it has heard of, but does not list; 0: none"/>
+        <field name="unlistedId" id="9" type="int64" description="A member of its timeline that it has heard of, but does not list; 0: none"/>
     </sbe:message>
 
     <sbe:message name="StateRequest" id="15" description="The sender needs a snapshot; its log is intact">

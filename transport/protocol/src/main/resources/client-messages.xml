@@ -586,7 +586,7 @@
     <sbe:message name="DiagnosticsRequest" id="39" semanticType="REQUEST" sinceVersion="2" description="Asks for the data of the status page; needs root">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
     </sbe:message>
-    <sbe:message name="LineageRequest" id="44" semanticType="REQUEST" sinceVersion="4" description="Peer port only: a member asks which history runs at this address">
+    <sbe:message name="LineageRequest" id="44" semanticType="REQUEST" sinceVersion="4" description="Peer port only: a member asks which timeline runs at this address">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="clusterId" id="2" type="int64" description="The sender's"/>
         <field name="memberId" id="3" type="int64" description="The sender's"/>
@@ -823,7 +823,7 @@
         <field name="durableTerm" id="20" type="int64" sinceVersion="4" description="Term of the last entry on the member's disk"/>
         <field name="durableIndex" id="21" type="int64" sinceVersion="4" description="Log index of that entry"/>
         <field name="fenced" id="22" type="uint8" sinceVersion="4" description="1: the member's state is damaged or has diverged"/>
-        <field name="originId" id="23" type="int64" sinceVersion="4" description="ID of the history to which that entry belongs"/>
+        <field name="originId" id="23" type="int64" sinceVersion="4" description="ID of the timeline to which that entry belongs"/>
         <field name="originStatus" id="24" type="uint8" sinceVersion="4" description="0: legacy; 1: provisional; 2: settled"/>
         <data name="serverVersion" id="13" type="varText" description="Version of the server"/>
         <data name="storageVersion" id="14" type="varText" description="Version of the data directory's layout"/>
@@ -934,7 +934,7 @@
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
         <data name="json" id="5" type="varText" description="One JSON object"/>
     </sbe:message>
-    <sbe:message name="LineageReply" id="145" semanticType="REPLY" sinceVersion="4" description="The member's history, and those that it supersedes">
+    <sbe:message name="LineageReply" id="145" semanticType="REPLY" sinceVersion="4" description="The member's timeline, and those that it supersedes">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="0"/>
         <field name="raftTerm" id="3" type="int64" description="0"/>

@@ -154,7 +154,7 @@ final class Commands {
         } else if (!SessionTable.concerns(type, sequence)) {
             execute(type, principal, logIndex, term, length, reply);
         } else if (mayUseSession(principal, sequence.sessionId())) {
-            executeOnce(type, principal, logIndex, term, length, reply);
+            executeDeduplicated(type, principal, logIndex, term, length, reply);
         } else {
             request.fail(ApiError.SESSION_NOT_FOUND, request.correlationId(), reply);
         }
@@ -167,7 +167,7 @@ final class Commands {
     }
 
     /** Applies a write and stores its reply, or replays the stored reply if the write is a retry. */
-    private void executeOnce(
+    private void executeDeduplicated(
             RequestType type, Principal principal, long logIndex, long term, int length, ReplyEncoder reply) {
         long correlationId = request.correlationId();
         switch (sessions.look(sequence)) {

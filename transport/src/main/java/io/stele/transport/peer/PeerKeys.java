@@ -54,7 +54,7 @@ final class PeerKeys {
      * Until a peer has accepted this process, it also uses the keys of the previous one, which takes seconds on an
      * overloaded host. For this long after an exchange, unknown keys therefore prompt no new one.
      */
-    static final long UNKNOWN_KEY_PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
+    static final long UNKNOWN_KEY_GRACE_NS = TimeUnit.SECONDS.toNanos(10);
     /** When a pair starts to authenticate its datagrams, untagged ones may be in flight for this long. */
     private static final long DATAGRAM_SWITCH_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -190,7 +190,7 @@ final class PeerKeys {
      * This member dials a disconnected peer, which may have restarted without keys behind a firewall that blocks it.
      */
     void onConnection(boolean isConnected, long nowNs) {
-        isUnanswered = !isConnected && hasNoKeysNewerThan(UNKNOWN_KEY_PATIENCE_NS, nowNs);
+        isUnanswered = !isConnected && hasNoKeysNewerThan(UNKNOWN_KEY_GRACE_NS, nowNs);
     }
 
     boolean hasAdded() {
@@ -275,7 +275,7 @@ final class PeerKeys {
                 return sessions.get(i);
             }
         }
-        isOutOfSync |= hasNoKeysNewerThan(UNKNOWN_KEY_PATIENCE_NS, nowNs);
+        isOutOfSync |= hasNoKeysNewerThan(UNKNOWN_KEY_GRACE_NS, nowNs);
         return null;
     }
 

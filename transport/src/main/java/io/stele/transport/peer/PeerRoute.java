@@ -36,7 +36,7 @@ final class PeerRoute {
     private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** The longest wait before a stream is replaced. Each attempt allocates buffers, and most silent peers are down. */
-    private static final long PATIENCE_NS_MAX = TimeUnit.MINUTES.toNanos(1);
+    private static final long BACKOFF_NS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     /** For this long after a challenge, announcements are ignored, so that the listed address can reply. */
     private static final long CONTEST_NS = TimeUnit.SECONDS.toNanos(1);
@@ -228,7 +228,7 @@ final class PeerRoute {
             opener.open(streams, target.address());
             trouble = "";
             dueNs = nowNs + timeoutNs;
-            timeoutNs = Math.min(2 * timeoutNs, PATIENCE_NS_MAX);
+            timeoutNs = Math.min(2 * timeoutNs, BACKOFF_NS_MAX);
         } catch (AeronException e) { // for example no route to the host, which may change
             trouble = "; " + e.getMessage();
             dueNs = nowNs + RETRY_INTERVAL_NS;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class PeerFloodTest {
     private static final long CLUSTER = 0x5e1ec7;
     private static final int FORGED = 3_000;
-    private static final int LANES = 2;
+    private static final int STREAM_KINDS = 2;
 
     /** A silent stream ends after a second, and its sparse buffers are deleted a few seconds later. */
     private static final int GENERATIONS = 8;
@@ -65,10 +65,15 @@ final class PeerFloodTest {
         PeerSessions forger = new PeerSessions(two);
         try (AeronPeerLink link = open(new PeerIdentity(CLUSTER, 1, 11), address, "one")) {
             link.addPeer(2, other);
-            flood(link, address, i -> forger.outgoing(1, i % LANES == 0 ? StreamKind.URGENT : StreamKind.BULK, i));
+            flood(
+                    link,
+                    address,
+                    i -> forger.outgoing(1, i % STREAM_KINDS == 0 ? StreamKind.URGENT : StreamKind.BULK, i));
             long images = imageCount("one");
             assertTrue(images > 0, "nothing was let in: the test forges badly");
-            assertTrue(images <= (long) LANES * PeerDriver.SESSIONS_MAX * GENERATIONS, images + " streams were let in");
+            assertTrue(
+                    images <= (long) STREAM_KINDS * PeerDriver.SESSIONS_MAX * GENERATIONS,
+                    images + " streams were let in");
             try (AeronPeerLink peer = open(two, other, "two")) {
                 peer.addPeer(1, address);
                 Received atPeer = new Received();
@@ -170,7 +175,7 @@ final class PeerFloodTest {
             for (int i = 0; i < FORGED; i++) {
                 setup.termOffset(0)
                         .sessionId(sessionIds.applyAsInt(i))
-                        .streamId(1 + i % LANES)
+                        .streamId(1 + i % STREAM_KINDS)
                         .initialTermId(i)
                         .activeTermId(i)
                         .termLength(64 * 1024)

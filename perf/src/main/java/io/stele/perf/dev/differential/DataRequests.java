@@ -41,20 +41,20 @@ final class DataRequests {
     }
 
     Message next() {
-        int dice = random.nextInt(1000);
-        if (dice < 300) {
+        int roll = random.nextInt(1000);
+        if (roll < 300) {
             return put();
         }
-        if (dice < 600) {
+        if (roll < 600) {
             return range();
         }
-        if (dice < 680) {
+        if (roll < 680) {
             return delete();
         }
-        if (dice < 920) {
+        if (roll < 920) {
             return txn(3);
         }
-        if (dice < 930) {
+        if (roll < 930) {
             long target = revision - 40 + random.nextInt(45);
             compacted = Math.max(compacted, target);
             return CompactionRequest.newBuilder()
@@ -62,7 +62,7 @@ final class DataRequests {
                     .setPhysical(random.nextBoolean())
                     .build();
         }
-        return lease(dice);
+        return lease(roll);
     }
 
     /** Streaming, maintenance and membership requests, one of each. None changes the store. */
@@ -86,15 +86,15 @@ final class DataRequests {
         return WatchRequest.newBuilder().setCreateRequest(create).build();
     }
 
-    private Message lease(int dice) {
-        if (dice < 960) {
+    private Message lease(int roll) {
+        if (roll < 960) {
             long ttl = oneIn(20) ? 9_000_000_001L : 100_000 + random.nextInt(1000);
             return LeaseGrantRequest.newBuilder().setID(leaseId()).setTTL(ttl).build();
         }
-        if (dice < 980) {
+        if (roll < 980) {
             return LeaseRevokeRequest.newBuilder().setID(leaseId()).build();
         }
-        if (dice < 990) {
+        if (roll < 990) {
             return LeaseTimeToLiveRequest.newBuilder()
                     .setID(leaseId())
                     .setKeys(random.nextBoolean())
@@ -174,11 +174,11 @@ final class DataRequests {
 
     private RequestOp operation(int depth) {
         RequestOp.Builder operation = RequestOp.newBuilder();
-        int dice = random.nextInt(100);
-        if (dice < 40) {
+        int roll = random.nextInt(100);
+        if (roll < 40) {
             return operation.setRequestPut(put()).build();
         }
-        if (dice < 75) {
+        if (roll < 75) {
             // Avoids the cases that ComparedResponse normalizes, because it does not look inside a transaction.
             return operation
                     .setRequestRange(range().toBuilder()
@@ -187,7 +187,7 @@ final class DataRequests {
                             .clearKeysOnly())
                     .build();
         }
-        if (dice < 88) {
+        if (roll < 88) {
             // etcd misses that an open-ended delete overlaps a put, and crashes if that put ignores the value.
             DeleteRangeRequest.Builder delete = delete().toBuilder();
             if (delete.getRangeEnd().equals(NO_END)) {
@@ -195,7 +195,7 @@ final class DataRequests {
             }
             return operation.setRequestDeleteRange(delete).build();
         }
-        return dice == 99 || depth == 0
+        return roll == 99 || depth == 0
                 ? operation.build()
                 : operation.setRequestTxn(txn(depth - 1)).build();
     }

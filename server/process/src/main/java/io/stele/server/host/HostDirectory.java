@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *  host-id                  a random secret, by which a repeated join shows that it comes from the same host
  *  setup                    what set this host up: "init", "adoption", or the hash of the join token
  *  members                  the last known members, as for --initial-cluster; written last, so it completes the set-up
- *  history                  the member's history, which a restore supersedes even if the data disk is gone
+ *  history                  the member's timeline, which a restore supersedes even if the data disk is gone
  *  recover-request          the names of the lost members, while 'stele recover' waits for the member's next start
  *  trial                    locked by a command that asks the service for a {@link ServiceTrial}
  *  started-with             the hash of the settings with which the member has started

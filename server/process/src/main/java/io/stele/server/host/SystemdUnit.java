@@ -30,7 +30,7 @@ public final class SystemdUnit {
     private static final int RESTARTS_MAX = 1;
 
     /** Long enough for the member to try a destination again that has just been repaired. */
-    private static final Duration BACKUP_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration BACKUP_TIMEOUT = Duration.ofSeconds(5);
 
     /** Returns why the command's purpose is not met yet, or null. */
     private interface Obstacle {
@@ -188,7 +188,7 @@ public final class SystemdUnit {
             backupWorkedNs = System.nanoTime();
             return status.hasBackup() ? null : "its first backup is not complete";
         }
-        if (System.nanoTime() - backupWorkedNs > BACKUP_PATIENCE.toNanos()) {
+        if (System.nanoTime() - backupWorkedNs > BACKUP_TIMEOUT.toNanos()) {
             throw new IOException("the member serves, but its backup fails: " + status.backupProblem()
                     + "; remove the cause, and run 'stele configure'");
         }

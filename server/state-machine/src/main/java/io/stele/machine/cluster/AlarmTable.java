@@ -31,7 +31,7 @@ public final class AlarmTable implements AlarmsView {
     public static final int CAUSE_QUOTA = 0;
 
     /** Raised by the corruption check when no majority has the same state; the leader clears it once one has. */
-    public static final int CAUSE_AUDIT = 1;
+    public static final int CAUSE_CORRUPTION_CHECK = 1;
 
     static final byte ALARM = 'a';
     private static final int KEY_LENGTH = 2 + Long.BYTES;

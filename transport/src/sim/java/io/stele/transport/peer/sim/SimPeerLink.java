@@ -37,8 +37,8 @@ public final class SimPeerLink implements PeerLink {
         @Override
         public int compareTo(Arrival other) {
             int byTime = Long.compare(atNs, other.atNs);
-            int byLane = byTime != 0 ? byTime : Integer.compare(streamKind, other.streamKind);
-            return byLane != 0 ? byLane : Long.compare(sequence, other.sequence);
+            int byStream = byTime != 0 ? byTime : Integer.compare(streamKind, other.streamKind);
+            return byStream != 0 ? byStream : Long.compare(sequence, other.sequence);
         }
     }
 

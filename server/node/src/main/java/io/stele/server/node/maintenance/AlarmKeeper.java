@@ -96,13 +96,18 @@ public final class AlarmKeeper {
         if (state.isClusterCorrupt()) {
             long memberId = raft.memberId();
             return alarms.find(AlarmTable.CORRUPT, memberId) == null
-                    && submitAlarm(AlarmAction.ACTIVATE, AlarmTable.CORRUPT, memberId, AlarmTable.CAUSE_AUDIT, nowNs);
+                    && submitAlarm(
+                            AlarmAction.ACTIVATE,
+                            AlarmTable.CORRUPT,
+                            memberId,
+                            AlarmTable.CAUSE_CORRUPTION_CHECK,
+                            nowNs);
         }
         if (!alarms.isRaised(AlarmTable.CORRUPT) || integrity.agreementCount() == agreementsBefore) {
             return false;
         }
         for (AlarmTable.Alarm alarm : alarms.alarms()) {
-            if (alarm.alarm() == AlarmTable.CORRUPT && alarm.cause() == AlarmTable.CAUSE_AUDIT) {
+            if (alarm.alarm() == AlarmTable.CORRUPT && alarm.cause() == AlarmTable.CAUSE_CORRUPTION_CHECK) {
                 return submitAlarm(AlarmAction.DISARM, AlarmTable.CORRUPT, alarm.memberId(), alarm.cause(), nowNs);
             }
         }

@@ -29,7 +29,7 @@ public final class Checkpoints {
     static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** The interval on a full disk, where checkpoints are the only source of free space. */
-    private static final long SCARCE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long DISK_FULL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** However slow a checkpoint is, the log may grow by one interval in this time, so that writes never stop. */
     private static final long SLOWEST_PACE_NS = TimeUnit.SECONDS.toNanos(30);
@@ -116,7 +116,7 @@ public final class Checkpoints {
      * entries, for its followers; a fenced follower will get a snapshot.
      */
     private int releaseWalForSpace(long nowNs) {
-        boolean isDue = nowNs - lastBeginNs >= SCARCE_INTERVAL_NS && !state.isCheckpointing();
+        boolean isDue = nowNs - lastBeginNs >= DISK_FULL_INTERVAL_NS && !state.isCheckpointing();
         if (!isDue || !state.isDiskFull()) {
             return 0;
         }
@@ -133,7 +133,7 @@ public final class Checkpoints {
     }
 
     private boolean isDue(long nowNs) {
-        if (nowNs - lastBeginNs < SCARCE_INTERVAL_NS && state.isDiskFull()) {
+        if (nowNs - lastBeginNs < DISK_FULL_INTERVAL_NS && state.isDiskFull()) {
             return false;
         }
         boolean isTime = nowNs - lastBeginNs >= INTERVAL_NS && !isReplaying();

@@ -7,7 +7,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 /** The watches of one connection. */
 final class WatchSession {
     /** The maximum number of groups, and so of separate history positions, for one connection. */
-    static final int PASSES_MAX = 8;
+    static final int GROUPS_MAX = 8;
 
     /** A watcher may join a group that is at most this many revisions behind it. */
     private static final int WAIT_REVISIONS_MAX = 1024;
@@ -100,7 +100,7 @@ final class WatchSession {
     }
 
     private WatcherGroup choose(Watcher watcher, WatcherGroup nearest, WatcherGroup furthestBack) {
-        boolean isFull = groups.size() >= PASSES_MAX;
+        boolean isFull = groups.size() >= GROUPS_MAX;
         if (nearest != null && (isFull || watcher.startMain - nearest.main <= WAIT_REVISIONS_MAX)) {
             return nearest;
         }
