@@ -75,6 +75,9 @@ class UserLimitsServiceTest {
             await(() -> TOO_MANY.equals(calls.grpc(writer, "Put", "key:'k/a'").getDescription()));
             assertEquals(Status.OK, calls.grpc(writer, "LeaseKeepAlive", "ID:1"));
 
+            limit("users: {reader: {requests-per-second: 1}}"); // the reader has a permit by now
+            await(() -> TOO_MANY.equals(calls.grpc(reader, "Range", "key:'k/a'").getDescription()));
+
             String page = secured.http(secured.node.port(), "GET", "/ui/data", secured.token(Role.ROOT))
                     .body();
             String top =

@@ -16,7 +16,10 @@ public interface ClientLink extends AutoCloseable {
     /** Delivers at most {@code limit} events; returns how many. */
     int poll(ClientHandler handler, int limit);
 
-    /** Whether the connection comes from within the process, as the gateway's do; also after it has closed. */
+    /**
+     * Whether the connection comes from within the process, as the gateway's do; also after it has closed.
+     * Any thread.
+     */
     default boolean isLocal(long connectionId) {
         return false;
     }

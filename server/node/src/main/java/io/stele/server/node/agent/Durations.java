@@ -52,6 +52,15 @@ public final class Durations implements DurationBuckets {
         cells.lazySet(sum(), cells.getPlain(sum()) + ns);
     }
 
+    /** Adds all durations to a histogram with the same bounds, and forgets them. Call it as the writer of both. */
+    public void moveTo(Durations target) {
+        assert firstBoundNs == target.firstBoundNs && lastBucket == target.lastBucket;
+        for (int cell = 0; cell < cells.length(); cell++) {
+            target.cells.lazySet(cell, target.cells.getPlain(cell) + cells.getPlain(cell));
+            cells.lazySet(cell, 0);
+        }
+    }
+
     /** The upper bounds in seconds, formatted for the metrics page, without the final unbounded bucket. */
     @Override
     public List<String> bounds() {

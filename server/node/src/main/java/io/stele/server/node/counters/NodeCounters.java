@@ -48,10 +48,10 @@ public final class NodeCounters {
         rangeCount++;
     }
 
-    public void onRangeOnIoThread(boolean isTxn) {
-        ioThreadTxnCount += isTxn ? 1 : 0;
-        onRange();
-        ioThreadReadCount++;
+    public void onReadsOnIoThread(long ranges, long txns) {
+        ioThreadTxnCount += txns;
+        rangeCount += ranges + txns;
+        ioThreadReadCount += ranges + txns;
     }
 
     /** The reads that I/O threads have answered from the key index. */

@@ -110,6 +110,28 @@ public final class Diagnostics {
         }
     }
 
+    /** Any thread. */
+    public HitStats newHitStats() {
+        return new HitStats(slowRequests.thresholds, traces == null ? caller -> false : traces.newSampler());
+    }
+
+    /** Adds an I/O thread's hits to the metrics, the slow request log and the traces, and empties its record. */
+    public void takeHits(HitStats hits, PeerConnections connections) {
+        counters.onReadsOnIoThread(hits.ranges.count, hits.txns.count);
+        stats.takeHits(hits);
+        for (int i = 0; i < hits.singles.size(); i++) {
+            HitStats.Single single = hits.singles.get(i);
+            Envelope request = single.open();
+            long repliedNs = single.receivedNs() + request.totalNs();
+            slowRequests.onCompleted(request, ErrorCode.OK, connections, repliedNs);
+            if (single.isSampled()) {
+                traces.onSampled(request);
+                traces.onCompleted(request, ErrorCode.OK, repliedNs);
+            }
+        }
+        hits.clear();
+    }
+
     public RequestObserver requestObserver(PeerConnections connections) {
         return (request, outcome, nowNs) -> onCompleted(request, outcome, connections, nowNs);
     }

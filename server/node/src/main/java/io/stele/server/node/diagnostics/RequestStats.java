@@ -22,7 +22,7 @@ final class RequestStats {
     private static final Stage[] STAGES = Stage.values();
 
     /** etcd's threshold. */
-    private static final long SLOW_READ_INDEX_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long SLOW_READ_INDEX_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final class OfType {
         private final String name;
@@ -74,6 +74,28 @@ final class RequestStats {
                 stages[stage.index()].record(ns);
                 window.record(stage, ns);
             }
+        }
+    }
+
+    /** Empties the histograms of the hits. */
+    void takeHits(HitStats hits) {
+        takeHits(hits.ranges);
+        takeHits(hits.txns);
+        slowReadIndexCount += hits.slowReadIndexCount;
+        for (int i = 0; i < hits.stages.size(); i++) {
+            HitStats.OfStage times = hits.stages.get(i);
+            times.durations.moveTo(stages[times.stage.index()]);
+            times.window = window.take(times.stage, times.window);
+        }
+    }
+
+    private void takeHits(HitStats.OfType hits) {
+        if (hits.count > 0) {
+            OfType stats = types.computeIfAbsent(hits.type, OfType::new);
+            stats.outcomes[ErrorCode.OK.value()] += hits.count;
+            stats.nativeOutcomes[ErrorCode.OK.value()] += hits.nativeCount;
+            hits.durations.moveTo(stats.succeeded);
+            readCount += hits.count;
         }
     }
 

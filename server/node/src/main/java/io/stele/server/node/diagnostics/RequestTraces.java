@@ -6,11 +6,13 @@ import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Stage;
 import io.stele.transport.TraceParent;
+import io.stele.transport.client.Caller;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.tracing.RequestSpan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 
 /**
  * Samples requests, and reports the stage times that their envelopes have measured. It exists only if tracing is on.
@@ -23,11 +25,15 @@ public final class RequestTraces {
     private final int samplingRate;
     private final SplittableRandom random;
 
+    /** The source of the other threads' generators. Guarded by this. */
+    private final SplittableRandom shared;
+
     /** Span IDs reveal the seed, so it must serve nothing else. */
     public RequestTraces(SpanSink sink, int samplingRate, long seed) {
         this.sink = sink;
         this.samplingRate = samplingRate;
         random = new SplittableRandom(seed);
+        shared = random.split();
     }
 
     SpanSink sink() {
@@ -41,13 +47,27 @@ public final class RequestTraces {
             return;
         }
         TraceParent parent = request.parentSpan();
-        if (parent != null && parent.isSampled()) {
-            request.span(new TraceParent(parent.traceIdHigh(), parent.traceIdLow(), nextId(), true));
-        } else if (parent == null
-                && request.origin() == Origin.CLIENT
-                && random.nextInt(TracingConfig.SAMPLING_RATE_MAX) < samplingRate) {
-            request.span(new TraceParent(nextId(), nextId(), nextId(), true));
+        if ((parent != null || request.origin() == Origin.CLIENT) && isSampled(parent, random)) {
+            onSampled(request);
         }
+    }
+
+    /** Returns a test that samples the reads of one I/O thread. Any thread. */
+    synchronized Predicate<Caller> newSampler() {
+        SplittableRandom own = shared.split();
+        return caller -> isSampled(caller.trace(), own);
+    }
+
+    private boolean isSampled(TraceParent parent, SplittableRandom source) {
+        return parent == null ? source.nextInt(TracingConfig.SAMPLING_RATE_MAX) < samplingRate : parent.isSampled();
+    }
+
+    void onSampled(Envelope request) {
+        TraceParent parent = request.parentSpan();
+        request.span(
+                parent == null
+                        ? new TraceParent(nextId(), nextId(), nextId(), true)
+                        : new TraceParent(parent.traceIdHigh(), parent.traceIdLow(), nextId(), true));
     }
 
     void onCompleted(Envelope request, ErrorCode outcome, long nowNs) {

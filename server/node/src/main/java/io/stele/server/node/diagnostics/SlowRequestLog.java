@@ -35,9 +35,15 @@ final class SlowRequestLog {
             long totalNs,
             Map<Stage, Long> stages) {}
 
+    /** The longest durations that are not slow. */
+    record Thresholds(long requestNs, long applyNs) {
+        boolean areExceededBy(long totalNs, long executionNs) {
+            return totalNs > requestNs || executionNs > applyNs;
+        }
+    }
+
+    final Thresholds thresholds;
     private final Peers peers;
-    private final long requestNsMax;
-    private final long applyNsMax;
     private final RateLimit requestLines;
     private final RateLimit failureLines;
     private final RateLimit applyLines;
@@ -47,8 +53,8 @@ final class SlowRequestLog {
 
     SlowRequestLog(Peers peers, NodeConfig config, long nowNs) {
         this.peers = peers;
-        requestNsMax = config.server().warningUnaryRequestDurationNs();
-        applyNsMax = config.server().warningApplyDurationNs();
+        thresholds = new Thresholds(
+                config.server().warningUnaryRequestDurationNs(), config.server().warningApplyDurationNs());
         requestLines = new RateLimit(1, nowNs);
         failureLines = new RateLimit(1, nowNs);
         applyLines = new RateLimit(1, nowNs);
@@ -56,8 +62,7 @@ final class SlowRequestLog {
 
     /** Failures have a rate limit of their own, so that a timeout is not hidden by requests that were merely slow. */
     void onCompleted(Envelope request, ErrorCode outcome, PeerConnections connections, long nowNs) {
-        if (request.totalNs() <= requestNsMax
-                && request.stageNs(Stage.DISK) + request.stageNs(Stage.APPLY) <= applyNsMax) {
+        if (!thresholds.areExceededBy(request.totalNs(), request.stageNs(Stage.DISK) + request.stageNs(Stage.APPLY))) {
             return;
         }
         slowRequestCount++;
@@ -69,7 +74,7 @@ final class SlowRequestLog {
 
     /** An entry that a client of this member waits for is logged as a slow request instead. */
     void onApplied(long logIndex, RequestType type, EntryView entry, boolean isAwaited, long tookNs, long nowNs) {
-        if (tookNs <= applyNsMax) {
+        if (tookNs <= thresholds.applyNs) {
             return;
         }
         slowApplyCount++;

@@ -22,10 +22,29 @@ final class StageWindow {
     private long beganNs;
 
     void record(Stage stage, long ns) {
-        Histogram histogram = recording.get(stage);
-        if (histogram != null) {
-            histogram.recordValue(Math.min(ns, LATENCY_NS_MAX));
+        record(recording.get(stage), ns);
+    }
+
+    static void record(Histogram histogramOrNull, long ns) {
+        if (histogramOrNull != null) {
+            histogramOrNull.recordValue(Math.min(ns, LATENCY_NS_MAX));
         }
+    }
+
+    /** Adds another thread's histogram, if it has one. Returns its next one, or null if the stage is not recorded. */
+    Histogram take(Stage stage, Histogram other) {
+        Histogram own = recording.get(stage);
+        if (own == null) {
+            return null;
+        }
+        if (other == null) {
+            return new Histogram(own);
+        }
+        if (other.getTotalCount() > 0) {
+            own.add(other);
+            other.reset();
+        }
+        return other;
     }
 
     /** The last complete window; the first call starts the recording. */

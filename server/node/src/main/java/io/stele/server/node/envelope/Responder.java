@@ -193,12 +193,6 @@ public final class Responder {
         endWithoutExecution(request, outcome, 0);
     }
 
-    /** Completes a read whose reply an I/O thread has sent. */
-    public void onAnswered(Envelope request, long executionNs, int replyLength, long repliedNs) {
-        meter.onReply(request, executionNs, replyLength, true, repliedNs);
-        end(request, ErrorCode.OK, repliedNs);
-    }
-
     private void endWithoutExecution(Envelope request, ErrorCode outcome, int replyLength) {
         long nowNs = readClock();
         request.enter(Stage.SEND, nowNs);

@@ -1,30 +1,25 @@
 package io.stele.server.node.read;
 
-import io.stele.server.node.envelope.Envelope;
-import io.stele.server.node.envelope.Origin;
-import io.stele.server.node.envelope.Responder;
-import io.stele.server.node.envelope.Stage;
+import io.stele.server.node.diagnostics.Hit;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.IoReader;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A read that an I/O thread has taken. After its reply the node counts it, and returns it to that thread for reuse. */
-public final class HeldRead {
+/** A read that an I/O thread has taken, until it replies or passes the read to the node. */
+final class HeldRead implements Hit {
     /** A get of one key fits, unless the key is long. */
     static final int SHORT_LENGTH = 192;
 
     private final UnsafeBuffer shortFrame = new UnsafeBuffer(new byte[SHORT_LENGTH]);
 
     IoReader.Client client;
-    long connectionId;
     Caller caller;
     ReadPermit permit;
     UnsafeBuffer frame = shortFrame;
     int length;
 
-    /** Whether it needs a read index. */
-    boolean isLinearizable;
+    boolean needsReadIndex;
 
     /** Its {@linkplain ReadTickets ticket} for that; 0 until it is known to be a hit. */
     long ticket;
@@ -56,30 +51,38 @@ public final class HeldRead {
         waitedNs = 0;
     }
 
-    /** The envelope of the answered read, in the state in which the node would have sent the reply. */
-    public Envelope open(Responder responder) {
-        Envelope request = responder.open(Origin.CLIENT, connectionId, frame, 0, length, receivedNs);
-        request.from(caller, receivedNs).authenticated(permit.principal());
-        request.authorizedAt(awaitedIndex);
-        request.reassign(isLinearizable ? Stage.REPLICATION : Stage.APPLY, waitedNs);
-        request.enter(Stage.APPLY, repliedNs - executionNs);
-        request.enter(Stage.SEND, repliedNs);
-        return request;
+    @Override
+    public Caller caller() {
+        return caller;
     }
 
-    public ReadPermit permit() {
-        return permit;
+    @Override
+    public DirectBuffer frame() {
+        return frame;
     }
 
-    public long executionNs() {
-        return executionNs;
+    @Override
+    public int length() {
+        return length;
     }
 
+    @Override
+    public long receivedNs() {
+        return receivedNs;
+    }
+
+    @Override
     public long repliedNs() {
         return repliedNs;
     }
 
-    public int replyLength() {
-        return replyLength;
+    @Override
+    public long replicationNs() {
+        return needsReadIndex ? waitedNs : 0;
+    }
+
+    @Override
+    public long applyNs() {
+        return needsReadIndex ? executionNs : executionNs + waitedNs;
     }
 }

@@ -19,7 +19,6 @@ import io.stele.transport.codec.TxnRequestDecoder;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
@@ -54,7 +53,8 @@ public final class HitReader implements IoReader {
     private final ReadTickets tickets;
     private final Runnable wakeReader;
     private final Runnable wakeNode;
-    private final HeldReadPool pool;
+    private final HitCounter counter;
+    private final HeldReadPool pool = new HeldReadPool();
 
     private final ArrayDeque<HeldRead> ready = new ArrayDeque<>();
     private final ArrayDeque<HeldRead> readyOfHeavy = new ArrayDeque<>();
@@ -78,13 +78,13 @@ public final class HitReader implements IoReader {
     /** The node thread's: the {@link #progress} for which it has last woken the I/O thread. */
     private long announcedProgress;
 
-    public HitReader(Context context, Runnable wakeReader, Runnable wakeNode) {
+    public HitReader(Context context, HitCounter counter, Runnable wakeReader, Runnable wakeNode) {
         this.context = context;
+        this.counter = counter;
         this.wakeReader = wakeReader;
         this.wakeNode = wakeNode;
         views = context.views;
         tickets = context.tickets;
-        pool = new HeldReadPool(wakeNode);
     }
 
     @Override
@@ -133,12 +133,13 @@ public final class HitReader implements IoReader {
             return false;
         }
         read.client = client;
-        read.connectionId = client.id();
         read.caller = caller;
         read.permit = permit;
         read.receivedNs = receivedNs == 0 ? context.clock.nanoTime() : receivedNs;
-        read.isLinearizable = router.route(RequestType.of(frame, offset), frame, offset, length) != Route.LOCAL;
-        read.awaitedIndex = router.awaitsCommit(frame, offset, length) ? view.commitIndex() : 0;
+        boolean isLinearizable = router.route(RequestType.of(frame, offset), frame, offset, length) != Route.LOCAL;
+        read.needsReadIndex = isLinearizable && !view.standing.isOwnQuorum(context.memberId);
+        boolean awaitsCommit = isLinearizable ? !read.needsReadIndex : router.awaitsCommit(frame, offset, length);
+        read.awaitedIndex = awaitsCommit ? view.commitIndex() : 0;
         enqueue(read);
         return true;
     }
@@ -199,7 +200,7 @@ public final class HitReader implements IoReader {
             if (isDue(read)) {
                 read.waitedNs = nowNs - read.waitBeganNs;
                 enqueue(read);
-            } else if (hasWaitedTooLong(read) || (read.isLinearizable && tickets.hasFailed(read.ticket))) {
+            } else if (hasWaitedTooLong(read) || (read.needsReadIndex && tickets.hasFailed(read.ticket))) {
                 passToNode(read);
             } else {
                 waiting.add(read);
@@ -209,7 +210,7 @@ public final class HitReader implements IoReader {
 
     /** If true, every view that is loaded afterwards is new enough for the read. */
     private boolean isDue(HeldRead read) {
-        return read.isLinearizable
+        return read.needsReadIndex
                 ? read.ticket != 0 && tickets.isServed(read.ticket)
                 : views.view().appliedIndex() >= read.awaitedIndex;
     }
@@ -231,22 +232,31 @@ public final class HitReader implements IoReader {
         boolean isHit = lookUp(read, views.view());
         long beganNs = nowNs;
         nowNs = context.clock.nanoTime();
-        IoReader.Client client = read.client;
-        if (!isHit || !client.canReply(ReplySplitter.correlationId(read.frame, 0), reply.length())) {
+        if (!isHit || !read.client.canReply(ReplySplitter.correlationId(read.frame, 0), reply.length())) {
             passToNode(read);
         } else if (isDue) {
             read.executionNs = nowNs - beganNs;
-            read.repliedNs = nowNs;
-            read.replyLength = reply.length();
-            pool.onAnswered(read); // first, so that the metrics include every read that a client has seen
-            client.reply(reply.buffer(), reply.length());
+            answer(read);
         } else {
-            if (read.isLinearizable) {
+            if (read.needsReadIndex) {
                 newestTicket = tickets.take();
                 read.ticket = newestTicket;
             }
             read.waitBeganNs = nowNs;
             waiting.add(read);
+        }
+    }
+
+    /** Counts the read first, so that the metrics include every read that a client has seen. */
+    private void answer(HeldRead read) {
+        read.repliedNs = nowNs;
+        read.replyLength = reply.length();
+        if (counter.count(read)) {
+            IoReader.Client client = read.client;
+            pool.release(read);
+            client.reply(reply.buffer(), reply.length());
+        } else {
+            passToNode(read);
         }
     }
 
@@ -256,7 +266,7 @@ public final class HitReader implements IoReader {
         if (read.permit == null
                 || read.permit.isExpired(nowNs)
                 || !views.serves()
-                || (read.isLinearizable && view.standing.isLearner())
+                || (read.needsReadIndex && view.standing.isLearner())
                 || !access.allows(read.permit.keys(), read.frame, 0, read.length)) {
             return false;
         }
@@ -280,11 +290,6 @@ public final class HitReader implements IoReader {
     }
 
     // For the node thread
-
-    /** Passes each read that was answered since the last call. */
-    public void countAnswered(Consumer<HeldRead> counter) {
-        pool.countAnswered(counter);
-    }
 
     /** Wakes the I/O thread if the wait of a read may have ended; on a tick, if any waits. Returns whether it did. */
     public boolean wakeIfDue(boolean isTick) {

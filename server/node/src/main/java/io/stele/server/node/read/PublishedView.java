@@ -22,7 +22,12 @@ final class PublishedView {
      * @param confirms whether its term counts for a client's quorum
      * @param voters null unless it is a leader on whose commit index a client may rely
      */
-    record Standing(long term, long origin, boolean confirms, Membership voters, boolean isLearner) {}
+    record Standing(long term, long origin, boolean confirms, Membership voters, boolean isLearner) {
+        /** Whether this member's answer to a probe would alone confirm a read, by the rule of {@code ReadQuorum}. */
+        boolean isOwnQuorum(long memberId) {
+            return confirms && voters != null && voters.isSoleVoter(memberId);
+        }
+    }
 
     final Standing standing;
     final byte[] encodedVoters;

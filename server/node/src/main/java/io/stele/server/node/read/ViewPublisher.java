@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 @SuppressWarnings("ReferenceEquality") // the compared objects are replaced when they change
 public final class ViewPublisher {
     /** Further callers are served by the node until permits expire. */
-    private static final int PERMITS_MAX = 4096;
+    static final int PERMITS_MAX = 4096;
 
     private final ReplicatedLog log;
     private final RaftStatus raft;
@@ -95,8 +95,8 @@ public final class ViewPublisher {
     }
 
     /** The permit must follow from the state that was published last. */
-    public void permit(Caller caller, ReadPermit permit) {
-        view.permits.put(caller, permit);
+    public void permit(ReadPermit permit) {
+        view.permits.put(permit.caller(), permit);
     }
 
     public void removePermits(Predicate<ReadPermit> filter) {

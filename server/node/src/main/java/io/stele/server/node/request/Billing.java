@@ -5,6 +5,7 @@ import io.stele.machine.request.Permission;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.PeerConnections;
+import io.stele.server.node.read.CallerHits;
 import io.stele.server.node.usage.Account;
 import io.stele.server.node.usage.Accounts;
 import io.stele.transport.view.BytesView;
@@ -35,23 +36,35 @@ final class Billing {
             Account address = request.origin() == Origin.FORWARDED
                     ? accounts.ofMember(connections.forwardedBy(request.connectionId()))
                     : accounts.ofAddress(request.caller().address());
-            request.chargeTo(
-                    request.principal().isUser()
-                            ? accounts.ofUser(request.principal().user())
-                            : address,
-                    address);
+            request.chargeTo(payer(request.principal(), address), address);
         }
         return request.account();
+    }
+
+    private Account payer(Principal principal, Account address) {
+        return principal.isUser() ? accounts.ofUser(principal.user()) : address;
+    }
+
+    /** Adds a caller's hits to its accounts, and returns the payer. The I/O thread counts the prefixes. */
+    Account add(CallerHits hits) {
+        Account address = accounts.ofAddress(hits.permit().caller().address());
+        Account payer = payer(hits.permit().principal(), address);
+        add(payer, address, hits.count(), hits.requestBytes() + hits.replyBytes(), hits.executionNs());
+        return payer;
+    }
+
+    private void add(Account payer, Account address, long count, long bytes, long executionNs) {
+        accounts.add(payer, count, bytes, executionNs);
+        if (address != payer) {
+            accounts.add(address, count, bytes, executionNs);
+        }
     }
 
     void add(Envelope request, long executionNs, int replyLength, boolean isLast) {
         int count = isLast ? 1 : 0;
         long bytes = replyLength + (isLast ? request.length() : 0L);
         Account payer = payer(request);
-        accounts.add(payer, count, bytes, executionNs);
-        if (request.addressAccount() != payer) {
-            accounts.add(request.addressAccount(), count, bytes, executionNs);
-        }
+        add(payer, request.addressAccount(), count, bytes, executionNs);
         if (request.wasAuthorized() || request.origin() == Origin.FORWARDED) {
             addToPrefix(request, count, bytes, executionNs);
         }

@@ -11,6 +11,7 @@ import io.stele.server.node.envelope.PeerConnections;
 import io.stele.server.node.envelope.ReplyMeter;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;
+import io.stele.server.node.read.CallerHits;
 import io.stele.server.node.usage.Account;
 import io.stele.server.node.usage.Accounts;
 import io.stele.server.node.usage.Contention;
@@ -98,7 +99,7 @@ final class FairShare implements ReplyMeter {
         Account account = billing.payer(request);
         boolean isBulk = isRead(type) || type.routeRule() == RouteRule.PROPOSE;
         if (isBulk || type == RequestType.LEASE_KEEP_ALIVE) {
-            onActivity(request, nowNs);
+            contention.onActivity(account.share(), Account.cost(1, request.length(), 0), nowNs);
         }
         boolean isLimited = request.origin() == Origin.CLIENT && (isBulk || type.permission() == Permission.WATCH);
         if (isLimited && !account.admits(limits.get(), isRead(type), nowNs)) {
@@ -117,10 +118,11 @@ final class FairShare implements ReplyMeter {
         return false;
     }
 
-    /** Counts a request towards its account's load, and returns that account. */
-    Account onActivity(Envelope request, long nowNs) {
-        Account account = billing.payer(request);
-        contention.onActivity(account.share(), Account.cost(1, request.length(), 0), nowNs);
+    /** Counts a caller's hits towards its usage and its load, and returns its account. They were under no limit. */
+    Account onHits(CallerHits hits, long nowNs) {
+        Account account = billing.add(hits);
+        contention.onActivity(account.share(), Account.cost(hits.count(), hits.requestBytes(), 0), nowNs);
+        account.share().onReplies(hits.count(), Account.cost(0, hits.replyBytes(), hits.executionNs()));
         return account;
     }
 

@@ -1,19 +1,21 @@
 package io.stele.server.node.request;
 
 import io.stele.machine.auth.ReadableKeys;
-import io.stele.machine.request.RequestType;
 import io.stele.server.config.UserLimits;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.diagnostics.Diagnostics;
+import io.stele.server.node.diagnostics.HitStats;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
-import io.stele.server.node.envelope.Responder;
-import io.stele.server.node.read.HeldRead;
+import io.stele.server.node.envelope.PeerConnections;
+import io.stele.server.node.read.CallerHits;
+import io.stele.server.node.read.HitCounter;
 import io.stele.server.node.read.HitReader;
 import io.stele.server.node.read.ReadPermit;
 import io.stele.server.node.read.ViewPublisher;
 import io.stele.server.node.state.StateView;
 import io.stele.server.node.usage.Account;
+import io.stele.server.node.usage.PrefixTable;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.IoReader;
 import java.util.List;
@@ -22,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The node's side of the reads that I/O threads answer. It gives permits by the pipeline's own checks, and takes each
- * answered read through the pipeline's accounting: fair shares, usage, metrics, the slow request log and traces.
+ * The node's side of the reads that I/O threads answer. It gives permits by the pipeline's own checks. Once a tick
+ * it collects the threads' counts for fair shares, usage, metrics, the slow request log and traces.
  *
  * <p>A caller with a rate limit gets no permit, because its limit must be checked before each read.
  */
@@ -35,19 +37,26 @@ final class IoThreadReads implements IoReader.Factory {
     /** A permit keeps its token in memory. This covers simple tokens and JWTs. */
     private static final int TOKEN_LENGTH_MAX = 2048;
 
+    /** Only reports show the usage by prefix, over ten seconds or more, and moving it takes longer than the sums. */
+    private static final long PREFIX_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private record IoThread(HitReader reader, HitCounter counter) {}
+
     private final HitReader.Context context;
     private final ViewPublisher views;
     private final StateView state;
     private final AccessControl access;
     private final FairShare fairShare;
-    private final Responder responder;
+    private final PeerConnections connections;
     private final Diagnostics diagnostics;
     private final CycleTime time;
-    private final List<HitReader> readers = new CopyOnWriteArrayList<>();
-    private final Consumer<HeldRead> counter = this::count;
+    private final List<IoThread> threads = new CopyOnWriteArrayList<>();
+    private final Consumer<HitStats> takeStats;
+    private final Consumer<PrefixTable> takePrefixes;
+    private final Consumer<CallerHits> onCaller = this::onCaller;
 
     private UserLimits limits;
-    private ReadPermit lastRenewed;
+    private long prefixesTakenNs;
     private long sweptNs;
 
     IoThreadReads(
@@ -55,25 +64,29 @@ final class IoThreadReads implements IoReader.Factory {
             StateView state,
             AccessControl access,
             FairShare fairShare,
-            Responder responder,
+            PeerConnections connections,
             Diagnostics diagnostics,
             CycleTime time) {
         this.context = context;
         this.state = state;
         this.access = access;
         this.fairShare = fairShare;
-        this.responder = responder;
+        this.connections = connections;
         this.diagnostics = diagnostics;
         this.time = time;
         views = context.views();
         limits = access.limits();
+        takeStats = hits -> diagnostics.takeHits(hits, connections);
+        takePrefixes = fairShare.accounts()::takePrefixes;
         sweptNs = time.nanoTime();
+        prefixesTakenNs = sweptNs;
     }
 
     @Override
     public IoReader open(Runnable wakeReader, Runnable wakeNode) {
-        HitReader reader = new HitReader(context, wakeReader, wakeNode);
-        readers.add(reader);
+        HitCounter counter = new HitCounter(diagnostics::newHitStats, connections::isLocal, wakeNode);
+        HitReader reader = new HitReader(context, counter, wakeReader, wakeNode);
+        threads.add(new IoThread(reader, counter));
         return reader;
     }
 
@@ -88,46 +101,66 @@ final class IoThreadReads implements IoReader.Factory {
         if (permit == null && views.takesPermit() && !read.account().isLimited(access.limits(), nowNs)) {
             ReadableKeys keys = state.machine().authorizer().readableKeys(read.principal());
             if (keys != null) {
-                permit = new ReadPermit(read.principal(), keys, nowNs);
-                views.permit(caller, permit);
+                permit = new ReadPermit(caller, read.principal(), keys, nowNs);
+                views.permit(permit);
             }
         }
         if (permit != null && permit.isExpired(nowNs)) {
-            renew(permit, caller, read.account(), nowNs);
+            renew(permit, read.account(), nowNs);
         }
     }
 
-    private void renew(ReadPermit permit, Caller caller, Account account, long nowNs) {
-        long validNs = access.remainingNs(caller, permit.principal(), nowNs);
+    private void renew(ReadPermit permit, Account account, long nowNs) {
+        long validNs = access.remainingNs(permit.caller(), permit.principal(), nowNs);
         permit.renew(nowNs + Math.min(PERMIT_NS, validNs), fairShare.isHeavy(account));
     }
 
-    /** Counts the reads that the I/O threads have answered. */
-    void countAnswered() {
-        lastRenewed = null;
-        for (int i = 0; i < readers.size(); i++) {
-            readers.get(i).countAnswered(counter);
+    /** Collects the counts of the I/O threads, without waiting for any. */
+    void onTick(long nowNs) {
+        boolean takesPrefixes = nowNs - prefixesTakenNs >= PREFIX_INTERVAL_NS;
+        if (collect(false, takesPrefixes) && takesPrefixes) {
+            prefixesTakenNs = nowNs;
         }
     }
 
-    private void count(HeldRead read) {
-        Envelope request = read.open(responder);
-        Caller caller = request.caller();
-        diagnostics.onArrival(request);
-        diagnostics.counters().onRangeOnIoThread(request.type() == RequestType.TXN);
-        Account account = fairShare.onActivity(request, time.nanoTime());
-        responder.onAnswered(request, read.executionNs(), read.replyLength(), read.repliedNs());
-        if (read.permit() != lastRenewed && state.serves()) {
-            lastRenewed = read.permit();
-            renew(lastRenewed, caller, account, time.nanoTime());
+    /** Collects all counts, so that a report includes every read that a client has seen. */
+    void beforeReport() {
+        collect(true, true);
+    }
+
+    /** Returns false if a thread's prefixes were skipped. */
+    private boolean collect(boolean mayWait, boolean takesPrefixes) {
+        boolean isComplete = true;
+        for (int i = 0; i < threads.size(); i++) {
+            HitCounter counter = threads.get(i).counter;
+            counter.collect(mayWait, takeStats, onCaller);
+            isComplete &= !takesPrefixes || counter.collectPrefixes(mayWait, takePrefixes);
+        }
+        return isComplete;
+    }
+
+    /** Collects from the threads that have woken the node, because they hold many callers or single reads. */
+    void collectHalfFull() {
+        for (int i = 0; i < threads.size(); i++) {
+            HitCounter counter = threads.get(i).counter;
+            if (counter.isHalfFull()) {
+                counter.collect(false, takeStats, onCaller);
+            }
+        }
+    }
+
+    private void onCaller(CallerHits hits) {
+        Account account = fairShare.onHits(hits, time.nanoTime());
+        if (state.serves()) {
+            renew(hits.permit(), account, time.nanoTime());
         }
     }
 
     /** Wakes the I/O threads whose reads may go on. Returns how many. */
     int wakeReaders(boolean isTick) {
         int count = 0;
-        for (int i = 0; i < readers.size(); i++) {
-            count += readers.get(i).wakeIfDue(isTick) ? 1 : 0;
+        for (int i = 0; i < threads.size(); i++) {
+            count += threads.get(i).reader.wakeIfDue(isTick) ? 1 : 0;
         }
         return count;
     }

@@ -162,7 +162,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 state,
                 time);
         views = new ViewPublisher(log, state);
-        ioThreads = new IoThreadReads(readerContext(config), state, access, fairShare, responder, diagnostics, time);
+        ioThreads = new IoThreadReads(readerContext(config), state, access, fairShare, connections, diagnostics, time);
         clients.readOnIoThreads(ioThreads);
     }
 
@@ -299,7 +299,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         assert !state.isFenced() || admission.isServedDespiteCorruption(request)
                 : "a fenced member is about to serve " + request.type();
         if (request.type() == RequestType.METRICS || request.type() == RequestType.DIAGNOSTICS) {
-            ioThreads.countAnswered();
+            ioThreads.beforeReport();
         }
         return handlers.execute(request, nowNs);
     }
@@ -350,7 +350,6 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Polls clients. Under back pressure it does not: the ingress ring fills and clients wait. */
     public int poll(long nowNs) {
         fairShare.onCycle(nowNs);
-        ioThreads.countAnswered();
         if (!hasCapacity()) {
             return 0;
         }
@@ -374,6 +373,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         }
         workCount += held.doWork(nowNs) + heldChanges.doWork(nowNs) + access.doWork(nowNs) + leases.doWork(nowNs);
         workCount += fairShare.doWork(hasCapacity, nowNs);
+        ioThreads.collectHalfFull();
         ioThreads.removeOldPermits(nowNs);
         if (committedReads.wantsClosing()) {
             committedReads.onConfirmed(committedReads.closeBatch(nowNs), raft.commitIndex(), nowNs);
@@ -422,6 +422,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Times requests out. Call after {@link #serve}: after a pause, results and deadlines arrive together. */
     public int expire(long nowNs) {
         access.onTick(nowNs);
+        ioThreads.onTick(nowNs);
         longReplies.giveWay(spaceClaims, nowNs);
         return completions.expire(nowNs)
                 + reads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)

@@ -88,12 +88,17 @@ public final class Accounts {
         return account;
     }
 
-    public void add(Account account, int requestCount, long byteCount, long nodeNs) {
+    public void add(Account account, long requestCount, long byteCount, long nodeNs) {
         account.usage.add(period, requestCount, byteCount, nodeNs);
     }
 
     public void addToPrefix(DirectBuffer key, int offset, int length, int requestCount, long byteCount, long nodeNs) {
         prefixes.add(prefixes.slotOf(key, offset, length, period), requestCount, byteCount, nodeNs);
+    }
+
+    /** Adds the usage in an I/O thread's table, and empties that. */
+    public void takePrefixes(PrefixTable hits) {
+        prefixes.take(hits, period);
     }
 
     /** The time that the rows cover: between one and two periods, once the member has run that long. */

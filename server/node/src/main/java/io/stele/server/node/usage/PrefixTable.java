@@ -10,8 +10,11 @@ import org.agrona.collections.Hashing;
 /**
  * Usage by key prefix, in fixed memory and without allocation. A prefix has a few possible slots and evicts the least
  * used prefix among them, so heavy prefixes stay however many others appear.
+ *
+ * <p>Each I/O thread has one for its hits, which knows no periods and is {@linkplain Accounts#takePrefixes moved} into
+ * the member's.
  */
-final class PrefixTable {
+public final class PrefixTable {
     static final int LENGTH_MAX = 48;
 
     private static final int SEGMENTS_MAX = 2;
@@ -28,20 +31,47 @@ final class PrefixTable {
     private final long[] weights = new long[SLOTS];
 
     private long weighedPeriod;
+    private boolean hasHits;
 
-    PrefixTable() {
+    public PrefixTable() {
         Arrays.setAll(usages, slot -> new Usage());
         Arrays.fill(lengths, -1);
     }
 
-    /** The prefix is the key's first two segments, such as /registry/pods/, or the key itself if it has none. */
-    int slotOf(DirectBuffer buffer, int offset, int keyLength, long period) {
+    /** Counts one read in an I/O thread's table. */
+    public void addHit(DirectBuffer buffer, int offset, int keyLength, long byteCount, long executionNs) {
+        hasHits = true;
+        add(slotOf(buffer, offset, keyLength, 0), 1, byteCount, executionNs);
+    }
+
+    /** Adds an I/O thread's table to this period, and empties it. */
+    void take(PrefixTable hits, long period) {
+        advance(period);
+        for (int slot = 0; hits.hasHits && slot < SLOTS; slot++) {
+            int length = hits.lengths[slot];
+            if (length >= 0) {
+                Usage usage = hits.usages[slot];
+                System.arraycopy(hits.prefixes, slot * LENGTH_MAX, key, 0, length);
+                add(find(hits.hashes[slot], length), usage.requests(), usage.bytes(), usage.nodeNs());
+                hits.lengths[slot] = -1;
+                hits.weights[slot] = 0;
+            }
+        }
+        hits.hasHits = false;
+    }
+
+    private void advance(long period) {
         if (period != weighedPeriod) {
             weighedPeriod = period;
             for (int slot = 0; slot < SLOTS; slot++) {
                 weights[slot] = usages[slot].weight(period);
             }
         }
+    }
+
+    /** The prefix is the key's first two segments, such as /registry/pods/, or the key itself if it has none. */
+    int slotOf(DirectBuffer buffer, int offset, int keyLength, long period) {
+        advance(period);
         int available = Math.min(keyLength, LENGTH_MAX);
         buffer.getBytes(offset, key, 0, available);
         int length = 0;
@@ -59,7 +89,7 @@ final class PrefixTable {
     }
 
     /** Follows {@link #slotOf}. */
-    void add(int slot, int requestCount, long byteCount, long nodeNs) {
+    void add(int slot, long requestCount, long byteCount, long nodeNs) {
         usages[slot].add(weighedPeriod, requestCount, byteCount, nodeNs);
         weights[slot] += Account.cost(requestCount, byteCount, nodeNs);
     }

@@ -37,7 +37,12 @@ public final class Share {
     }
 
     public void onReply(long cost) {
-        meanReplyCost += (cost - meanReplyCost) / MEAN_WEIGHT;
+        onReplies(1, cost);
+    }
+
+    /** {@code cost} is their sum. */
+    public void onReplies(long count, long cost) {
+        meanReplyCost += (cost / count - meanReplyCost) * Math.min(count, MEAN_WEIGHT) / MEAN_WEIGHT;
         load += isActive ? cost : 0;
     }
 

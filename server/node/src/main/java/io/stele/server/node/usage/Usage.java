@@ -17,7 +17,7 @@ public final class Usage {
     /** Totals of the recent past; see {@link Accounts#windowNs}. */
     public record Row(String name, long requests, long bytes, long nodeNs) {}
 
-    void add(long currentPeriod, int requestCount, long byteCount, long tookNs) {
+    void add(long currentPeriod, long requestCount, long byteCount, long tookNs) {
         advance(currentPeriod);
         requests += requestCount;
         bytes += byteCount;
@@ -33,6 +33,18 @@ public final class Usage {
     Row row(String name, long currentPeriod) {
         advance(currentPeriod);
         return new Row(name, requests + earlierRequests, bytes + earlierBytes, nodeNs + earlierNodeNs);
+    }
+
+    long requests() {
+        return requests;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    long nodeNs() {
+        return nodeNs;
     }
 
     void clear() {

@@ -261,7 +261,7 @@ class HitReaderTest {
     }
 
     private long hits(Member member) {
-        cluster.round();
+        cluster.rounds(10); // a heartbeat interval, which has a tick
         return member.node.counters().ioThreadReadCount();
     }
 
