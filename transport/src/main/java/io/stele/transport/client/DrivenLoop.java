@@ -16,6 +16,9 @@ final class DrivenLoop {
     /** Remembers a wake-up, because a poll may consume its task after the duty cycle has already checked for work. */
     private boolean isWoken;
 
+    /** Whether the loop has work for the node that no duty cycle has seen. */
+    private boolean hasWork;
+
     private final Runnable wakeTask = this::onWake;
 
     DrivenLoop(ManualIoEventLoop loop) {
@@ -24,14 +27,32 @@ final class DrivenLoop {
 
     void poll() {
         loop.runNow(TASKS_NS_MAX);
+        hasWork = false;
     }
 
-    /** Does not wait if there was a {@link #wake} since the last call. */
+    /**
+     * Serves the sockets until there is work for the node, or for at most this long. Hits and probes do not end the
+     * wait. It does not begin if there was a {@link #wake} since the last call.
+     */
     void await(long timeoutNs) {
-        if (!isWoken) {
-            loop.run(timeoutNs, TASKS_NS_MAX);
+        long deadlineNs = System.nanoTime() + timeoutNs;
+        for (long leftNs = timeoutNs; leftNs > 0 && mayWait(); leftNs = deadlineNs - System.nanoTime()) {
+            loop.run(leftNs, TASKS_NS_MAX);
         }
         isWoken = false;
+        hasWork = false;
+    }
+
+    private boolean mayWait() {
+        return !isWoken
+                && !hasWork
+                && !loop.isShuttingDown()
+                && !Thread.currentThread().isInterrupted();
+    }
+
+    /** Ends an {@link #await}, from within the loop. */
+    void onWork() {
+        hasWork = true;
     }
 
     /** Any thread. Uses a task, because the loop's own wake-up is lost if it comes just before the wait begins. */

@@ -195,6 +195,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return isServedByPoller() ? drivenLoop : threads.group();
     }
 
+    /** What the link's own loops call when they have work for the node. */
+    Runnable nodeWakeup() {
+        return isServedByPoller() ? driver::onWork : context.wakeup;
+    }
+
     private boolean isServedByPoller() {
         return context.driven && context.loopCount <= 0;
     }
@@ -304,7 +309,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return isServedByPoller() ? count + loops[0].takeReadCount() : count;
     }
 
-    /** Driven links only: waits for network events, a {@link #wakeup} or the timeout. */
+    /** Driven links only: serves the sockets until the node has work, a {@link #wakeup} or the timeout. */
     public void await(long timeoutNs) {
         own();
         driver.await(timeoutNs);
@@ -322,7 +327,10 @@ public final class NettyClientLink implements ClientLink, LocalLink {
      * @return a task that stops watching; run it before closing the socket
      */
     public Runnable watch(DatagramChannel channel, Runnable onReadable) {
-        return SocketWatch.begin(drivenLoop, channel, onReadable);
+        return SocketWatch.begin(drivenLoop, channel, () -> {
+            driver.onWork();
+            onReadable.run();
+        });
     }
 
     @Override

@@ -83,7 +83,7 @@ final class NetworkLoop implements Runnable {
     NetworkLoop(NettyClientLink link, EventLoop eventLoop, boolean isForeign) {
         ClientLinkContext context = link.context();
         this.isForeign = isForeign;
-        nodeWakeup = isForeign ? context.localWakeup : context.wakeup;
+        nodeWakeup = isForeign ? context.localWakeup : link.nodeWakeup();
         this.link = link;
         this.eventLoop = eventLoop;
         this.handshakes = new Handshakes(context);
