@@ -21,7 +21,7 @@ import org.springframework.core.env.PropertySource;
  * it.
  */
 final class SourceView extends AbstractMap<String, Object> {
-    private static final String PROBE = "stele.probe";
+    private static final String SAMPLE = "stele.sample";
     private static final ThreadLocal<Substitute> SUBSTITUTE = new ThreadLocal<>();
 
     private final BiFunction<PropertySource<?>, String, Object> reader;
@@ -61,7 +61,7 @@ final class SourceView extends AbstractMap<String, Object> {
 
     /** Whether a source reads this view, as opposed to having copied it. */
     boolean isReadBy(PropertySource<?> wrapper) {
-        return readThrough(wrapper, new MapPropertySource(PROBE, Map.of(PROBE, "")), PROBE) != null;
+        return readThrough(wrapper, new MapPropertySource(SAMPLE, Map.of(SAMPLE, "")), SAMPLE) != null;
     }
 
     @SuppressWarnings("ReferenceEquality") // maps are equal by content

@@ -22,7 +22,7 @@ public record Caller(
         TraceParent trace) {
     public static final Caller ANONYMOUS = new Caller("", "", "", false);
 
-    /** The member's own health and metrics endpoints. No connection has this address. */
+    /** The member's own health checks and metrics pages, not a read's probe. No connection has this address. */
     public static final Caller PROBE = new Caller("", "", "probe", false);
 
     public Caller {

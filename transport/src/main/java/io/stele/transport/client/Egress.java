@@ -86,8 +86,8 @@ final class Egress {
 
     /** Appends one frame, which continues in {@code tail} unless that is null. The caller has checked the limits. */
     int append(DirectBuffer reply, int offset, int length, SharedBytes tail, UnsafeBuffer view) {
-        ReplyQueue outbox = connection.loop().outbox();
-        if (tail != null && !outbox.hasCapacity(2)) { // the current buffer may be full, and need a second one
+        ReplyQueue replyQueue = connection.loop().replyQueue();
+        if (tail != null && !replyQueue.hasCapacity(2)) { // the current buffer may be full, and need a second one
             return SendResult.BACK_PRESSURED;
         }
         int framed = FrameDescriptor.LENGTH_LENGTH + length;
@@ -97,7 +97,7 @@ final class Egress {
             int grown = BitUtil.findNextPositivePowerOfTwo(target.writerIndex() + framed);
             if (grown <= BUFFER_LENGTH_MAX) {
                 target.capacity(grown);
-            } else if (outbox.offer(connection, target, null)) {
+            } else if (replyQueue.offer(connection, target, null)) {
                 out = null; // the network thread owns it now, even if the next allocation fails
                 target = null;
             } else {
@@ -118,7 +118,7 @@ final class Egress {
         if (tail != null) {
             out = null;
             connection.loop().onShared(tail);
-            boolean isOffered = outbox.offer(connection, target, tail.retain());
+            boolean isOffered = replyQueue.offer(connection, target, tail.retain());
             assert isOffered;
         }
         countReply(reply, offset);
@@ -127,8 +127,8 @@ final class Egress {
 
     /** Hands over a frame whose values the network thread fills in. Returns false if the reply queue is full. */
     boolean appendLent(DirectBuffer reply, int length, LentValues values, UnsafeBuffer view) {
-        ReplyQueue outbox = connection.loop().outbox();
-        if (!outbox.hasCapacity(2) || (out != null && !outbox.offer(connection, out, null))) {
+        ReplyQueue replyQueue = connection.loop().replyQueue();
+        if (!replyQueue.hasCapacity(2) || (out != null && !replyQueue.offer(connection, out, null))) {
             return false;
         }
         out = null;
@@ -136,7 +136,7 @@ final class Egress {
         ByteBuf target = LentFrames.pack(reply, length, values, allocator, view);
         acceptedBytes += BUFFER_COST + framed;
         countReply(reply, 0);
-        outbox.addLent(connection, target, values);
+        replyQueue.addLent(connection, target, values);
         return true;
     }
 
@@ -158,7 +158,7 @@ final class Egress {
     boolean handOver() {
         if (out != null) {
             int length = out.readableBytes();
-            if (!connection.loop().outbox().offer(connection, out, null)) {
+            if (!connection.loop().replyQueue().offer(connection, out, null)) {
                 return false;
             }
             lastLength = Math.min(

@@ -452,7 +452,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
                 dirty.add(connection);
             }
         } else {
-            connection.loop().blockOutbox();
+            connection.loop().blockReplyQueue();
             connection.loop().wake();
         }
         return result;
@@ -531,7 +531,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         for (int i = 0; i < dirty.size(); i++) {
             Recipient connection = dirty.get(i);
             if (!connection.egress().handOver()) {
-                connection.loop().blockOutbox();
+                connection.loop().blockReplyQueue();
                 dirty.set(kept++, connection);
             }
             wake(connection.loop());
@@ -630,7 +630,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         }
         threads.close();
         for (NetworkLoop loop : loops) {
-            loop.outbox().release();
+            loop.replyQueue().release();
         }
         dirty.forEach(connection -> connection.egress().release());
         sharedPool.clear();

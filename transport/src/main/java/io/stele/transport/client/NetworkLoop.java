@@ -16,14 +16,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
 
 /**
- * One network thread of the server: its connections, their outbox, and the connections that wait for the ingress ring.
+ * One network thread of the server: its connections, their reply queue, and the connections that wait for the ingress
+ * ring.
  *
- * <p>As a task it drains the outbox and gives the {@link IoReader} a turn. The node schedules that task at most once
- * until it has run.
+ * <p>As a task it drains the reply queue and gives the {@link IoReader} a turn. The node schedules that task at most
+ * once until it has run.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 final class NetworkLoop implements Runnable {
-    private static final int OUTBOX_CAPACITY = 8 * 1024;
+    private static final int REPLY_QUEUE_CAPACITY = 8 * 1024;
     private static final long SWEEP_INTERVAL_MAX_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /**
@@ -38,7 +39,7 @@ final class NetworkLoop implements Runnable {
     private final NettyClientLink link;
     private final EventLoop eventLoop;
     private final Runnable nodeWakeup;
-    private final ReplyQueue outbox = new ReplyQueue(OUTBOX_CAPACITY);
+    private final ReplyQueue replyQueue = new ReplyQueue(REPLY_QUEUE_CAPACITY);
     private final Handshakes handshakes;
     private final boolean isForeign;
     final PartialFrames partialFrames;
@@ -49,7 +50,7 @@ final class NetworkLoop implements Runnable {
     /** Set by the side that found a queue full. The other side wakes it when there is capacity. */
     private final AtomicBoolean isIngressBlocked = new AtomicBoolean();
 
-    private final AtomicBoolean isOutboxBlocked = new AtomicBoolean();
+    private final AtomicBoolean isReplyQueueBlocked = new AtomicBoolean();
     /** Written by the network thread. */
     private final AtomicLong flushedBytes = new AtomicLong();
     /** Written by the node's thread. */
@@ -105,8 +106,8 @@ final class NetworkLoop implements Runnable {
         return eventLoop;
     }
 
-    ReplyQueue outbox() {
-        return outbox;
+    ReplyQueue replyQueue() {
+        return replyQueue;
     }
 
     Handshakes handshakes() {
@@ -152,9 +153,9 @@ final class NetworkLoop implements Runnable {
         return flushedBytes.get();
     }
 
-    /** Asks for a wake-up of the node once the outbox was drained. */
-    void blockOutbox() {
-        isOutboxBlocked.set(true);
+    /** Asks for a wake-up of the node once the reply queue was drained. */
+    void blockReplyQueue() {
+        isReplyQueueBlocked.set(true);
     }
 
     /** Lets blocked connections retry, after the node has drained the ring. */
@@ -178,7 +179,7 @@ final class NetworkLoop implements Runnable {
         boolean wasIngressBlocked = isIngressBlocked.get() && isIngressBlocked.getAndSet(false);
         boolean isDrained = false;
         try {
-            outbox.drain();
+            replyQueue.drain();
             runReader();
             isDrained = true;
         } finally {
@@ -195,7 +196,7 @@ final class NetworkLoop implements Runnable {
         }
         touched.clear();
         endPacingLater();
-        if (isOutboxBlocked.get() && isOutboxBlocked.getAndSet(false)) {
+        if (isReplyQueueBlocked.get() && isReplyQueueBlocked.getAndSet(false)) {
             nodeWakeup.run();
         }
         if (wasIngressBlocked) {
@@ -243,7 +244,7 @@ final class NetworkLoop implements Runnable {
 
     /** A scheduled task runs after the pending flushes, and after the loop has read its sockets. */
     private void endPacingLater() {
-        long drained = outbox.drainedPacedBytes();
+        long drained = replyQueue.drainedPacedBytes();
         if (drained != pacedBytesDrained && !eventLoop.isShuttingDown()) {
             pacedBytesDrained = drained;
             eventLoop.schedule(() -> endPacing(drained), 0, TimeUnit.NANOSECONDS);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class WarmUpTest {
+class ClientWarmUpTest {
     private static final LoadKeys KEYS = new LoadKeys("test/", 16, 1000, 100, 1);
     private static final Phase PUTS = new Phase(Mix.of(Operation.PUT), KEYS, 4, 0, 1, 0, false, false, 0, 1);
     private static final long STEP_MS = 20;

@@ -12,7 +12,7 @@ import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
-final class ReadBuffersTest {
+final class SocketReadAllocatorTest {
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
     private final SocketReadAllocator buffers = new SocketReadAllocator();
 

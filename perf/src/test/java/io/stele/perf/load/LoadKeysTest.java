@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class KeySpaceTest {
+class LoadKeysTest {
     private final LoadKeys keys = new LoadKeys("k/", 8, 1000, 10, 1);
 
     private String key(long number) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order of disk reads, on a disk that serves them one at a time. Time is counted in reads. */
-final class ReadQueueTest {
+final class DiskReadQueueTest {
     private static final int SHARE_MAX = PageCachePolicy.READS_MAX - DiskReadQueue.RESERVED_THREADS;
 
     private final FileStore files = new SimDisk().mount();
@@ -27,7 +27,7 @@ final class ReadQueueTest {
     private final ArrayDeque<Runnable> disk = new ArrayDeque<>();
     private int nextBlock;
 
-    ReadQueueTest() {
+    DiskReadQueueTest() {
         queue.readers(disk::add);
     }
 
