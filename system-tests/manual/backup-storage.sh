@@ -18,5 +18,5 @@ eventually "retention has deleted the old key's files" prints 'can be removed' \
     stele backup key status /etc/stele/backup.key --backup-dir /mnt/backup/stele
 run 'backup extract' 'at revision 2 '
 
-page docs/backup.md#delete-old-backup-histories
+page docs/backup.md#delete-old-series
 run 'backup prune' 'keep '

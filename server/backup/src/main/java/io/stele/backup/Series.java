@@ -13,21 +13,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A directory of snapshots and log segments that all belong to one history of one cluster.
+ * A directory of snapshots and log segments that all belong to one timeline of one cluster.
  *
  * <pre>
  *   CLUSTER-TIME-INDEX-NONCE/     named by its first writer, after the log index at which it began
  *     ....snap                    see {@link BackupFile}
  *     log-AFTER/....log           segments, in groups of a few hundred; AFTER is that of the group's first
  *     MEMBER.idle                 a {@link Point}: no entry had followed it by its time
+ *     0.idle                      the {@link Claim}
  *     MEMBER-KIND-TIME.partial    a file that is being written
  * </pre>
  *
- * <p>A leading zero in INDEX marks a fork: a series that begins a history of its own although it shares a past with
+ * <p>A leading zero in INDEX marks a fork: a series that begins a timeline of its own although it shares a past with
  * older ones. Every release accepts such a name.
  */
 public record Series(BackupStore store, String name, long clusterId, long startIndex, boolean isFork) {
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-\\d{8}T\\d{6}Z-(\\d{1,18})-[0-9a-f]{4}");
+    private static final int TIME_END = "0123456789abcdef-20260301T090000Z".length();
     private static final Pattern GROUP = Pattern.compile("log-(\\d{12}|[1-9]\\d{12,17})");
     private static final Pattern IDLE = Pattern.compile("[0-9a-f]{1,16}\\.idle");
     private static final Pattern PARTIAL = Pattern.compile("([0-9a-f]{1,16})-[a-z]+-(\\d{1,18})\\.partial");
@@ -41,6 +43,7 @@ public record Series(BackupStore store, String name, long clusterId, long startI
      * The top level of a series. Snapshots and groups are in log order.
      *
      * @param groups the index in each group's name
+     * @param idleFiles the paths of the idle marks and the claim
      * @param unknown the paths that are not part of a backup
      */
     public record Listing(
@@ -81,13 +84,18 @@ public record Series(BackupStore store, String name, long clusterId, long startI
                 : null;
     }
 
-    /** Whether a fork lies between the two, so that equal states do not make them one history. */
+    /** Whether a fork lies between the two, so that equal states do not make them one timeline. */
     public boolean isApartFrom(Series other) {
         return !name.equals(other.name) && (hasForkedFrom(other) || other.hasForkedFrom(this));
     }
 
     private boolean hasForkedFrom(Series other) {
         return isFork && other.startIndex <= startIndex && (other.isFork || other.startIndex < startIndex);
+    }
+
+    /** Whether the time in its name is earlier than in that of another series of its cluster. */
+    public boolean beganBefore(Series other) {
+        return name.substring(0, TIME_END).compareTo(other.name.substring(0, TIME_END)) < 0;
     }
 
     public Listing list() throws IOException {
@@ -147,6 +155,10 @@ public record Series(BackupStore store, String name, long clusterId, long startI
 
     public String idlePath(long memberId) {
         return name + "/" + Long.toHexString(memberId) + ".idle";
+    }
+
+    public String claimPath() {
+        return idlePath(0);
     }
 
     /** {@code kind}: lower-case letters. */

@@ -2,11 +2,11 @@ package io.stele.backup.agent;
 
 import io.stele.backup.BackupFile;
 import io.stele.backup.Point;
-import io.stele.backup.Series;
 import io.stele.backup.UnavailableException;
 import io.stele.backup.agent.BackupProblems.Activity;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the destination up to date. Each interval it looks at what is there and adds what is missing.
  *
- * <p>The leader writes, and so does the member that wrote the last segment. Any other member writes once the
+ * <p>Of the members that may write a series ({@link Ownership}), the leader does, and so does the member that wrote the last segment. Any other member writes once the
  * destination has stayed behind for two intervals. So a shared directory normally gets each entry once, and a member's
  * own directory gets all entries. Two members may write the same entries; that costs only space.
  *
@@ -26,9 +26,6 @@ public final class BackupAgent {
 
     /** In intervals: until a follower writes what is missing. */
     private static final int TAKE_OVER = 2;
-
-    /** In intervals: until a member starts its own series. */
-    private static final int NEW_SERIES = 3;
 
     /** In intervals: until a gap is accepted. Another member may still have the entries. */
     private static final int GIVE_UP = 4;
@@ -44,7 +41,9 @@ public final class BackupAgent {
     private final BackupProgress progress;
     private final NanoClock clock;
     private final long intervalNs;
+    private final Ownership ownership;
     private final SeriesChoice choice;
+    private final SeriesStart start;
     private final LogShipper log;
     private final SnapshotShipper snapshots;
     private final Verifier verifier;
@@ -55,14 +54,8 @@ public final class BackupAgent {
     private final KeyRotation rotation;
     private final Backoff newSeries;
     private final Wait behind = new Wait();
-    private short nonce;
     private SeriesTail tail;
-
-    /**
-     * A series whose first file could not be written. Its name is used again, because its remains may be undeletable.
-     */
-    private Series unstarted;
-
+    private boolean hasJustInherited;
     private Point seenTip;
     private long pollNs;
     private long nextPollNs;
@@ -74,18 +67,19 @@ public final class BackupAgent {
     private volatile boolean isFinishRequested;
     private volatile boolean isFinished;
 
-    /** {@code seed}: differs at each start. */
-    public BackupAgent(AgentContext context, BackupSource feed, NanoClock clock, long seed) {
+    /** {@code bootId}: identifies this run of the process, also to its peers. */
+    public BackupAgent(AgentContext context, BackupSource feed, NanoClock clock, long bootId) {
         this.context = context;
         this.feed = feed;
         this.clock = clock;
-        nonce = (short) Long.hashCode(seed);
         progress = feed.progress();
         intervalNs = TimeUnit.MILLISECONDS.toNanos(context.intervalMs());
         long nowNs = clock.nanoTime();
         bookmark = new Bookmark(context.bookmark());
-        choice = new SeriesChoice(context, bookmark, NEW_SERIES * intervalNs);
         log = new LogShipper(context, feed, context.memberId(), this::onSegmentPublished);
+        ownership = new Ownership(context, bookmark, log, bootId);
+        choice = new SeriesChoice(context, bookmark, ownership, clock);
+        start = new SeriesStart(context, ownership, bootId);
         snapshots = new SnapshotShipper(feed, context.memberId(), this::onSnapshotPublished);
         problems = new BackupProblems(context.store().describe(""), progress, nowNs);
         verifier = new Verifier(context, feed, problems, clock, this::onVerified);
@@ -169,8 +163,12 @@ public final class BackupAgent {
         nextPollNs = nowNs + intervalNs;
         bookmark.load();
         context.store().checkPresent();
+        String primary = rotation.primary();
         if (rotation.refresh()) {
             verifier.verifyAgain();
+        }
+        if (snapshots.isBusy() && !Objects.equals(primary, rotation.primary())) {
+            snapshots.abort(); // it could appear after the operator has been told that no file needs its key
         }
         List<SeriesTail> tails = choice.refresh();
         List<Point> tips = tails.stream().map(SeriesTail::tip).toList();
@@ -182,25 +180,37 @@ public final class BackupAgent {
     }
 
     private void onView(List<SeriesTail> tails, NodeView view) throws IOException {
+        ownership.onView(view);
         boolean needsSeries = choice.update(tails, view, pollNs);
         adopt(choice.chosen());
         if (needsSeries && !newSeries.allows(pollNs)) {
             throw new IOException("the series that this member began last does not exist, or cannot be continued");
         } else if (needsSeries) {
-            startSeries(view);
+            startSeries(tails, view);
         } else if (tail == null) {
-            nextPollNs = pollNs + Math.min(intervalNs, SEARCH_NS);
+            searchAgain();
         } else {
             publishProgress();
             boolean isWriter = view.isLeader() || tail.writerId() == context.memberId();
-            deleteOldFiles(tails, isWriter, view.timeMs());
+            // These two come first, because a full destination has no room for a claim.
+            deleteOldFiles(isWriter, view.timeMs());
             verifier.onPoll(pollNs);
+            // Two copies may inherit at the same moment. Reading the claim back stops the one that was overwritten.
+            hasJustInherited = ownership.keep(tail, view, isFinishing, pollNs) && !hasJustInherited;
+            if (hasJustInherited) {
+                nextPollNs = pollNs;
+                return;
+            }
             considerSnapshot(isWriter, view);
             extendLog(isWriter, view);
         }
     }
 
-    private void adopt(SeriesTail chosen) {
+    private void searchAgain() {
+        nextPollNs = pollNs + Math.min(intervalNs, SEARCH_NS);
+    }
+
+    private void adopt(SeriesTail chosen) throws IOException {
         if (chosen == tail) {
             return;
         }
@@ -208,7 +218,6 @@ public final class BackupAgent {
             snapshots.abort();
         }
         tail = chosen;
-        unstarted = null;
         verifier.adopt(chosen);
         seenTip = null;
         snapshotWantedFrom = -1;
@@ -216,6 +225,9 @@ public final class BackupAgent {
         progress.tipIndex = BackupProgress.UNKNOWN;
         progress.restorableRevision = 0;
         progress.snapshotTimeMs = 0;
+        if (chosen != null) {
+            start.onChosen(chosen.series);
+        }
     }
 
     private void publishProgress() {
@@ -232,27 +244,30 @@ public final class BackupAgent {
 
     /**
      * The log begins before the first snapshot if the entries there may be in no other series, or if they can show that
-     * another series is of the same history. A fork begins after all that it shares with others.
+     * another series is of the same timeline. A fork begins after all that it shares with others.
      */
-    private void startSeries(NodeView view) throws IOException {
+    private void startSeries(List<SeriesTail> tails, NodeView view) throws IOException {
         boolean mayLink = view.hasWholeLog() || view.relations().contains(Relation.SAME_ENTRY);
-        boolean isFork = choice.needsFork();
-        Point start = isFork ? view.applied() : mayLink ? view.oldest() : view.start();
-        if (unstarted == null) {
-            unstarted = Series.of(context.store(), context.clusterId(), view.timeMs(), start.index(), nonce++, isFork);
+        long forkIndex = choice.forkIndex(tails, view);
+        boolean isFork = forkIndex >= 0;
+        Point first = isFork ? view.applied() : mayLink ? view.oldest() : view.start();
+        boolean wasClaimed = start.isClaimed();
+        SeriesTail started =
+                start.advance(choice.emptySeries(), isFork ? forkIndex : first.index(), isFork, view.timeMs(), pollNs);
+        if (started == null) {
+            searchAgain();
+            nextPollNs = start.isClaimed() && !wasClaimed ? pollNs : nextPollNs;
+            return;
         }
-        Series series = unstarted;
-        SeriesTail started = new SeriesTail(series);
-        context.store().createDirectory(series.name());
+        ownership.onBeginning(started.series, first.index());
         try {
-            resumeAt(started, start);
+            resumeAt(started, first);
         } catch (IOException e) {
             log.abort();
-            context.store().delete(series.groupPath(start.index()));
-            context.store().delete(series.name());
+            context.store().delete(started.series.groupPath(first.index()));
             throw e;
         }
-        unstarted = null;
+        start.onChosen(started.series);
         choice.onStarted(started);
         newSeries.onAttempt(pollNs);
     }
@@ -271,7 +286,6 @@ public final class BackupAgent {
         if (applied.index() <= tip.index()) {
             behind.reset();
             if (applied.index() == tip.index() && view.isCaughtUp() && (isFinishing || pollNs - nextIdleMarkNs >= 0)) {
-                bookmark.beforeIdleMark(view.timeMs(), context.intervalMs());
                 log.writeIdleMark(tail.series, tip.at(view.timeMs()));
                 nextIdleMarkNs = pollNs + IDLE_MARK * intervalNs;
                 problems.onSuccess(Activity.LOG);
@@ -310,11 +324,11 @@ public final class BackupAgent {
         }
     }
 
-    private void deleteOldFiles(List<SeriesTail> tails, boolean isWriter, long nowMs) {
+    private void deleteOldFiles(boolean isWriter, long nowMs) {
         try {
             retention.deletePartials(tail, snapshots.partialPath(), nowMs);
             if (isWriter) {
-                retention.deleteExpired(tail, tails, nowMs);
+                retention.deleteExpired(tail, nowMs);
             }
             problems.onSuccess(Activity.RETENTION);
         } catch (IOException | UnavailableException e) {

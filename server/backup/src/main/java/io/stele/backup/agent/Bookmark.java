@@ -19,22 +19,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The member's own record of the series that it backs up to, and of an index up to which that series is its history.
- * It is the proof that remains when a restart and the loss of WAL have taken the digests and the entries. It lies in
- * the data directory, so it is lost or set back together with the state.
- *
- * <p>Losing it is safe: the member then starts a new series. A copy of the data directory has the same proof as the
- * original, so the line has two more fields, by which a copy knows itself and forks:
+ * The data directory's record of the series that it backs up to. It is lost, copied or set back together with the state.
+ * Losing it is safe: the member then joins the series of its peers, or starts a new one.
  *
  * <pre>
  *   SERIES INDEX PLACE UNTIL
  * </pre>
  *
- * <p>PLACE identifies where the file was written. UNTIL, in seconds, is later than every idle mark that was written
- * from this directory: a later mark with this member's ID is another process's. Releases before 0.5.0 wrote neither.
+ * <p>Up to INDEX, the series has this member's log. PLACE identifies where the file was written, so that a copy in
+ * another place inherits nothing. UNTIL, in seconds, is later than each claim of the series that this directory has
+ * seen, and than each idle mark that it has written. Releases before 0.5.0 wrote neither PLACE nor UNTIL.
  */
 public final class Bookmark {
-    /** The file in the data directory. {@code --force-new-cluster} empties it, because the history forks there. */
+    /** The file in the data directory. {@code --force-new-cluster} empties it, because a new timeline begins there. */
     public static final String NAME = "backup-series";
 
     private static final Logger LOG = LoggerFactory.getLogger(Bookmark.class);
@@ -42,9 +39,6 @@ public final class Bookmark {
 
     /** Every line has this length, so that overwriting the file needs no new space and cannot leave a rest. */
     private static final int LINE_LENGTH = 96;
-
-    /** How far UNTIL is set ahead, so that it costs one fsync in this many intervals. */
-    private static final int INTERVALS_AHEAD = 30;
 
     /** Where the line is kept. */
     public interface Storage {
@@ -96,6 +90,7 @@ public final class Bookmark {
     private long index = -1;
     private String place;
     private long untilSeconds;
+    private long loadedUntilMs;
 
     Bookmark(Storage storage) {
         this.storage = storage;
@@ -122,10 +117,11 @@ public final class Bookmark {
                 fork("the data directory has been copied or moved");
             }
         }
+        loadedUntilMs = untilMs();
         isLoaded = true;
     }
 
-    /** Whether the member's history has left that of its last series, or may have. Lasts until it has another one. */
+    /** Whether the member may have left the timeline of its last series. Lasts until it has another series. */
     boolean isForked() {
         return isForked;
     }
@@ -135,25 +131,32 @@ public final class Bookmark {
         return seriesName == null ? null : Series.parse(store, seriesName);
     }
 
-    /** Whether the time of this member's own idle mark can show that another process has written it. */
-    boolean limitsIdleMarks() {
-        return untilSeconds > 0;
+    /** 0 if it is not known. */
+    long untilMs() {
+        return TimeUnit.SECONDS.toMillis(untilSeconds);
     }
 
+    /** What {@link #untilMs} was when this process started. */
+    long loadedUntilMs() {
+        return loadedUntilMs;
+    }
+
+    /** {@code timeMs}: of the idle mark with this member's ID. */
     void checkIdleMark(long timeMs) {
-        if (timeMs > TimeUnit.SECONDS.toMillis(untilSeconds)) {
+        if (timeMs > untilMs()) {
             fork("another process with this member's ID has backed up since this data directory was last used");
         }
     }
 
-    void beforeIdleMark(long timeMs, long intervalMs) {
-        if (timeMs > TimeUnit.SECONDS.toMillis(untilSeconds) && seriesName != null && !isForked) {
-            write(seriesName, index, TimeUnit.MILLISECONDS.toSeconds(timeMs + INTERVALS_AHEAD * intervalMs) + 1, true);
+    /** Durably raises UNTIL to at least this time. */
+    void extend(long timeMs) {
+        if (seriesName != null) {
+            write(seriesName, index, TimeUnit.MILLISECONDS.toSeconds(timeMs) + 1, true);
         }
     }
 
     private void fork(String why) {
-        LOG.warn("backup: {}; this member begins a new history, unless its cluster continues {}", why, seriesName);
+        LOG.warn("backup: {}; this member begins a new timeline, unless its cluster continues {}", why, seriesName);
         isForked = true;
         seriesName = null;
         index = -1;
@@ -187,7 +190,7 @@ public final class Bookmark {
         } catch (IOException e) {
             if (!isFailing) {
                 LOG.warn(
-                        "backup: cannot write {} in the data directory: {}; a restart may begin a new history",
+                        "backup: cannot write {} in the data directory: {}; a restart may begin a new series",
                         NAME,
                         IoFailures.describe(e));
             }

@@ -50,6 +50,11 @@ final class KeyRotation {
         return !ring.ids().containsAll(before.ids());
     }
 
+    /** The ID of the key that encrypts new files, as of the last refresh; null without encryption. */
+    String primary() {
+        return ring.primary();
+    }
+
     boolean hasRetiredSnapshot(SeriesTail tail) throws IOException {
         return snapshot.isRetired(tail.snapshot());
     }

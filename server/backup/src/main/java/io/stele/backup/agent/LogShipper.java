@@ -1,6 +1,7 @@
 package io.stele.backup.agent;
 
 import io.stele.backup.BackupFile;
+import io.stele.backup.Claim;
 import io.stele.backup.Point;
 import io.stele.backup.SegmentDescriptor;
 import io.stele.backup.Series;
@@ -8,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Writes log segments and idle marks, on the backup's thread. */
+/** Writes log segments, idle marks and claims, on the backup's thread. */
 final class LogShipper {
     /** Told when a segment has been published. */
     @FunctionalInterface
@@ -45,15 +46,24 @@ final class LogShipper {
         afterIndex = before.index();
         wantedIndex = end.index();
         group = tail.groupFor(afterIndex, context.limits().groupFiles());
-        open("log", before);
+        open("log", SegmentDescriptor.encode(series.clusterId(), before));
         continueAfter(afterIndex, end);
     }
 
     /** Records that no entry had followed a point by its time. */
     void writeIdleMark(Series idle, Point point) throws IOException {
         series = idle;
-        open("idle", point);
-        file.publish(series.idlePath(memberId));
+        replace(series.idlePath(memberId), SegmentDescriptor.encode(series.clusterId(), point));
+    }
+
+    void writeClaim(Series claimed, Claim claim) throws IOException {
+        series = claimed;
+        replace(series.claimPath(), claim.encode(series.clusterId()));
+    }
+
+    private void replace(String path, byte[] content) throws IOException {
+        open("idle", content);
+        file.publish(path);
         partialTimeMs = 0;
         file = null;
     }
@@ -65,11 +75,11 @@ final class LogShipper {
         }
     }
 
-    private void open(String kind, Point first) throws IOException {
+    private void open(String kind, byte[] first) throws IOException {
         partialTimeMs = partialTimeMs == 0 ? context.wallClock().time() : partialTimeMs;
         String path = series.partialPath(memberId, kind, partialTimeMs);
         file = new PartialFile(series.store(), path, feed.progress());
-        file.append(SegmentDescriptor.encode(series.clusterId(), first));
+        file.append(first);
     }
 
     private void continueAfter(long index, Point end) throws IOException {

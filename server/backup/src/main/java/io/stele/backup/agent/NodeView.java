@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param relations one for each point that was asked about
  * @param hasPeers whether the cluster has other members
- * @param rank how many members have a lower ID
+ * @param peerBootIds of the processes with which this one has last completed a handshake, one for each such peer
  * @param isCurrent whether the member has a leader and has applied an entry of that leader's term
  * @param isCaughtUp whether it is current and has applied all that it knows to be committed
  * @param start the oldest state of which a snapshot can be taken
@@ -21,7 +21,7 @@ public record NodeView(
         List<Relation> relations,
         boolean isLeader,
         boolean hasPeers,
-        long rank,
+        List<Long> peerBootIds,
         boolean isCurrent,
         boolean isCaughtUp,
         Point applied,

@@ -1,6 +1,6 @@
 package io.stele.backup.agent;
 
-/** How the end of a series relates to this member's history. */
+/** How the end of a series relates to this member's log. */
 public enum Relation {
     /** The member had this very state. */
     SAME,

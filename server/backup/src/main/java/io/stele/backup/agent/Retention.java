@@ -1,18 +1,27 @@
 package io.stele.backup.agent;
 
+import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
+import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
+import io.stele.storage.file.UnsupportedVersionException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletes expired files, a few at a time. It deletes only what precedes a snapshot that the {@link Verifier} has read
- * back, and only of this member's own history.
+ * back, and only in the series that this member writes.
  */
 final class Retention {
+    private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
+
     /** Between two segments, so that a slow destination does not delay the next one for long. */
     private static final int DELETIONS_PER_PASS = 256;
 
@@ -23,10 +32,13 @@ final class Retention {
     private final BackupStore store;
     private final long memberId;
     private final Verifier verifier;
+
+    /** By path. A mark is only replaced by a later one, so it is read again only once this time has expired. */
+    private final Map<String, Long> idleTimesMs = new HashMap<>();
+
     private BackupFile cleanedBefore;
     private BackupFile cleanedTip;
     private boolean isUnfinished;
-    private int deletionsLeft;
 
     Retention(AgentContext context, Verifier verifier) {
         this.verifier = verifier;
@@ -45,13 +57,13 @@ final class Retention {
         }
     }
 
-    /** Trims this member's series, and deletes the others that are a part of its past once they have expired. */
-    void deleteExpired(SeriesTail own, List<SeriesTail> all, long nowMs) throws IOException {
+    /** Trims this member's series. */
+    void deleteExpired(SeriesTail own, long nowMs) throws IOException {
         List<BackupFile> snapshots = own.snapshots();
         if (snapshots.isEmpty()) {
             return;
         }
-        deletionsLeft = DELETIONS_PER_PASS;
+        deleteIdleMarks(own, nowMs);
         BackupFile oldestKept = snapshots.get(expiredCount(snapshots, nowMs));
         List<BackupFile> listed = own.listing().snapshots();
         if (listed.get(expiredCount(listed, nowMs)).index() < oldestKept.index()) {
@@ -63,12 +75,6 @@ final class Retention {
         boolean mustTrim = isUnfinished
                 || hasOlder(own, oldestKept)
                 || (isExpired(oldestKept.timeMs(), nowMs) && !isCleanedBefore(oldestKept, own));
-        List<SeriesTail> past = all.stream()
-                .filter(other -> other != own
-                        && other.isPassed()
-                        && other.tip().index() <= oldestKept.index()
-                        && isExpired(Math.max(other.tip().timeMs(), oldestKept.timeMs()), nowMs))
-                .toList();
         if (mustTrim && isVerified && (isUnfinished || hasOlder(own, verified) || !isCleanedBefore(verified, own))) {
             verifier.requireLength(verified);
             isUnfinished = true; // also if a deletion fails
@@ -78,13 +84,44 @@ final class Retention {
         }
         if (isVerified && !isOlder(verified, oldestKept)) {
             cleanedBefore = mustTrim ? oldestKept : cleanedBefore;
-            for (SeriesTail other : past) {
-                verifier.requireLength(verified);
-                deleteWhole(other);
-            }
-        } else if (mustTrim || !past.isEmpty()) {
+        } else if (mustTrim) {
             verifier.request(oldestKept);
         }
+    }
+
+    /**
+     * A member that is busy, stopped or removed does not replace its idle mark, which would need its key for ever. A
+     * mark goes once it is older than every snapshot, and another member's also once it has expired.
+     */
+    private void deleteIdleMarks(SeriesTail tail, long nowMs) throws IOException {
+        List<String> paths = tail.listing().idleFiles();
+        idleTimesMs.keySet().retainAll(paths);
+        for (String path : paths) {
+            if (path.equals(tail.series.claimPath()) || !isStale(tail, path, nowMs)) {
+                continue;
+            }
+            try {
+                idleTimesMs.put(
+                        path,
+                        SegmentReader.readPoint(store, context.clusterId(), path)
+                                .timeMs());
+            } catch (NoSuchFileException | BackupException | UnsupportedVersionException e) {
+                LOG.debug("backup: keeping an idle mark of unknown age: {}", e.getMessage());
+                idleTimesMs.put(path, nowMs);
+                continue;
+            }
+            if (isStale(tail, path, nowMs)) {
+                store.delete(path);
+            }
+        }
+    }
+
+    /** As far as the mark has been read. */
+    private boolean isStale(SeriesTail tail, String idlePath, long nowMs) {
+        Long timeMs = idleTimesMs.get(idlePath);
+        return timeMs == null
+                || timeMs < tail.listing().snapshots().get(0).timeMs()
+                || (isExpired(timeMs, nowMs) && !idlePath.equals(tail.series.idlePath(memberId)));
     }
 
     private static boolean hasOlder(SeriesTail tail, BackupFile snapshot) {
@@ -126,16 +163,14 @@ final class Retention {
                 store.delete(snapshot.path());
             }
         }
-        return deleteSegments(tail, kept.index(), segment -> isOlder(segment, tail.tipFile()));
-    }
-
-    private boolean deleteSegments(SeriesTail tail, long lastIndex, Predicate<BackupFile> mayGo) throws IOException {
+        long lastIndex = kept.index();
+        int deletionsLeft = DELETIONS_PER_PASS;
         for (long group : tail.listing().groups()) {
             if (group > lastIndex) {
                 break;
             }
             List<String> expired = tail.series.segments(group).stream()
-                    .filter(segment -> segment.index() <= lastIndex && mayGo.test(segment))
+                    .filter(segment -> segment.index() <= lastIndex && isOlder(segment, tail.tipFile()))
                     .map(BackupFile::path)
                     .toList();
             int count = Math.min(expired.size(), deletionsLeft);
@@ -149,23 +184,5 @@ final class Retention {
             store.delete(tail.series.groupPath(group));
         }
         return true;
-    }
-
-    private void deleteWhole(SeriesTail tail) throws IOException {
-        for (BackupFile snapshot : tail.listing().snapshots()) {
-            store.delete(snapshot.path());
-        }
-        if (!deleteSegments(tail, Long.MAX_VALUE, segment -> isOlder(segment, tail.tipFile()))) {
-            return;
-        }
-        for (String path : tail.listing().idleFiles()) {
-            store.delete(path);
-        }
-        for (Series.Partial partial : tail.listing().partials()) {
-            store.delete(partial.path());
-        }
-        if (deleteSegments(tail, Long.MAX_VALUE, segment -> true)) {
-            store.delete(tail.series.name());
-        }
     }
 }

@@ -5,6 +5,7 @@ import io.stele.backup.BackupStore;
 import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
 import io.stele.backup.UnavailableException;
+import io.stele.backup.agent.Ownership.Right;
 import io.stele.storage.file.UnsupportedVersionException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -12,19 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which series this member continues. The cluster ID is not enough: a cluster keeps it through
- * {@code --force-new-cluster}, and gets it again when it is bootstrapped or restored again with the same flags. A
- * member therefore continues a series only if it has itself been in the state at which that series ends: its digest
- * there shows that, or else its {@link Bookmark}.
- *
- * <p>A copy of a member has been in that state too. Once the bookmark has shown it to be a copy, it joins only a series
- * that another member has written in the current term. Otherwise it begins a fork, and from then on the two sides
- * ignore each other's series. A member whose own series is not in the destination needs the same proof to join one that
- * is apart from it, because its peers' new series are forks too.
+ * Decides which series this member continues. It must have the right to it ({@link Ownership}), and its log must fit
+ * the series' end: after {@code stele continue}, a cluster's own series can hold writes that the cluster has given up.
  */
 final class SeriesChoice {
     private static final Logger LOG = LoggerFactory.getLogger(SeriesChoice.class);
@@ -32,27 +28,32 @@ final class SeriesChoice {
     /** Polls after which a member that has a series looks at the others again. */
     private static final int POLLS_PER_SEARCH = 30;
 
+    /** In intervals: how long a member waits for the leader's series, or to catch up with one. */
+    private static final int TIMEOUT = 3;
+
+    private final AgentContext context;
     private final BackupStore store;
-    private final long clusterId;
-    private final long memberId;
     private final Bookmark bookmark;
-    private final long timeoutNs;
+    private final Ownership ownership;
+    private final NanoClock clock;
+    private final long intervalNs;
     private final Map<String, SeriesTail> known = new TreeMap<>();
+    private final List<SeriesTail> empty = new ArrayList<>();
     private final Wait wait = new Wait();
+    private List<SeriesTail> awaited = List.of();
     private SeriesTail chosen;
     private boolean isProven;
     private boolean isDenialLogged;
     private boolean isIdleMarkChecked;
     private long pollCount;
-    private long aheadIndex;
 
-    /** {@code timeoutNs}: how long to wait for the leader's series, or to catch up with one. */
-    SeriesChoice(AgentContext context, Bookmark bookmark, long timeoutNs) {
+    SeriesChoice(AgentContext context, Bookmark bookmark, Ownership ownership, NanoClock clock) {
+        this.context = context;
         this.bookmark = bookmark;
+        this.ownership = ownership;
+        this.clock = clock;
         store = context.store();
-        clusterId = context.clusterId();
-        memberId = context.memberId();
-        this.timeoutNs = timeoutNs;
+        intervalNs = TimeUnit.MILLISECONDS.toNanos(context.intervalMs());
     }
 
     /** Null if this member has no series. */
@@ -60,27 +61,33 @@ final class SeriesChoice {
         return chosen;
     }
 
-    /** Whether a digest, and not only a log entry, has shown that the series is of this member's history. */
+    /** Whether a digest, and not only a log entry, has shown that the series ends in a state that this member had. */
     boolean isProven() {
         return isProven;
     }
 
+    /** The series of this cluster that had no log at the last search, in the order of their names. */
+    List<SeriesTail> emptySeries() {
+        return empty;
+    }
+
     /** Reads the ends of the series that matter now, in the order of their names. */
     List<SeriesTail> refresh() throws IOException {
-        if (chosen != null && ++pollCount % POLLS_PER_SEARCH != 0 && hasLog(chosen)) {
+        if (chosen != null && ++pollCount % POLLS_PER_SEARCH != 0 && read(chosen) && chosen.tip() != null) {
             return List.of(chosen);
         }
         checkIdleMark();
         List<String> names = store.list("");
         known.keySet().retainAll(names);
-        Series own = chosen == null ? bookmarkedIn(names) : chosen.series;
+        empty.clear();
         List<SeriesTail> tails = new ArrayList<>();
         for (String name : names) {
             Series series = Series.parse(store, name);
-            if (series != null && series.clusterId() == clusterId && (own == null || !own.isApartFrom(series))) {
-                SeriesTail tail = tailOf(series);
-                if (hasLog(tail)) {
-                    tails.add(tail);
+            if (series != null && series.clusterId() == context.clusterId()) {
+                SeriesTail tail =
+                        known.computeIfAbsent(name, absent -> new SeriesTail(series, clock, context.wallClock()));
+                if (read(tail)) {
+                    (tail.tip() == null ? empty : tails).add(tail);
                 }
             }
         }
@@ -90,28 +97,14 @@ final class SeriesChoice {
         return tails;
     }
 
-    /** Null unless the destination has a log of the bookmark's series. */
-    private Series bookmarkedIn(List<String> names) throws IOException {
-        Series last = bookmark.series(store);
-        return last != null && names.contains(last.name()) && hasLog(tailOf(last)) ? last : null;
-    }
-
-    private SeriesTail tailOf(Series series) {
-        return known.computeIfAbsent(series.name(), absent -> new SeriesTail(series));
-    }
-
-    private boolean isApart(SeriesTail tail) {
-        Series last = bookmark.series(store);
-        return last != null && last.isApartFrom(tail.series);
-    }
-
-    /** Once, before this process writes a mark of its own. */
+    /** Releases up to 0.7.0 renew no claim, so only an idle mark shows that one has run after this image was taken. */
     private void checkIdleMark() throws IOException {
         Series last = bookmark.series(store);
-        if (!isIdleMarkChecked && last != null && bookmark.limitsIdleMarks()) {
+        if (!isIdleMarkChecked && last != null && bookmark.untilMs() > 0) {
             try {
-                bookmark.checkIdleMark(SegmentReader.readPoint(store, clusterId, last.idlePath(memberId))
-                        .timeMs());
+                bookmark.checkIdleMark(
+                        SegmentReader.readPoint(store, context.clusterId(), last.idlePath(context.memberId()))
+                                .timeMs());
             } catch (NoSuchFileException | BackupException | UnsupportedVersionException e) {
                 LOG.debug("backup: no idle mark to compare with: {}", e.getMessage());
             }
@@ -119,82 +112,89 @@ final class SeriesChoice {
         isIdleMarkChecked = true;
     }
 
-    /** Whether a new series must be a fork: also one that replaces a fork stays apart from the original. */
-    boolean needsFork() {
-        Series last = bookmark.series(store);
-        return bookmark.isForked() || (last != null && last.isFork());
-    }
-
     /** Compares the series with the node. Returns whether a new series has to be started. */
     boolean update(List<SeriesTail> tails, NodeView view, long nowNs) {
-        for (int i = 0; i < tails.size(); i++) {
-            if (view.relations().get(i) == Relation.SAME) {
-                tails.get(i).onPassed();
-            }
-        }
         if (chosen != null) {
             review(tails, view, nowNs);
+            return false; // a member that has just left its series must first list the others
         }
-        if (chosen != null) {
-            return false;
-        }
-        if (!view.isCurrent()) {
+        if (!view.isCurrent() || !tails.equals(awaited)) {
             wait.reset();
+        }
+        awaited = tails;
+        if (!view.isCurrent()) {
             return false;
         }
-        int best = -1;
-        long furthestAhead = -1;
+        int held = furthest(tails, view, Right.HELD);
+        int best = held >= 0 ? held : furthest(tails, view, Right.INHERITED);
+        if (best >= 0) {
+            choose(tails.get(best), view.relations().get(best) == Relation.SAME);
+            return false;
+        }
+        int intervals = view.isLeader() ? 0 : TIMEOUT;
         for (int i = 0; i < tails.size(); i++) {
+            Right right = ownership.rightTo(tails.get(i), false);
             Relation relation = view.relations().get(i);
-            long index = tails.get(i).tip().index();
-            if (relation == Relation.AHEAD && !isApart(tails.get(i))) {
-                furthestAhead = Math.max(furthestAhead, index);
-            } else if (isOwnPast(tails.get(i), relation, view)
-                    && (best < 0 || index > tails.get(best).tip().index())) {
+            boolean isAhead = right.allowsWriting() && relation == Relation.AHEAD;
+            if (right == Right.AWAITED || (isAhead && !view.isLeader() && (right == Right.HELD || !view.isCaughtUp()))) {
+                wait.reset();
+                return false;
+            }
+            if (isAhead) {
+                intervals = Math.max(intervals, TIMEOUT);
+            } else if (relation != Relation.DIFFERENT && view.hasPeers()) {
+                intervals = Ownership.LEASE + TIMEOUT; // a peer may inherit the series, or extend it
+            }
+        }
+        return wait.hasLasted(intervals * intervalNs, nowNs);
+    }
+
+    /** The position of the longest series with this right that the member can continue; -1 if there is none. */
+    private int furthest(List<SeriesTail> tails, NodeView view, Right right) {
+        int best = -1;
+        for (int i = 0; i < tails.size(); i++) {
+            SeriesTail tail = tails.get(i);
+            if (ownership.rightTo(tail, false) == right
+                    && fits(tail, view.relations().get(i), view)
+                    && (best < 0 || tail.tip().index() > tails.get(best).tip().index())) {
                 best = i;
             }
         }
-        if (!view.isLeader() && furthestAhead != aheadIndex) {
-            wait.reset(); // the leader is probably writing that series
-        }
-        aheadIndex = furthestAhead;
-        boolean mustWait = furthestAhead >= 0 ? !view.isLeader() || best < 0 : best < 0 && !view.isLeader();
-        // A member that was only moved sees its peers continue the series, after they have waited for the leader.
-        boolean awaitsPeers = (needsFork() || tails.stream().anyMatch(this::isApart)) && view.hasPeers() && best < 0;
-        // Two forks never merge, so the followers take turns.
-        long waitNs = awaitsPeers ? (view.isLeader() ? 2 : 3 + view.rank()) * timeoutNs : timeoutNs;
-        if ((mustWait || awaitsPeers) && !wait.hasLasted(waitNs, nowNs)) {
-            return false;
-        }
-        if (best >= 0) {
-            choose(tails.get(best), view.relations().get(best) == Relation.SAME);
-        }
-        return best < 0;
+        return best;
     }
 
-    /** One equal entry proves little: two clusters that were bootstrapped alike also have equal entries. */
-    private boolean isOwnPast(SeriesTail tail, Relation relation, NodeView view) {
+    private boolean fits(SeriesTail tail, Relation relation, NodeView view) {
         long index = tail.tip().index();
-        if (isApart(tail) && tail.listing().idleFiles().contains(tail.series.idlePath(memberId))) {
-            return false; // this member may be an older image of the one that wrote the mark
-        }
-        if (bookmark.isForked() || isApart(tail)) {
-            return relation == Relation.SAME
-                    && view.hasPeers()
-                    && tail.tip().term() == view.applied().term()
-                    && tail.writerId() != memberId;
-        }
         return switch (relation) {
-            case SAME -> true;
-            case SAME_ENTRY -> index == 0 || bookmark.names(tail.series);
-            case FORGOTTEN -> bookmark.names(tail.series) && index <= Math.max(bookmark.index(), view.installedIndex());
+            case SAME, SAME_ENTRY -> true;
+            case FORGOTTEN ->
+                index <= view.installedIndex() || (bookmark.names(tail.series) && index <= bookmark.index());
             case AHEAD, DIFFERENT -> false;
         };
     }
 
-    /** This member has started a series. */
+    /**
+     * The index in the name of a new series if it must be a fork, or else -1. A fork is apart only from the series
+     * that have a lower index in their names.
+     */
+    long forkIndex(List<SeriesTail> tails, NodeView view) {
+        Series last = bookmark.series(store);
+        boolean isFork = bookmark.isForked() || (last != null && last.isFork());
+        long index = view.applied().index();
+        for (int i = 0; i < tails.size(); i++) {
+            SeriesTail tail = tails.get(i);
+            if (view.relations().get(i) != Relation.DIFFERENT
+                    && ownership.rightTo(tail, false) == Right.NONE
+                    && ownership.showsCopy(tail, view)) {
+                isFork = true;
+                index = Math.max(index, tail.series.startIndex() + 1);
+            }
+        }
+        return isFork ? index : -1;
+    }
+
+    /** This member has written the first segment of one of the {@link #emptySeries}. */
     void onStarted(SeriesTail tail) {
-        known.put(tail.series.name(), tail);
         choose(tail, true);
     }
 
@@ -204,26 +204,30 @@ final class SeriesChoice {
     }
 
     private void review(List<SeriesTail> tails, NodeView view, long nowNs) {
+        if (!ownership.rightTo(chosen, true).allowsWriting()) {
+            leave("a process that is not known to be of this cluster has claimed it");
+            return;
+        }
         int position = tails.indexOf(chosen);
         Relation relation = view.relations().get(position);
         isProven = relation == Relation.SAME || (isProven && relation != Relation.FORGOTTEN);
         if (relation != Relation.AHEAD || !view.isLeader() || !view.isCurrent()) {
             wait.reset();
-        } else if (wait.hasLasted(timeoutNs, nowNs)) {
+        } else if (wait.hasLasted(TIMEOUT * intervalNs, nowNs)) {
             relation = Relation.DIFFERENT; // a leader has all committed entries
         }
         if (relation == Relation.DIFFERENT) {
-            leave("it continues with another history of this cluster");
+            leave("it continues with entries that this cluster does not have");
             return;
         }
         if (relation == Relation.SAME) {
             bookmark.note(chosen.series, chosen.tip().index());
         }
-        // Members that started a series each in one directory agree on the oldest.
+        // Members that have a series each in one directory agree on the oldest.
         for (int i = 0; i < position; i++) {
             SeriesTail older = tails.get(i);
             if (view.relations().get(i) == Relation.SAME
-                    && !older.series.isApartFrom(chosen.series)
+                    && ownership.rightTo(older, false) == Right.HELD
                     && older.isRestorable()
                     && older.tip().index() >= view.walAfterIndex()) {
                 choose(older, true);
@@ -235,9 +239,9 @@ final class SeriesChoice {
     private void choose(SeriesTail tail, boolean proven) {
         chosen = tail;
         isProven = proven;
-        bookmark.note(
-                tail.series,
-                tail.tip() == null ? tail.series.startIndex() : tail.tip().index());
+        if (tail.tip() != null) {
+            bookmark.note(tail.series, tail.tip().index());
+        }
         wait.reset();
         LOG.info("backup: backing up to {}", store.describe(tail.series.name()));
     }
@@ -248,10 +252,11 @@ final class SeriesChoice {
         wait.reset();
     }
 
-    private boolean hasLog(SeriesTail tail) throws IOException {
+    /** Returns false if the series is gone, or is another one that this member may not read. */
+    private boolean read(SeriesTail tail) throws IOException {
         try {
             tail.refresh();
-            return tail.tip() != null;
+            return true;
         } catch (NoSuchFileException e) {
             return false;
         } catch (UnavailableException e) {

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,7 @@ final class SeriesTail {
     private static final int DAMAGED_FILES_MAX = 16;
 
     final Series series;
+    final ClaimWatch claimWatch;
 
     private final Set<BackupFile> damaged = new HashSet<>();
     private final Set<BackupFile> damagedSnapshots = new HashSet<>();
@@ -33,7 +36,6 @@ final class SeriesTail {
     private BackupFile snapshot;
     private BackupFile tipFile;
     private Point tip;
-    private Point passedTip;
     private long tipGroup;
     private int tipGroupFiles;
     private BackupFile reached;
@@ -42,8 +44,9 @@ final class SeriesTail {
     private long scannedGroup;
     private int refreshCount;
 
-    SeriesTail(Series series) {
+    SeriesTail(Series series, NanoClock clock, EpochClock wallClock) {
         this.series = series;
+        claimWatch = new ClaimWatch(series, clock, wallClock);
     }
 
     /** Lists the series again. A last segment that is damaged is passed over, so that its entries are written again. */
@@ -64,6 +67,7 @@ final class SeriesTail {
         }
         tipFile = last;
         tip = last == null ? null : tip;
+        claimWatch.refresh(listing); // last, because a series has a claim before it has a log
     }
 
     /** If only an even earlier group continues the snapshot, the log seems broken, which costs a new snapshot. */
@@ -152,16 +156,6 @@ final class SeriesTail {
     /** The next refresh lists all segments since the snapshot. */
     void rescan() {
         refreshCount = 0;
-    }
-
-    /** This member had the very state at which the series now ends. */
-    void onPassed() {
-        passedTip = tip;
-    }
-
-    /** Whether the whole series is proven to be a part of this member's past. */
-    boolean isPassed() {
-        return tip.equals(passedTip);
     }
 
     /** Where the log ends; null if the series has no segment. */

@@ -3,6 +3,8 @@ package io.stele.backup.destination;
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
+import io.stele.backup.Claim;
+import io.stele.backup.MissingKeyException;
 import io.stele.backup.Series;
 import io.stele.backup.UnavailableException;
 import io.stele.backup.restore.Catalog;
@@ -107,7 +109,7 @@ public final class Pruning {
         }
     }
 
-    /** Deletes the series that a member began and never published a file in. No history lists those. */
+    /** Deletes the series that a member began and never published a segment in. No history lists those. */
     public void deleteAbandoned(long nowMs, Progress progress) throws IOException {
         List<Series> known = catalog.histories().stream()
                 .flatMap(history -> history.series().stream())
@@ -139,9 +141,18 @@ public final class Pruning {
                 return false;
             }
         }
+        List<Long> timesMs = new ArrayList<>();
+        listing.partials().forEach(partial -> timesMs.add(partial.timeMs()));
+        if (listing.idleFiles().contains(series.claimPath())) {
+            try {
+                timesMs.add(Claim.read(series).timeMs());
+            } catch (BackupException | MissingKeyException | NoSuchFileException e) {
+                return false; // its age is unknown
+            }
+        }
         return listing.snapshots().isEmpty()
-                && !listing.partials().isEmpty()
-                && listing.partials().stream().allMatch(partial -> nowMs - partial.timeMs() > UPLOAD_MS_MAX);
+                && !timesMs.isEmpty()
+                && timesMs.stream().allMatch(timeMs -> nowMs - timeMs > UPLOAD_MS_MAX);
     }
 
     /** The segments go last, so that the series is listed for as long as it has files. Foreign files stay. */

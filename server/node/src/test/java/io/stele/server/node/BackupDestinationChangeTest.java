@@ -26,21 +26,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Members that come to share a destination write one series of one history, whether or not they were recovered. */
+/** Members that come to share a destination write one series of one timeline, whether or not they were recovered. */
 @Tag("slow")
 final class BackupDestinationChangeTest {
     private BackupFixture backup;
     private SimCluster cluster;
 
+    /** With seed 35, two recovered members want to begin a series at the same moment. */
     static Stream<Arguments> seeds() {
-        return IntStream.range(0, 12)
+        return IntStream.concat(IntStream.range(0, Integer.getInteger("stele.backup.seeds", 11)), IntStream.of(35))
+                .distinct()
                 .boxed()
                 .flatMap(seed -> Stream.of(Arguments.of(seed, false), Arguments.of(seed, true)));
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void shouldWriteOneHistoryToEachDestination(int seed, boolean isRecovered, @TempDir Path root) throws IOException {
+    void shouldWriteOneTimelineToEachDestination(int seed, boolean isRecovered, @TempDir Path root) throws IOException {
         Random random = new Random(seed);
         backup = new BackupFixture(root);
         backup.isShared = random.nextInt(3) > 0;
@@ -66,7 +68,7 @@ final class BackupDestinationChangeTest {
     }
 
     @Test
-    void shouldKeepAnOlderImageOutOfTheSeriesThatItsOriginalHasJoined(@TempDir Path root) throws IOException {
+    void shouldLetARolledBackFollowerJoinTheSeriesOfItsPeers(@TempDir Path root) throws IOException {
         backup = new BackupFixture(root);
         growToThreeMembers(true);
         Member follower = cluster.follower();
@@ -82,7 +84,26 @@ final class BackupDestinationChangeTest {
         follower.start();
         cluster.rounds(3000);
 
-        assertEquals(2, backup.catalog().histories().size());
+        assertEquals(1, backup.history().series().size());
+        assertOneSeriesGrows();
+    }
+
+    /** The followers give up waiting for the leader together, before or while it returns. */
+    @Test
+    void shouldBeginOneSeriesWhenAllMembersBeginAtOnce(@TempDir Path root) throws IOException {
+        backup = new BackupFixture(root);
+        growToThreeMembers(true);
+        Member leader = cluster.leader();
+        for (int delay = 100; delay < 260; delay += 10) {
+            Files.move(backup.directory(), root.resolve("lost" + delay));
+            Files.createDirectory(backup.directory());
+            leader.isBackupHanging = true;
+            cluster.rounds(delay);
+            leader.isBackupHanging = false;
+            cluster.rounds(500);
+            backup.awaitBackedUp();
+            assertEquals(1, backup.history().series().size());
+        }
     }
 
     private void growToThreeMembers(boolean isRecovered) {

@@ -32,6 +32,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -55,6 +58,12 @@ final class BackupFixture {
     int recentStates = 1024;
     Consumer<Member> setUp = member -> {};
 
+    /** By member, for hosts that cannot be told from their images; null to keep them in files. */
+    Map<String, String> bookmarks;
+
+    /** The series in which the members have published or deleted a file. */
+    final Set<String> changedSeries = new TreeSet<>();
+
     private long earlierClustersMs;
 
     BackupFixture(Path root) {
@@ -63,9 +72,19 @@ final class BackupFixture {
 
     /** Bootstraps a cluster. Each one of the same size has the same cluster ID. */
     SimCluster start(int count) {
-        earlierClustersMs = nowMs() - EPOCH_MS;
+        return startAt(nowMs(), count);
+    }
+
+    /** Likewise, with the wall clock of another cluster. */
+    SimCluster startBeside(BackupFixture other, int count) {
+        return startAt(other.nowMs(), count);
+    }
+
+    private SimCluster startAt(long timeMs, int count) {
+        earlierClustersMs = timeMs - EPOCH_MS;
         cluster = null;
-        cluster = new SimCluster(count, SimPeerFaults.FAIR, 0, setUp, this::context);
+        Consumer<Member> withOwnSeeds = setUp.andThen(member -> member.seedOffset = earlierClustersMs * 1_000_003);
+        cluster = new SimCluster(count, SimPeerFaults.FAIR, 0, withOwnSeeds, this::context);
         return cluster;
     }
 
@@ -170,9 +189,25 @@ final class BackupFixture {
         return new BackupContext(
                 new BackupConfig(directory, intervalMs, snapshotIntervalMs, retentionMs, retentionCount, walBytes),
                 new FillableStore(DirectoryStore.forMember(directory, data)),
-                Bookmark.in(data),
+                bookmarks == null ? Bookmark.in(data) : new MappedBookmark(bookmarks, member),
                 this::nowMs,
                 new BackupLimits(4096, 4096, 64 * 1024, 4, recentStates, 64, 1L << 30));
+    }
+
+    private record MappedBookmark(Map<String, String> lines, String member) implements Bookmark.Storage {
+        @Override
+        public String read() {
+            return lines.get(member);
+        }
+
+        @Override
+        public void write(String line, boolean syncs) {
+            lines.put(member, line);
+        }
+    }
+
+    private void onChanged(String path) {
+        changedSeries.add(Path.of(path).getName(0).toString());
     }
 
     private final class FillableStore implements BackupStore {
@@ -217,6 +252,7 @@ final class BackupFixture {
                 @Override
                 public void publish(String file) throws IOException {
                     output.publish(file);
+                    onChanged(file);
                     if (damagesSnapshots && file.endsWith(".snap")) {
                         BackupRepairTest.damage(Path.of(real.describe(file)), false);
                     }
@@ -232,6 +268,7 @@ final class BackupFixture {
         @Override
         public void delete(String path) throws IOException {
             real.delete(path);
+            onChanged(path);
         }
 
         @Override

@@ -70,7 +70,7 @@ final class ContinuousBackupTest {
     void shouldContinueASeriesThatHasNoEntryYetAfterARestart() throws IOException {
         SimCluster cluster = backup.start(1);
         Member alone = cluster.members.get(0);
-        cluster.until("the series has begun", () -> backup.status(alone).writtenBytes() > 0);
+        cluster.until("the series has begun", () -> alone.node.backupFeed().progress().tipIndex >= 0);
         alone.isBackupHanging = true;
         backup.write("key", 5);
         cluster.rounds(500);

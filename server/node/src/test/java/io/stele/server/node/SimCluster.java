@@ -68,6 +68,9 @@ public final class SimCluster implements AutoCloseable {
         private SimClient client;
         private int incarnation;
 
+        /** Added to its seeds, so that it does not repeat the boot IDs of a member of another cluster. */
+        long seedOffset;
+
         /** The duration of an fsync. */
         public long fsyncNs;
 
@@ -166,7 +169,7 @@ public final class SimCluster implements AutoCloseable {
                     .backup(backups.apply(name))
                     .clock(() -> nowNs)
                     .cpuClock(() -> cpuNs)
-                    .seed(1000L * incarnation + name.hashCode())
+                    .seed(seedOffset + 1000L * incarnation + name.hashCode())
                     .log(log -> log.segmentLength(walSegmentBytes)
                             .headerCount(256)
                             .spareSegmentMax(1)

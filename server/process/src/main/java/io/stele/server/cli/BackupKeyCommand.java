@@ -1,7 +1,6 @@
 package io.stele.server.cli;
 
 import io.stele.backup.BackupException;
-import io.stele.backup.BackupFile;
 import io.stele.backup.IoFailures;
 import io.stele.backup.KeyRing;
 import io.stele.backup.destination.BackupStores;
@@ -117,7 +116,7 @@ final class BackupKeyCommand implements Callable<Integer> {
 
     private String remove(KeyFile keys, LongTask task) throws IOException {
         boolean isChecked = destination != null && !isForced && !id.equals(keys.primaryId());
-        BackupFile file = isChecked ? use(task).newestFileOf(id) : null;
+        KeyUse.Need file = isChecked ? use(task).newestNeedOf(id) : null;
         if (file != null) {
             throw new BackupException(
                     "key " + id + " was not removed: it is " + neededBy(file) + "; --force removes it anyway");
@@ -138,7 +137,7 @@ final class BackupKeyCommand implements Callable<Integer> {
         all.addAll(use.neededIds());
         List<String> offSite = new ArrayList<>();
         for (String each : all) {
-            BackupFile file = use.newestFileOf(each);
+            KeyUse.Need file = use.newestNeedOf(each);
             boolean canGo = file == null && ring.isRetired(each);
             task.print(each + " " + (canGo ? "can be removed: no file needs it" : stateOf(each, ring, file)));
             if (!canGo) {
@@ -150,7 +149,7 @@ final class BackupKeyCommand implements Callable<Integer> {
         return all.size() == ring.ids().size() ? 0 : Main.FAILED;
     }
 
-    private String stateOf(String key, KeyRing ring, BackupFile file) {
+    private String stateOf(String key, KeyRing ring, KeyUse.Need file) {
         if (!ring.ids().contains(key)) {
             return "is missing from " + path + ", but is " + neededBy(file);
         }
@@ -165,8 +164,8 @@ final class BackupKeyCommand implements Callable<Integer> {
                 + " of an old history";
     }
 
-    private static String neededBy(BackupFile newest) {
-        return "needed by files up to " + Times.format(newest.timeMs()) + " in series "
-                + newest.directory().split("/", -1)[0];
+    private static String neededBy(KeyUse.Need newest) {
+        String files = newest.timeMs() == 0 ? "an idle mark" : "files up to " + Times.format(newest.timeMs());
+        return "needed by " + files + " in series " + newest.series();
     }
 }

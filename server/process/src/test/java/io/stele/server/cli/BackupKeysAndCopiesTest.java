@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.backup.DirectoryStore;
 import io.stele.backup.agent.Bookmark;
 import io.stele.backup.pack.KeyFile;
+import io.stele.backup.pack.PackedStore;
 import io.stele.server.cli.BackedUpMember.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,6 +69,49 @@ final class BackupKeysAndCopiesTest {
             assertEquals(new Outcome(0, "", ""), withoutOutput(member.command("verify", "--work-dir=" + member.root)));
             assertEquals(member.revision(), member.restorableRevision());
         }
+    }
+
+    /** A member writes its mark late, or never replaces it because it is busy or stopped. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldKeepAKeyThatOnlyAnIdleMarkOrTheClaimNeeds(int position) throws IOException {
+        member.isEncrypted = true;
+        member.retentionMs = 5000;
+        backUp();
+        String old = KeyFile.read(member.keyFile).primaryId();
+        Path mark = member.files(".idle").get(position);
+        byte[] underOldKey = Files.readAllBytes(mark);
+        key("rotate");
+        member.run(20_000);
+        assertTrue(key("status").out().contains(old + " can be removed"));
+
+        Files.write(mark, underOldKey);
+        assertTrue(key("status").out().contains(old + " must stay"));
+        assertEquals(1, key("remove", old).exitCode());
+
+        member.run(5000);
+        assertTrue(key("status").out().contains(old + " can be removed"));
+    }
+
+    @Test
+    void shouldNotFinishASnapshotUnderAKeyThatWasRetiredMeanwhile() throws IOException {
+        member.isEncrypted = true;
+        member.snapshotIntervalMs = 1000;
+        backUp();
+        List<Path> before = member.files(".snap");
+        member.write(100, 4000);
+        while (member.files(".partial").stream().noneMatch(file -> file.toString().contains("-snap-"))) {
+            member.run(1);
+        }
+        key("rotate");
+        while (member.files(".snap").equals(before)) {
+            member.run(1);
+        }
+
+        String series = before.get(0).getParent().getFileName().toString();
+        assertEquals(
+                KeyFile.read(member.keyFile).primaryId(),
+                PackedStore.keyIdOf(DirectoryStore.forReading(member.directory), series));
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.stele.machine.MachineView;
 import io.stele.server.node.agent.BackgroundBudget;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.snapshot.PinnedState;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.StateView;
@@ -70,6 +71,7 @@ public final class BackupFeed implements BackupHooks, BackupSource {
     private final ReplicatedLog log;
     private final RaftStatus raft;
     private final StateView state;
+    private final PeerRegistry peers;
     private final BackgroundBudget budget;
     private final NanoClock clock;
     private final RecentStates recent;
@@ -92,12 +94,14 @@ public final class BackupFeed implements BackupHooks, BackupSource {
             NodeIdentity identity,
             ReplicatedLog log,
             StateView state,
+            PeerRegistry peers,
             BackgroundBudget budget,
             NanoClock clock) {
         this.context = context;
         this.identity = identity;
         this.log = log;
         this.state = state;
+        this.peers = peers;
         this.budget = budget;
         this.clock = clock;
         raft = log.status();
@@ -281,8 +285,9 @@ public final class BackupFeed implements BackupHooks, BackupSource {
                 raft.isLeader(),
                 machine.members().members().size() > 1,
                 machine.members().members().stream()
-                        .filter(member -> member.memberId() < identity.memberId())
-                        .count(),
+                        .map(member -> peers.bootId(member.memberId()))
+                        .filter(bootId -> bootId != 0)
+                        .toList(),
                 isCurrent,
                 isCurrent && applied.index() >= raft.commitIndex(),
                 applied,

@@ -300,6 +300,7 @@ public final class IncarnationHandshake {
             // First, so that a member that is too old for its cluster stops before it writes anything.
             log.level().adopt("the cluster", codec.clusterLevel());
             peers.onVersion(memberId, codec.version(nowNs));
+            peers.onBootId(memberId, handshake.bootId());
             recordPeer(memberId, handshake.incarnation(), handshake.bootId());
             if (codec.hasVoterCount()) {
                 configurations.put(

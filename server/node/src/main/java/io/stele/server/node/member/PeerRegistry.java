@@ -55,6 +55,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private final ForeignMembers foreign = new ForeignMembers();
     private final UnlistedMembers unlisted;
     private final Long2LongHashMap appliedIndexes = new Long2LongHashMap(-1);
+    private final Long2LongHashMap bootIds = new Long2LongHashMap(0);
     private final RequestedMoves requestedMoves = new RequestedMoves();
     private final Long2ObjectHashMap<Relation> relations = new Long2ObjectHashMap<>();
 
@@ -111,6 +112,17 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         seen = members;
         changesSeen = members.changeCount();
         return 1;
+    }
+
+    /** Of the peer's process whose handshake this process last admitted; 0 if there is none. */
+    public long bootId(long memberId) {
+        return bootIds.get(memberId);
+    }
+
+    void onBootId(long memberId, long bootId) {
+        if (bootId != 0) {
+            bootIds.put(memberId, bootId);
+        }
     }
 
     /** The other members as last seen; any thread. */

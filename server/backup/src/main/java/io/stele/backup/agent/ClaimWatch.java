@@ -1,0 +1,88 @@
+package io.stele.backup.agent;
+
+import io.stele.backup.BackupException;
+import io.stele.backup.Claim;
+import io.stele.backup.Series;
+import io.stele.storage.file.UnsupportedVersionException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The {@link Claim} of one series as it was last read, and whether its holder still renews it. */
+final class ClaimWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(ClaimWatch.class);
+
+    private final Series series;
+    private final NanoClock clock;
+    private final EpochClock wallClock;
+    private Claim claim;
+    private long firstSeenNs;
+    private boolean isUnreadable;
+    private boolean isRenewed;
+    private boolean hasLapsed;
+
+    ClaimWatch(Series series, NanoClock clock, EpochClock wallClock) {
+        this.series = series;
+        this.clock = clock;
+        this.wallClock = wallClock;
+    }
+
+    /** {@code listing}: made just before. */
+    void refresh(Series.Listing listing) throws IOException {
+        long beforeNs = clock.nanoTime();
+        long beforeMs = wallClock.time();
+        Claim found = read(listing);
+        if (found != null && !found.equals(claim)) {
+            isRenewed = claim != null && claim.bootId() == found.bootId() && found.leaseMs() > 0;
+            firstSeenNs = clock.nanoTime();
+        }
+        claim = found;
+        hasLapsed = claim == null
+                || claim.leaseMs() == 0
+                || beforeMs - claim.timeMs() >= claim.leaseMs()
+                || TimeUnit.NANOSECONDS.toMillis(beforeNs - firstSeenNs) >= claim.leaseMs();
+    }
+
+    private Claim read(Series.Listing listing) throws IOException {
+        try {
+            Claim found = Claim.read(series);
+            isUnreadable = false;
+            return found;
+        } catch (NoSuchFileException e) {
+            if (listing.idleFiles().contains(series.claimPath())) {
+                throw new IOException(series.store().describe(series.claimPath()) + " is listed but does not exist", e);
+            }
+            isUnreadable = false;
+        } catch (BackupException | UnsupportedVersionException e) {
+            if (!isUnreadable) {
+                LOG.warn("backup: cannot tell which member has claimed a series: {}", e.getMessage());
+            }
+            isUnreadable = true;
+        }
+        return null;
+    }
+
+    /** Null if the series has none, or if it {@link #isUnreadable}. */
+    Claim claim() {
+        return claim;
+    }
+
+    /** Whether the file is damaged, or needs a key or a release that this member lacks. */
+    boolean isUnreadable() {
+        return isUnreadable;
+    }
+
+    /** Whether this process has seen the holder renew the claim, so that the two have run at the same time. */
+    boolean isRenewed() {
+        return claim != null && isRenewed;
+    }
+
+    /** Whether the holder has stopped, or has not renewed the claim within its lease. */
+    boolean hasLapsed() {
+        return hasLapsed;
+    }
+}
