@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>The answer. Only bytes that were delivered can prove damage, as a {@link BackupException} further up.
  *   <li>{@link NoSuchFileException}, once a listing has confirmed that the file is absent.
- *   <li>{@link UnavailableException} for everything else, once the {@link Patience} is exhausted.
+ *   <li>{@link UnavailableException} for everything else, once the {@link RetryPolicy} gives up.
  * </ul>
  *
  * <p>A stream that breaks continues at the same position. Writes pass unchanged: no decoder sees their failures.
@@ -27,24 +27,24 @@ public final class CheckedStore implements BackupStore {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedStore.class);
 
     private final BackupStore store;
-    private final Patience patience;
+    private final RetryPolicy retryPolicy;
     private final String advice;
 
-    private CheckedStore(BackupStore store, Patience patience, String advice) {
+    private CheckedStore(BackupStore store, RetryPolicy retryPolicy, String advice) {
         this.store = store;
-        this.patience = patience;
+        this.retryPolicy = retryPolicy;
         this.advice = advice;
     }
 
     /** A member does not wait here: its agent tries again at a later interval. */
     public static BackupStore forMember(BackupStore destination) {
-        return new CheckedStore(destination, Patience.none(), "");
+        return new CheckedStore(destination, RetryPolicy.none(), "");
     }
 
-    public static BackupStore forCommand(BackupStore destination, Patience patience) {
+    public static BackupStore forCommand(BackupStore destination, RetryPolicy retryPolicy) {
         return new CheckedStore(
                 destination,
-                patience,
+                retryPolicy,
                 "; this does not mean that the backup is damaged: run the command again once the destination works");
     }
 
@@ -102,9 +102,9 @@ public final class CheckedStore implements BackupStore {
         return store.describe(path);
     }
 
-    private <T> T call(String path, Patience.Call<T> call) throws NoSuchFileException {
+    private <T> T call(String path, RetryPolicy.Call<T> call) throws NoSuchFileException {
         try {
-            return patience.call(call);
+            return retryPolicy.call(call);
         } catch (NoSuchFileException e) {
             throw e;
         } catch (IOException e) {
@@ -114,7 +114,7 @@ public final class CheckedStore implements BackupStore {
         }
     }
 
-    private <T> T callOnFile(String file, Patience.Call<T> call) throws NoSuchFileException {
+    private <T> T callOnFile(String file, RetryPolicy.Call<T> call) throws NoSuchFileException {
         return call(file, () -> {
             try {
                 return call.run();

@@ -113,7 +113,7 @@ final class BackupStorageTest {
     }
 
     @Test
-    void shouldIgnoreAnIdleMarkAndAnotherHistoryUnderARemovedKey() throws Exception {
+    void shouldIgnoreAnIdleMarkAndAnotherTimelineUnderARemovedKey() throws Exception {
         use(false, true);
         backUp("old");
         Set<String> old = files().keySet();
@@ -121,7 +121,7 @@ final class BackupStorageTest {
         stele(0, "backup", "key", "rotate", root + "/key");
         stele(0, "backup", "key", "remove", root + "/key", keyId);
         backUp("new");
-        List<String> names = historyNames();
+        List<String> names = timelineNames();
 
         assertEquals(2, names.size());
         backup(0, "verify", "--work-dir=" + root, "--history=" + names.get(1));
@@ -168,7 +168,7 @@ final class BackupStorageTest {
         assertTrue(backup(0, "verify", "--work-dir=" + root).contains("holds 1 unencrypted series"));
         backup(0, "verify", "--work-dir=" + root, "--ignore-encrypted");
 
-        String plain = "--history=" + historyNames("--ignore-encrypted").get(0);
+        String plain = "--history=" + timelineNames("--ignore-encrypted").get(0);
         backup(0, "prune", "--ignore-encrypted", plain, "--older-than=0s", "--force", "--yes");
         assertTrue(files().keySet().stream().allMatch(name -> name.contains(".encrypted/")));
         assertFalse(backup(0, "verify", "--work-dir=" + root).contains("unencrypted"));
@@ -182,7 +182,7 @@ final class BackupStorageTest {
         Set<String> first = files().keySet();
         backUp("second", "--initial-cluster-token=second");
         Map<String, byte[]> both = files();
-        List<String> names = historyNames();
+        List<String> names = timelineNames();
 
         backup(2, "prune", "--yes");
         backup(2, "prune", "--older-than=0s", "--force", "--yes");
@@ -288,7 +288,7 @@ final class BackupStorageTest {
         return Bytes.of((VALUE + i).repeat(500));
     }
 
-    private List<String> historyNames(String... more) {
+    private List<String> timelineNames(String... more) {
         return backup(0, "list", more)
                 .lines()
                 .filter(line -> line.startsWith("history "))

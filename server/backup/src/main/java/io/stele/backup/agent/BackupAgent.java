@@ -15,9 +15,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the destination up to date. Each interval it looks at what is there and adds what is missing.
  *
- * <p>Of the members that may write a series ({@link Ownership}), the leader does, and so does the member that wrote the last segment. Any other member writes once the
- * destination has stayed behind for two intervals. So a shared directory normally gets each entry once, and a member's
- * own directory gets all entries. Two members may write the same entries; that costs only space.
+ * <p>Of the members that may write a series ({@link Ownership}), the leader does, and so does the member that wrote the
+ * last segment. Any other member writes once the destination has stayed behind for two intervals. So a shared directory
+ * normally gets each entry once, and a member's own directory gets all entries. Two members may write the same entries;
+ * that costs only space.
  *
  * <p>It runs on a thread of its own, which may hang in the destination for ever. No failure here stops the member.
  */

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data directory's record of the series that it backs up to. It is lost, copied or set back together with the state.
- * Losing it is safe: the member then joins the series of its peers, or starts a new one.
+ * The data directory's record of the series that it backs up to. It is lost, copied or set back together with the
+ * state. Losing it is safe: the member then joins the series of its peers, or starts a new one.
  *
  * <pre>
  *   SERIES INDEX PLACE UNTIL

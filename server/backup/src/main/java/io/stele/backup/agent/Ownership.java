@@ -107,7 +107,8 @@ final class Ownership {
             return isOwnClaim;
         }
         Series last = bookmark.series(context.store());
-        boolean isUnknown = last == null ? !view.hasPeers() : !tail.series.beganBefore(last);
+        // An emptied member of a cluster has no bookmark, and neither has one that was upgraded from 0.3.0.
+        boolean isUnknown = last == null ? claim != null && !view.hasPeers() : !tail.series.beganBefore(last);
         return isUnknown
                 && (isOwnClaim || tail.listing().idleFiles().contains(tail.series.idlePath(context.memberId())));
     }
@@ -166,7 +167,8 @@ final class Ownership {
         long leaseMs = isStopping ? 0 : LEASE * context.intervalMs();
         log.writeClaim(
                 series,
-                new Claim(context.memberId(), bootId, serial, context.wallClock().time(), leaseMs));
+                new Claim(
+                        context.memberId(), bootId, serial, context.wallClock().time(), leaseMs));
         nextRenewalNs = nowNs + TimeUnit.MILLISECONDS.toNanos(RENEWAL * context.intervalMs());
     }
 }

@@ -136,7 +136,8 @@ final class SeriesChoice {
             Right right = ownership.rightTo(tails.get(i), false);
             Relation relation = view.relations().get(i);
             boolean isAhead = right.allowsWriting() && relation == Relation.AHEAD;
-            if (right == Right.AWAITED || (isAhead && !view.isLeader() && (right == Right.HELD || !view.isCaughtUp()))) {
+            if (right == Right.AWAITED
+                    || (isAhead && !view.isLeader() && (right == Right.HELD || !view.isCaughtUp()))) {
                 wait.reset();
                 return false;
             }

@@ -7,8 +7,8 @@ import io.stele.backup.Claim;
 import io.stele.backup.MissingKeyException;
 import io.stele.backup.Series;
 import io.stele.backup.UnavailableException;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Catalog;
-import io.stele.backup.restore.History;
 import io.stele.backup.restore.Progress;
 import io.stele.backup.restore.SeriesContent;
 import io.stele.backup.restore.Span;
@@ -42,31 +42,31 @@ public final class Pruning {
     private final SeriesContent newest;
 
     /**
-     * Plans for the series of the {@code selected} histories that were last written before {@code beforeMs}.
+     * Plans for the series of the {@code selected} timelines that were last written before {@code beforeMs}.
      *
      * @param isForced whether age alone decides
      */
-    public Pruning(Catalog catalog, List<History> selected, long beforeMs, boolean isForced) {
+    public Pruning(Catalog catalog, List<BackupTimeline> selected, long beforeMs, boolean isForced) {
         this.catalog = catalog;
-        History newestHistory = isForced
+        BackupTimeline newestTimeline = isForced
                 ? null
-                : catalog.histories().stream()
-                        .filter(history -> !history.spans().isEmpty())
-                        .max(Comparator.comparingLong(history -> restorableUntilMs(history.spans())))
+                : catalog.timelines().stream()
+                        .filter(timeline -> !timeline.spans().isEmpty())
+                        .max(Comparator.comparingLong(timeline -> restorableUntilMs(timeline.spans())))
                         .orElseThrow(() -> new BackupException(
                                 catalog.directory() + " holds nothing restorable; prune needs --history and --force"));
         newest = isForced
                 ? null
-                : newestHistory.series().stream()
+                : newestTimeline.series().stream()
                         .filter(content -> !content.spans().isEmpty())
                         .max(Comparator.comparingLong(content -> restorableUntilMs(content.spans())))
                         .orElseThrow();
-        for (History history : selected) {
-            for (SeriesContent content : history.series()) {
+        for (BackupTimeline timeline : selected) {
+            for (SeriesContent content : timeline.series()) {
                 String whyKept = null;
                 if (content == newest) {
                     whyKept = "it is the newest restorable series";
-                } else if (history == newestHistory
+                } else if (timeline == newestTimeline
                         && content.last().index() > newestSpan().last().index()) {
                     whyKept = "it continues the newest restorable series";
                 } else if (content.lastWrittenMs() >= beforeMs) {
@@ -109,10 +109,10 @@ public final class Pruning {
         }
     }
 
-    /** Deletes the series that a member began and never published a segment in. No history lists those. */
+    /** Deletes the series that a member began and never published a segment in. No timeline lists those. */
     public void deleteAbandoned(long nowMs, Progress progress) throws IOException {
-        List<Series> known = catalog.histories().stream()
-                .flatMap(history -> history.series().stream())
+        List<Series> known = catalog.timelines().stream()
+                .flatMap(timeline -> timeline.series().stream())
                 .map(SeriesContent::series)
                 .toList();
         BackupStore store = known.get(0).store();

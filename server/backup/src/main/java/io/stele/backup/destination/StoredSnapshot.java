@@ -6,7 +6,7 @@ import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
 import io.stele.backup.SegmentDescriptor;
 import io.stele.backup.Series;
-import io.stele.backup.restore.History;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Progress;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.snapshot.SnapshotReader;
@@ -24,14 +24,14 @@ import java.util.Comparator;
 public record StoredSnapshot(Series series, BackupFile file) {
     private static final int BUFFER_LENGTH = 256 * 1024;
 
-    /** The newest snapshot of a history whose revision is at most this one. */
-    public static StoredSnapshot newest(History history, long revisionMax) {
-        return history.series().stream()
+    /** The newest snapshot of a timeline whose revision is at most this one. */
+    public static StoredSnapshot newest(BackupTimeline timeline, long revisionMax) {
+        return timeline.series().stream()
                 .flatMap(
                         content -> content.snapshots().stream().map(file -> new StoredSnapshot(content.series(), file)))
                 .filter(snapshot -> snapshot.file.revision() <= revisionMax)
                 .max(Comparator.comparingLong(snapshot -> snapshot.file.index()))
-                .orElseThrow(() -> new BackupException(history.name() + " has no snapshot"
+                .orElseThrow(() -> new BackupException(timeline.name() + " has no snapshot"
                         + (revisionMax == Long.MAX_VALUE ? "" : " at or before revision " + revisionMax)));
     }
 

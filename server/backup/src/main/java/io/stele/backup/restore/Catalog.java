@@ -14,10 +14,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The histories in a backup directory. Series count as one history only if one went through the state at which
+ * The timelines in a backup directory. Series count as one timeline only if one went through the state at which
  * the other ends.
  */
-public record Catalog(String directory, List<History> histories) {
+public record Catalog(String directory, List<BackupTimeline> timelines) {
     /** {@code warnings} is told of the files that are ignored. Throws if the directory holds no backup. */
     public static Catalog read(BackupStore store, Consumer<String> warnings) throws IOException {
         return read(store, false, warnings);
@@ -36,9 +36,9 @@ public record Catalog(String directory, List<History> histories) {
         return new Catalog(
                 store.describe(""),
                 groups.stream()
-                        .map(group -> new History(group, reading))
+                        .map(group -> new BackupTimeline(group, reading))
                         .sorted(Comparator.comparingLong(
-                                history -> history.last().timeMs()))
+                                timeline -> timeline.last().timeMs()))
                         .toList());
     }
 
@@ -71,18 +71,20 @@ public record Catalog(String directory, List<History> histories) {
         return contents;
     }
 
-    /** The history with a state. If none has recorded a digest there, the one that may have it. */
-    public History holding(StateName state) throws IOException {
-        List<History> candidates = new ArrayList<>();
-        for (History history : histories) {
-            Lineage.Verdict verdict =
-                    history.clusterId() == state.clusterId() ? Lineage.Verdict.UNKNOWN : Lineage.Verdict.DIFFERENT;
-            for (int i = 0; i < history.series().size() && verdict == Lineage.Verdict.UNKNOWN; i++) {
-                verdict = Lineage.compare(history.series().get(i), state.index(), state.digest(), history.reading());
+    /** The timeline with a state. If none has recorded a digest there, the one that may have it. */
+    public BackupTimeline holding(StateName state) throws IOException {
+        List<BackupTimeline> candidates = new ArrayList<>();
+        for (BackupTimeline timeline : timelines) {
+            SeriesComparison.Verdict verdict = timeline.clusterId() == state.clusterId()
+                    ? SeriesComparison.Verdict.UNKNOWN
+                    : SeriesComparison.Verdict.DIFFERENT;
+            for (int i = 0; i < timeline.series().size() && verdict == SeriesComparison.Verdict.UNKNOWN; i++) {
+                verdict = SeriesComparison.compare(
+                        timeline.series().get(i), state.index(), state.digest(), timeline.reading());
             }
-            boolean isRestorable = history.spans().stream().anyMatch(span -> span.holds(state.index()));
-            if (isRestorable && verdict != Lineage.Verdict.DIFFERENT) {
-                candidates.add(verdict == Lineage.Verdict.SAME ? 0 : candidates.size(), history);
+            boolean isRestorable = timeline.spans().stream().anyMatch(span -> span.holds(state.index()));
+            if (isRestorable && verdict != SeriesComparison.Verdict.DIFFERENT) {
+                candidates.add(verdict == SeriesComparison.Verdict.SAME ? 0 : candidates.size(), timeline);
             }
         }
         if (candidates.isEmpty()) {
@@ -93,32 +95,32 @@ public record Catalog(String directory, List<History> histories) {
         return candidates.get(0);
     }
 
-    /** The history with a series whose name begins with {@code name}; if that is null, the only history. */
-    public History select(String name) {
-        List<History> matches = histories.stream()
-                .filter(history -> name == null
-                        || Long.toHexString(history.clusterId()).equals(name)
-                        || history.series().stream()
+    /** The timeline with a series whose name begins with {@code name}; if that is null, the only timeline. */
+    public BackupTimeline select(String name) {
+        List<BackupTimeline> matches = timelines.stream()
+                .filter(timeline -> name == null
+                        || Long.toHexString(timeline.clusterId()).equals(name)
+                        || timeline.series().stream()
                                 .anyMatch(content -> content.series().name().startsWith(name)))
                 .toList();
         if (matches.size() == 1) {
             return matches.get(0);
         }
         throw new BackupException(directory
-                + (matches.isEmpty() ? " holds no history '" + name + "'" : " holds " + histories.size() + " histories")
+                + (matches.isEmpty() ? " holds no history '" + name + "'" : " holds " + timelines.size() + " histories")
                 + "; choose one with --history: " + choices());
     }
 
     private String choices() {
-        return histories.stream()
-                .map(history -> history.name() + " (" + history.summary() + ")")
+        return timelines.stream()
+                .map(timeline -> timeline.name() + " (" + timeline.summary() + ")")
                 .collect(Collectors.joining("; "));
     }
 
-    /** The highest revision of any history. */
+    /** The highest revision of any timeline. */
     public long revisionMax() {
-        return histories.stream()
-                .flatMap(history -> history.series().stream())
+        return timelines.stream()
+                .flatMap(timeline -> timeline.series().stream())
                 .mapToLong(content -> content.last().revision())
                 .max()
                 .orElseThrow();
@@ -132,7 +134,7 @@ public record Catalog(String directory, List<History> histories) {
             }
             for (SeriesContent longer : group) {
                 if (longer.series().clusterId() == content.series().clusterId()
-                        && Lineage.compare(longer, content, reading) == Lineage.Verdict.SAME) {
+                        && SeriesComparison.compare(longer, content, reading) == SeriesComparison.Verdict.SAME) {
                     return group;
                 }
             }

@@ -6,7 +6,7 @@ import io.stele.machine.record.RevisionView;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** Finds the revisions that deleted keys under a prefix, by replaying the part of a history between two times. */
+/** Finds the revisions that deleted keys under a prefix, by replaying the part of a timeline between two times. */
 public final class Deletions {
     /** {@code firstKey}: the first key under the prefix that the revision deleted. */
     @SuppressWarnings("ArrayRecordComponent") // only printed
@@ -28,31 +28,31 @@ public final class Deletions {
     }
 
     /** {@code run} loads a replay into an empty store, which it then discards. */
-    public void search(History history, Progress progress, Consumer<Replay> run) throws IOException {
-        Target searched = searchAfter(-1, history, progress, run);
+    public void search(BackupTimeline timeline, Progress progress, Consumer<Replay> run) throws IOException {
+        Target searched = searchAfter(-1, timeline, progress, run);
         while (searched != null) {
-            searched = searchAfter(searched.index(), searched.history(), progress, run);
+            searched = searchAfter(searched.index(), searched.timeline(), progress, run);
         }
     }
 
     /** Searches the next span that reaches beyond this log index. Returns where it ended, or null if there is none. */
-    private Target searchAfter(long searchedIndex, History history, Progress progress, Consumer<Replay> run)
+    private Target searchAfter(long searchedIndex, BackupTimeline timeline, Progress progress, Consumer<Replay> run)
             throws IOException {
-        return Fallback.run(history, listed -> nextTarget(listed, searchedIndex), target -> {
+        return Fallback.run(timeline, listed -> nextTarget(listed, searchedIndex), target -> {
             Replay replay = new Replay(target, progress);
             run.accept(replay.listener(new Tally(replay)));
         });
     }
 
-    private Target nextTarget(History history, long searchedIndex) throws IOException {
-        for (Span span : history.spans()) {
+    private Target nextTarget(BackupTimeline timeline, long searchedIndex) throws IOException {
+        for (Span span : timeline.spans()) {
             boolean isOutside = span.first().timeMs() > toMs
                     || span.endTimeMs() < fromMs
                     || span.last().index() <= searchedIndex;
-            long endIndex = isOutside ? -1 : Target.indexAt(history, span, toMs);
+            long endIndex = isOutside ? -1 : Target.indexAt(timeline, span, toMs);
             if (endIndex > searchedIndex) {
                 BackupFile snapshot = Target.newest(span, each -> each.timeMs() < fromMs);
-                return new Target(history, snapshot, endIndex, Target.ANY);
+                return new Target(timeline, snapshot, endIndex, Target.ANY);
             }
         }
         return null;

@@ -16,7 +16,7 @@ public final class Fallback {
     @FunctionalInterface
     public interface Plan {
         /** Null if there is nothing to do. */
-        Target target(History history) throws IOException;
+        Target target(BackupTimeline timeline) throws IOException;
     }
 
     /** Replays into an empty store, and leaves nothing behind if that fails. */
@@ -28,7 +28,7 @@ public final class Fallback {
     private Fallback() {}
 
     /** Returns the target that was reached; null if the plan had none. */
-    public static Target run(History listed, Plan plan, Attempt attempt) throws IOException {
+    public static Target run(BackupTimeline listed, Plan plan, Attempt attempt) throws IOException {
         try {
             return repeat(listed, plan, attempt);
         } catch (BackupException e) {
@@ -36,23 +36,23 @@ public final class Fallback {
         }
     }
 
-    private static Target repeat(History listed, Plan firstPlan, Attempt attempt) throws IOException {
-        History history = listed;
+    private static Target repeat(BackupTimeline listed, Plan firstPlan, Attempt attempt) throws IOException {
+        BackupTimeline timeline = listed;
         Plan plan = firstPlan;
         UnusableFileException failure = null;
         Target failed = null;
         for (int count = 0; count < ATTEMPTS_MAX; count++) {
             Target target = null;
             try {
-                target = plan(plan, history, failure);
+                target = plan(plan, timeline, failure);
                 if (target == null) {
                     return null;
                 }
                 if (failed != null) {
                     requireOtherFiles(failed, failure, target);
-                    history.reading()
+                    timeline.reading()
                             .warn(failure.getMessage() + "; trying again from "
-                                    + history.reading().describe(target.snapshot()));
+                                    + timeline.reading().describe(target.snapshot()));
                 }
                 attempt.run(target);
                 return target;
@@ -66,22 +66,22 @@ public final class Fallback {
                 if (target == null || e.file() == null) {
                     throw e;
                 }
-                history.reading().onUnavailable(e);
+                timeline.reading().onUnavailable(e);
                 plan = target::in; // without that file, a time might be taken for an earlier state
                 failure = new UnusableFileException(e.file(), e.problem(), null);
                 failed = target;
             }
             if (failure.file().isSnapshot() || failure.getCause() == null) {
-                history.reading().setAside(failure.file(), failure.getMessage());
+                timeline.reading().setAside(failure.file(), failure.getMessage());
             }
-            history = history.relisted();
+            timeline = timeline.relisted();
         }
         throw failure;
     }
 
-    private static Target plan(Plan plan, History history, UnusableFileException failure) throws IOException {
+    private static Target plan(Plan plan, BackupTimeline timeline, UnusableFileException failure) throws IOException {
         try {
-            return plan.target(history);
+            return plan.target(timeline);
         } catch (UnusableFileException e) {
             throw e;
         } catch (BackupException e) {
@@ -94,12 +94,12 @@ public final class Fallback {
     /** The cursor has already tried every copy of a segment that it could not read. */
     private static void requireOtherFiles(Target failed, UnusableFileException failure, Target next)
             throws IOException {
-        History history = next.history();
+        BackupTimeline timeline = next.timeline();
         boolean hasOtherCopy = false;
-        if (history.reading().problemOf(failure.file()) != null) {
+        if (timeline.reading().problemOf(failure.file()) != null) {
             for (BackupFile segment :
-                    LogCursor.segmentsAfter(history.series(), failure.file().afterIndex())) {
-                hasOtherCopy |= history.reading().problemOf(segment) == null;
+                    LogCursor.segmentsAfter(timeline.series(), failure.file().afterIndex())) {
+                hasOtherCopy |= timeline.reading().problemOf(segment) == null;
             }
         }
         if (next.snapshot().equals(failed.snapshot()) && !hasOtherCopy) {

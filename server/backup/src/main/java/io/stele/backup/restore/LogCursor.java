@@ -20,7 +20,7 @@ final class LogCursor implements AutoCloseable {
     private long index;
     private SegmentReader reader;
 
-    /** {@code series}: of one history. */
+    /** {@code series}: of one timeline. */
     LogCursor(List<SeriesContent> series, Reading reading, long afterIndex) {
         this.series = series;
         this.reading = reading;

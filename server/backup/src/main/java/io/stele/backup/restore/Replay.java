@@ -28,7 +28,7 @@ public final class Replay implements RestoreSource {
     private static final int ENTRIES_PER_REPORT = 256;
 
     private final Target target;
-    private final History history;
+    private final BackupTimeline timeline;
     private final Reading reading;
     private final Progress progress;
     private MachineLimits limits = new MachineLimits();
@@ -43,8 +43,8 @@ public final class Replay implements RestoreSource {
     public Replay(Target target, Progress progress) {
         this.target = target;
         this.progress = progress;
-        history = target.history();
-        reading = history.reading();
+        timeline = target.timeline();
+        reading = timeline.reading();
     }
 
     /** Sets the limits that the members ran with, if they are not those of a release. */
@@ -72,7 +72,7 @@ public final class Replay implements RestoreSource {
     /** Names the state and not the files, so that members may be restored from different directories. */
     @Override
     public String fingerprint() {
-        return "backup/" + history.clusterId() + "/" + result.index + "/" + result.term + "/" + result.digest;
+        return "backup/" + timeline.clusterId() + "/" + result.index + "/" + result.term + "/" + result.digest;
     }
 
     @Override
@@ -92,7 +92,7 @@ public final class Replay implements RestoreSource {
         String description = reading.describe(file);
         try (InputStream in = reading.store.read(file.path(), 0);
                 SnapshotReader reader = SnapshotReader.stream(description, in)) {
-            SegmentDescriptor.requireCluster(reader.header().clusterId(), history.clusterId(), description);
+            SegmentDescriptor.requireCluster(reader.header().clusterId(), timeline.clusterId(), description);
             long total = reader.header().entryCount();
             new SteleSnapshotSource(reader).load(store, done -> progress.report("loading the snapshot", done, total));
         } catch (SnapshotException | BackupException | IOException e) {
@@ -112,7 +112,7 @@ public final class Replay implements RestoreSource {
 
     private void applyLog(PageStore store) throws IOException {
         long from = machine.appliedIndex();
-        try (LogCursor cursor = history.logAfter(from)) {
+        try (LogCursor cursor = timeline.logAfter(from)) {
             while (machine.appliedIndex() < target.index()) {
                 SegmentReader entry = next(cursor);
                 if (machine.revision() == target.revision() && takesRevision(entry)) {

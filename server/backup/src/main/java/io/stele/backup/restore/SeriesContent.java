@@ -53,7 +53,7 @@ public final class SeriesContent {
 
     /** What can be restored from this series alone, in log order. */
     public List<Span> spans() {
-        return new History(List.of(this), reading).spans();
+        return new BackupTimeline(List.of(this), reading).spans();
     }
 
     /** The file that reaches furthest; null if there is none. */

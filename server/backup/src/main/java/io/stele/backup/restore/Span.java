@@ -4,7 +4,7 @@ import io.stele.backup.BackupFile;
 import java.util.List;
 
 /**
- * Snapshots of one history and the unbroken log from the first of them. Every state in between can be restored.
+ * Snapshots of one timeline and the unbroken log from the first of them. Every state in between can be restored.
  *
  * @param snapshots in log order; at least one
  * @param last the file that reaches furthest

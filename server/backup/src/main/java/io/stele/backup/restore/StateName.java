@@ -4,7 +4,7 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Names one state of one history in every directory that holds it, whatever the series are called there. */
+/** Names one state of one timeline in every directory that holds it, whatever the series are called there. */
 public record StateName(long clusterId, long index, long digest) {
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{16})-(\\d{1,18})-([0-9a-f]{16})");
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Proves that a history can be restored: reads every file, and replays from each snapshot to the next. */
+/** Proves that a timeline can be restored: reads every file, and replays from each snapshot to the next. */
 public final class Verification {
     private static final int ATTEMPTS_MAX = 20;
 
@@ -29,34 +29,34 @@ public final class Verification {
     }
 
     /** One line for each gap and each bad file; none if all is well. Files that expire meanwhile are no problem. */
-    public List<String> problemsOf(History listed) throws IOException {
-        History history = listed;
+    public List<String> problemsOf(BackupTimeline listed) throws IOException {
+        BackupTimeline timeline = listed;
         for (int count = 0; count < ATTEMPTS_MAX; count++) {
-            if (check(history)) {
+            if (check(timeline)) {
                 return List.copyOf(problems);
             }
-            history = history.relisted();
+            timeline = timeline.relisted();
         }
-        return List.of("the snapshots of " + history.name() + " expire faster than they can be verified");
+        return List.of("the snapshots of " + timeline.name() + " expire faster than they can be verified");
     }
 
     /** Returns false if nothing was left to replay. */
-    private boolean check(History history) throws IOException {
+    private boolean check(BackupTimeline timeline) throws IOException {
         problems.clear();
         damaged.clear();
-        if (history.spans().isEmpty()) {
-            problems.add(history.name() + " has no snapshot, so nothing can be restored");
+        if (timeline.spans().isEmpty()) {
+            problems.add(timeline.name() + " has no snapshot, so nothing can be restored");
         }
-        history.gaps().forEach(gap -> problems.add("gap: " + gap.describe()));
-        for (SeriesContent content : history.series()) {
+        timeline.gaps().forEach(gap -> problems.add("gap: " + gap.describe()));
+        for (SeriesContent content : timeline.series()) {
             readSegments(content);
         }
-        boolean isChecked = history.spans().isEmpty();
-        for (Span span : history.spans()) {
+        boolean isChecked = timeline.spans().isEmpty();
+        for (Span span : timeline.spans()) {
             List<BackupFile> snapshots = span.snapshots();
             for (int i = 0; i < snapshots.size(); i++) {
                 isChecked |= replay(
-                        history, snapshots.get(i), i + 1 < snapshots.size() ? snapshots.get(i + 1) : span.last());
+                        timeline, snapshots.get(i), i + 1 < snapshots.size() ? snapshots.get(i + 1) : span.last());
             }
         }
         return isChecked;
@@ -99,15 +99,16 @@ public final class Verification {
     }
 
     /** Returns false if the snapshot has expired. */
-    private boolean replay(History history, BackupFile snapshot, BackupFile end) throws IOException {
-        Replay replay = new Replay(new Target(history, snapshot, end.index(), Target.ANY), progress);
+    private boolean replay(BackupTimeline timeline, BackupFile snapshot, BackupFile end) throws IOException {
+        Replay replay = new Replay(new Target(timeline, snapshot, end.index(), Target.ANY), progress);
         try {
             run.accept(replay);
             if (replay.result().digest() != end.digest() || replay.result().revision() != end.revision()) {
-                problems.add(history.reading().describe(end) + " differs from the state that the log before it yields");
+                problems.add(
+                        timeline.reading().describe(end) + " differs from the state that the log before it yields");
             }
         } catch (BackupException e) {
-            if (isGone(history, snapshot)) {
+            if (isGone(timeline, snapshot)) {
                 return false;
             }
             if (!(e instanceof UnusableFileException unusable && damaged.contains(unusable.file()))) {
@@ -117,9 +118,9 @@ public final class Verification {
         return true;
     }
 
-    private static boolean isGone(History history, BackupFile snapshot) throws IOException {
+    private static boolean isGone(BackupTimeline timeline, BackupFile snapshot) throws IOException {
         try {
-            return !history.reading().store.list(snapshot.directory()).contains(snapshot.name());
+            return !timeline.reading().store.list(snapshot.directory()).contains(snapshot.name());
         } catch (NoSuchFileException e) {
             return true;
         }

@@ -1,7 +1,7 @@
 package io.stele.backup.s3;
 
 import io.stele.backup.BackupStore;
-import io.stele.backup.Patience;
+import io.stele.backup.RetryPolicy;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -104,7 +104,7 @@ final class Upload implements BackupStore.Output {
         await(sending, Long.MAX_VALUE);
         byte[] part = buffer;
         int count = bufferedBytes;
-        sending = start(() -> new Patience(PART_RETRY_MS_MAX, SystemNanoClock.INSTANCE, this::pause).call(() -> {
+        sending = start(() -> new RetryPolicy(PART_RETRY_MS_MAX, SystemNanoClock.INSTANCE, this::pause).call(() -> {
             multipart.upload(part, count);
             return null;
         }));

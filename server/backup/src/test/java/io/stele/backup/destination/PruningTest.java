@@ -53,7 +53,7 @@ final class PruningTest {
 
     private List<String> deleted(long beforeMs, boolean isForced) throws IOException {
         Catalog catalog = Catalog.read(store(), warning -> {});
-        return new Pruning(catalog, catalog.histories(), beforeMs, isForced)
+        return new Pruning(catalog, catalog.timelines(), beforeMs, isForced)
                 .steps().stream()
                         .filter(step -> step.whyKept() == null)
                         .map(step -> step.content().series().name())

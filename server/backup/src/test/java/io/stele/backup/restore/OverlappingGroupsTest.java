@@ -37,7 +37,7 @@ final class OverlappingGroupsTest {
         segment(series, 297, 297, 306);
         write(BackupFile.snapshot(series.name(), point(285), MEMBER, 0));
 
-        assertEquals(List.of(next), LogCursor.segmentsAfter(history().series(), 317));
+        assertEquals(List.of(next), LogCursor.segmentsAfter(timeline().series(), 317));
         assertEquals(List.of(next), new SegmentIndex(series, series.list().groups()).after(317));
     }
 
@@ -49,8 +49,8 @@ final class OverlappingGroupsTest {
         segment(series, 297, 297, 420);
         write(BackupFile.snapshot(series.name(), point(285), MEMBER, 0));
 
-        assertEquals(List.of(), history().gaps());
-        assertEquals(450, Target.latest(history()).index());
+        assertEquals(List.of(), timeline().gaps());
+        assertEquals(450, Target.latest(timeline()).index());
     }
 
     @Test
@@ -88,9 +88,9 @@ final class OverlappingGroupsTest {
                 .count();
     }
 
-    private History history() throws IOException {
+    private BackupTimeline timeline() throws IOException {
         return Catalog.read(DirectoryStore.forReading(root), warning -> {})
-                .histories()
+                .timelines()
                 .get(0);
     }
 

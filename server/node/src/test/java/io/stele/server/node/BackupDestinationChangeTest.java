@@ -6,7 +6,7 @@ import static io.stele.server.node.BackupFixture.verify;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stele.backup.agent.Bookmark;
-import io.stele.backup.restore.History;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Target;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.codec.MemberOperation;
@@ -59,11 +59,11 @@ final class BackupDestinationChangeTest {
             }
             cluster.rounds(3000); // until every member has looked for older series
             assertOneSeriesGrows();
-            History history = backup.history();
-            assertEquals(List.of(), verify(history));
+            BackupTimeline timeline = backup.timeline();
+            assertEquals(List.of(), verify(timeline));
             assertEquals(
                     cluster.leader().machine().digestLow(),
-                    restore(Target.latest(history)).digest());
+                    restore(Target.latest(timeline)).digest());
         }
     }
 
@@ -77,14 +77,14 @@ final class BackupDestinationChangeTest {
         Files.move(backup.directory(), root.resolve("former"));
         Files.createDirectory(backup.directory());
         cluster.rounds(3000);
-        assertEquals(1, backup.catalog().histories().size());
+        assertEquals(1, backup.catalog().timelines().size());
 
         follower.stop();
         Files.write(bookmark, image);
         follower.start();
         cluster.rounds(3000);
 
-        assertEquals(1, backup.history().series().size());
+        assertEquals(1, backup.timeline().series().size());
         assertOneSeriesGrows();
     }
 
@@ -102,7 +102,7 @@ final class BackupDestinationChangeTest {
             leader.isBackupHanging = false;
             cluster.rounds(500);
             backup.awaitBackedUp();
-            assertEquals(1, backup.history().series().size());
+            assertEquals(1, backup.timeline().series().size());
         }
     }
 

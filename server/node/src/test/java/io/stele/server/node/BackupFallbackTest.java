@@ -11,10 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.BackupException;
 import io.stele.backup.DirectoryStore;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Catalog;
 import io.stele.backup.restore.Deletions;
 import io.stele.backup.restore.Fallback;
-import io.stele.backup.restore.History;
 import io.stele.backup.restore.Progress;
 import io.stele.backup.restore.Replay;
 import io.stele.backup.restore.StateName;
@@ -95,9 +95,9 @@ final class BackupFallbackTest {
         assertEquals(31, backup.restoreWithFallback(Target::latest).revision());
         assertEquals(
                 16,
-                backup.restoreWithFallback(history -> Target.atTime(history, times.get(2)))
+                backup.restoreWithFallback(timeline -> Target.atTime(timeline, times.get(2)))
                         .revision());
-        assertEquals(isDeleted, verify(backup.history()).isEmpty());
+        assertEquals(isDeleted, verify(backup.timeline()).isEmpty());
     }
 
     @Test
@@ -112,10 +112,11 @@ final class BackupFallbackTest {
 
         assertEquals(
                 index,
-                backup.restoreWithFallback(history -> Target.atIndex(history, index))
+                backup.restoreWithFallback(timeline -> Target.atIndex(timeline, index))
                         .index());
         assertThrows(
-                BackupException.class, () -> backup.restoreWithFallback(history -> Target.atIndex(history, index + 1)));
+                BackupException.class,
+                () -> backup.restoreWithFallback(timeline -> Target.atIndex(timeline, index + 1)));
         Files.delete(file);
         long end = Long.parseLong(refusal().replaceAll(".*--to-index (\\d+).*", "$1"));
         assertEquals(Long.parseLong(file.getFileName().toString().split("-", -1)[0]), end);
@@ -138,10 +139,10 @@ final class BackupFallbackTest {
             }
         }
 
-        History history = backup.history();
-        assertEquals(List.of(), verify(history));
-        assertEquals(hasNewSnapshot ? 21 : 11, restore(Target.latest(history)).revision());
-        assertEquals(!hasNewSnapshot, history.shortfall().orElse("").contains("had reached revision 21"));
+        BackupTimeline timeline = backup.timeline();
+        assertEquals(List.of(), verify(timeline));
+        assertEquals(hasNewSnapshot ? 21 : 11, restore(Target.latest(timeline)).revision());
+        assertEquals(!hasNewSnapshot, timeline.shortfall().orElse("").contains("had reached revision 21"));
     }
 
     @Test
@@ -151,7 +152,7 @@ final class BackupFallbackTest {
         backup.start(1);
         backup.write("key", 30);
         backup.cluster.rounds(300);
-        List<History> stale = List.of(backup.history(), backup.history(), backup.history());
+        List<BackupTimeline> stale = List.of(backup.timeline(), backup.timeline(), backup.timeline());
         Path snapshot = files(backup.directory(), ".snap").get(0);
         backup.write("later", 30);
         backup.cluster.rounds(300);
@@ -172,18 +173,18 @@ final class BackupFallbackTest {
     }
 
     @Test
-    void shouldFindAStateInEachMembersDirectoryAmongOtherHistories() throws IOException {
+    void shouldFindAStateInEachMembersDirectoryAmongOtherTimelines() throws IOException {
         backup.isShared = false;
         List<Replay.Result> states = new ArrayList<>();
         for (String prefix : List.of("first", "second")) {
             backup.start(3);
             backup.write(prefix, 20);
             backup.awaitBackedUp();
-            List<History> histories = catalogOf("m1").histories();
-            states.add(restore(Target.atRevision(histories.get(histories.size() - 1), 10)));
+            List<BackupTimeline> timelines = catalogOf("m1").timelines();
+            states.add(restore(Target.atRevision(timelines.get(timelines.size() - 1), 10)));
         }
         Catalog other = catalogOf("m2");
-        long clusterId = other.histories().get(0).clusterId();
+        long clusterId = other.timelines().get(0).clusterId();
 
         for (Replay.Result state : states) {
             StateName name = StateName.parse(new StateName(clusterId, state.index(), state.digest()).toString());

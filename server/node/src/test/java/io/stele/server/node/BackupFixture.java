@@ -6,9 +6,9 @@ import io.stele.backup.BackupStore;
 import io.stele.backup.DirectoryStore;
 import io.stele.backup.agent.BackupLimits;
 import io.stele.backup.agent.Bookmark;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Catalog;
 import io.stele.backup.restore.Fallback;
-import io.stele.backup.restore.History;
 import io.stele.backup.restore.Progress;
 import io.stele.backup.restore.Replay;
 import io.stele.backup.restore.Target;
@@ -124,7 +124,7 @@ final class BackupFixture {
         return Catalog.read(DirectoryStore.forReading(directory()), warnings::add);
     }
 
-    History history() throws IOException {
+    BackupTimeline timeline() throws IOException {
         return catalog().select(null);
     }
 
@@ -159,7 +159,7 @@ final class BackupFixture {
 
     Replay.Result restoreWithFallback(Fallback.Plan plan) throws IOException {
         List<Replay.Result> results = new ArrayList<>();
-        Fallback.run(history(), plan, target -> results.add(restore(target)));
+        Fallback.run(timeline(), plan, target -> results.add(restore(target)));
         return results.get(0);
     }
 
@@ -171,8 +171,8 @@ final class BackupFixture {
         }
     }
 
-    static List<String> verify(History history) throws IOException {
-        return new Verification(Progress.NONE, replay -> run(replay, machine -> {})).problemsOf(history);
+    static List<String> verify(BackupTimeline timeline) throws IOException {
+        return new Verification(Progress.NONE, replay -> run(replay, machine -> {})).problemsOf(timeline);
     }
 
     private BackupContext context(String member) {

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.backup.Claim;
 import io.stele.backup.DirectoryStore;
+import io.stele.backup.Series;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Catalog;
-import io.stele.backup.restore.History;
 import io.stele.backup.restore.Target;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.sim.SimDisk;
@@ -116,6 +118,37 @@ final class BackupOwnershipTest {
         assertRestoresOnlyItsOwnState(copy, original);
     }
 
+    /** A clone of a running VM renews the claim under the same boot ID. */
+    @Test
+    void shouldLeaveASeriesThatACloneOfTheProcessHasClaimed() throws IOException {
+        start(1, true);
+        Series series = Series.parse(
+                DirectoryStore.forReading(original.directory()),
+                seriesInUse().iterator().next());
+        Claim own = Claim.read(series);
+        Claim clones = new Claim(own.memberId(), own.bootId(), own.serial() + 100, own.timeMs() + 100, own.leaseMs());
+        Files.write(original.directory().resolve(series.claimPath()), clones.encode(series.clusterId()));
+        List<Path> before = files(original.directory(), "");
+
+        assertFalse(seriesInUse().contains(series.name()));
+        assertExpires(original);
+        assertTrue(before.stream().allMatch(Files::exists));
+        assertEquals(2, original.catalog().timelines().size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldReplaceADamagedClaimOnlyInTheSeriesInUse(boolean isRunning) throws IOException {
+        start(1, true);
+        String series = seriesInUse().iterator().next();
+        Files.write(original.directory().resolve(series).resolve("0.idle"), new byte[3]);
+        if (!isRunning) {
+            original.cluster.leader().restart();
+        }
+
+        assertEquals(isRunning, seriesInUse().contains(series));
+    }
+
     /** Releases up to 0.7.0 write no claim. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
@@ -163,7 +196,8 @@ final class BackupOwnershipTest {
         SimCluster cluster = original.cluster;
         switch (random.nextInt(6)) {
             case 0 -> original.write("event" + number, 2);
-            case 1 -> cluster.members.get(random.nextInt(cluster.members.size())).restart();
+            case 1 ->
+                cluster.members.get(random.nextInt(cluster.members.size())).restart();
             case 2 -> {
                 Member leader = cluster.leader();
                 leader.kill();
@@ -245,11 +279,10 @@ final class BackupOwnershipTest {
 
     private void assertRestoresOnlyItsOwnState(BackupFixture site, BackupFixture other) throws IOException {
         for (Path directory : directories()) {
-            List<History> own = Catalog.read(DirectoryStore.forReading(directory), original.warnings::add)
-                    .histories()
-                    .stream()
-                    .filter(timeline -> hasSeriesOf(timeline, site))
-                    .toList();
+            List<BackupTimeline> own =
+                    Catalog.read(DirectoryStore.forReading(directory), original.warnings::add).timelines().stream()
+                            .filter(timeline -> hasSeriesOf(timeline, site))
+                            .toList();
             assertEquals(1, own.size());
             assertFalse(hasSeriesOf(own.get(0), other), "the two sites are listed as one timeline");
             assertEquals(List.of(), verify(own.get(0)));
@@ -260,9 +293,10 @@ final class BackupOwnershipTest {
         assertEquals(List.of(), original.warnings);
     }
 
-    private static boolean hasSeriesOf(History timeline, BackupFixture site) {
+    private static boolean hasSeriesOf(BackupTimeline timeline, BackupFixture site) {
         return timeline.series().stream()
-                .anyMatch(content -> site.changedSeries.contains(content.series().name()));
+                .anyMatch(
+                        content -> site.changedSeries.contains(content.series().name()));
     }
 
     private List<Member> running() {

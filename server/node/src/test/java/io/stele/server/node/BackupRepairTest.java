@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.backup.restore.History;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Target;
 import io.stele.server.node.SimCluster.Member;
 import java.io.IOException;
@@ -59,7 +59,7 @@ final class BackupRepairTest {
         backup.isFull = false;
         backup.awaitBackedUp();
         assertTrue(backup.status(member).verifiedTimeMs() > damagedMs);
-        assertEquals(61, restore(Target.latest(backup.history())).revision());
+        assertEquals(61, restore(Target.latest(backup.timeline())).revision());
         cluster.rounds(500);
         assertTrue(Files.exists(file) && log.stream().allMatch(Files::exists), "nothing has expired");
     }
@@ -108,7 +108,7 @@ final class BackupRepairTest {
         cluster.rounds(4000);
 
         assertTrue(files(backup.directory(), "").containsAll(first));
-        assertEquals(2, backup.catalog().histories().size());
+        assertEquals(2, backup.catalog().timelines().size());
     }
 
     /** Each member is killed between its install and its next backup, when it knows neither digest nor entry. */
@@ -142,10 +142,10 @@ final class BackupRepairTest {
         backup.awaitBackedUp();
         backup.merge();
 
-        History history = backup.history();
-        assertEquals(3, history.series().size(), "each member has continued its series");
-        assertEquals(List.of(), verify(history));
-        assertEquals(1, history.ranges().size());
+        BackupTimeline timeline = backup.timeline();
+        assertEquals(3, timeline.series().size(), "each member has continued its series");
+        assertEquals(List.of(), verify(timeline));
+        assertEquals(1, timeline.ranges().size());
     }
 
     @Test

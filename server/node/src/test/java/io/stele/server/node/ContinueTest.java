@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.backup.restore.History;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateCheck;
 import io.stele.machine.model.RequestCodec;
@@ -118,7 +118,7 @@ final class ContinueTest {
     }
 
     @Test
-    void shouldKeepTheLostWritesInTheirOwnBackupHistory(@TempDir Path root) throws IOException {
+    void shouldKeepTheLostWritesInTheirOwnBackupTimeline(@TempDir Path root) throws IOException {
         BackupFixture backup = new BackupFixture(root);
         cluster = backup.start(3);
         List<Runnable> images = takeImages();
@@ -129,9 +129,9 @@ final class ContinueTest {
         backup.awaitBackedUp();
 
         List<Long> ends = new ArrayList<>();
-        for (History history : backup.catalog().histories()) {
-            assertEquals(List.of(), BackupFixture.verify(history));
-            ends.add(history.ranges().get(history.ranges().size() - 1).last().revision());
+        for (BackupTimeline timeline : backup.catalog().timelines()) {
+            assertEquals(List.of(), BackupFixture.verify(timeline));
+            ends.add(timeline.ranges().get(timeline.ranges().size() - 1).last().revision());
         }
         assertEquals(List.of(lostRevision, issuedRevision), ends);
     }
@@ -291,11 +291,11 @@ final class ContinueTest {
         continueFrom(member(1));
         backup.awaitBackedUp();
 
-        History history = backup.history();
-        assertEquals(List.of(), BackupFixture.verify(history));
+        BackupTimeline timeline = backup.timeline();
+        assertEquals(List.of(), BackupFixture.verify(timeline));
         assertEquals(
                 issuedRevision,
-                history.ranges().get(history.ranges().size() - 1).last().revision());
+                timeline.ranges().get(timeline.ranges().size() - 1).last().revision());
     }
 
     static IntStream seeds() {

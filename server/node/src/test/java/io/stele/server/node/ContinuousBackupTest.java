@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.BackupException;
-import io.stele.backup.restore.History;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Target;
 import io.stele.server.node.SimCluster.Member;
 import java.io.IOException;
@@ -59,11 +59,11 @@ final class ContinuousBackupTest {
             backup.merge();
         }
 
-        History history = backup.history();
-        assertEquals(isShared ? 1 : 3, history.series().size());
-        assertEquals(List.of(), verify(history));
-        assertEquals(1, history.ranges().get(0).first().revision());
-        assertRestoresTheLeadersState(history);
+        BackupTimeline timeline = backup.timeline();
+        assertEquals(isShared ? 1 : 3, timeline.series().size());
+        assertEquals(List.of(), verify(timeline));
+        assertEquals(1, timeline.ranges().get(0).first().revision());
+        assertRestoresTheLeadersState(timeline);
     }
 
     @Test
@@ -80,8 +80,8 @@ final class ContinuousBackupTest {
         alone.start();
         backup.awaitBackedUp();
 
-        assertEquals(1, backup.history().series().size());
-        assertEquals(List.of(), backup.history().gaps());
+        assertEquals(1, backup.timeline().series().size());
+        assertEquals(List.of(), backup.timeline().gaps());
     }
 
     @Test
@@ -111,7 +111,7 @@ final class ContinuousBackupTest {
                 () -> backup.status(cluster.follower()).revision() == 21);
         cluster.until("the hang is reported", () -> backup.status(leader).problem() != null);
         assertTrue(backup.status(leader).problem().contains("has not responded"));
-        assertRestoresTheLeadersState(backup.history());
+        assertRestoresTheLeadersState(backup.timeline());
     }
 
     /** After its restart the follower has no digest for the series' end, which only the follower itself knows. */
@@ -143,8 +143,8 @@ final class ContinuousBackupTest {
         cluster.rounds(500);
         backup.awaitBackedUp();
         assertTrue(files(backup.directory(), ".snap").size() > 1, "the follower took no snapshot");
-        assertEquals(List.of(), verify(backup.history()));
-        assertRestoresTheLeadersState(backup.history());
+        assertEquals(List.of(), verify(backup.timeline()));
+        assertRestoresTheLeadersState(backup.timeline());
     }
 
     @Test
@@ -162,7 +162,7 @@ final class ContinuousBackupTest {
             assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file.getParent())));
         }
         long justNowMs = backup.nowMs() - 3 * INTERVAL_MS;
-        assertEquals(4, restore(Target.atTime(backup.history(), justNowMs)).revision());
+        assertEquals(4, restore(Target.atTime(backup.timeline(), justNowMs)).revision());
     }
 
     @Test
@@ -180,12 +180,12 @@ final class ContinuousBackupTest {
         backup.write("after", 3);
         cluster.rounds(500);
 
-        History history = backup.history();
-        assertEquals(1, history.series().size());
-        assertEquals(List.of(), verify(history));
-        assertEquals(20, restore(Target.atRevision(history, 20)).revision());
+        BackupTimeline timeline = backup.timeline();
+        assertEquals(1, timeline.series().size());
+        assertEquals(List.of(), verify(timeline));
+        assertEquals(20, restore(Target.atRevision(timeline, 20)).revision());
         assertEquals(List.of(), files(backup.directory(), ".partial"));
-        assertRestoresTheLeadersState(history);
+        assertRestoresTheLeadersState(timeline);
     }
 
     @Test
@@ -204,15 +204,15 @@ final class ContinuousBackupTest {
         backup.write("after", 5);
         backup.awaitBackedUp();
 
-        History history = backup.history();
+        BackupTimeline timeline = backup.timeline();
         assertEquals(1, backup.status(member).gapCount());
-        assertEquals(6, history.gaps().get(0).after().revision());
-        assertEquals(86, history.gaps().get(0).before().revision());
-        String refusal = assertThrows(BackupException.class, () -> Target.atRevision(history, 40))
+        assertEquals(6, timeline.gaps().get(0).after().revision());
+        assertEquals(86, timeline.gaps().get(0).before().revision());
+        String refusal = assertThrows(BackupException.class, () -> Target.atRevision(timeline, 40))
                 .getMessage();
         assertTrue(refusal.startsWith("revision 40 is in a gap of the backup"), refusal);
-        assertEquals(6, restore(Target.atRevision(history, 6)).revision());
-        assertRestoresTheLeadersState(history);
+        assertEquals(6, restore(Target.atRevision(timeline, 6)).revision());
+        assertRestoresTheLeadersState(timeline);
     }
 
     @ParameterizedTest
@@ -235,8 +235,8 @@ final class ContinuousBackupTest {
             Files.createDirectory(backup.directory());
         }
         backup.awaitBackedUp();
-        assertEquals(List.of(), verify(backup.history()));
-        assertRestoresTheLeadersState(backup.history());
+        assertEquals(List.of(), verify(backup.timeline()));
+        assertRestoresTheLeadersState(backup.timeline());
     }
 
     @Test
@@ -252,7 +252,7 @@ final class ContinuousBackupTest {
         assertEquals(List.of(), files(backup.directory(), ""));
         Files.delete(record);
         backup.awaitBackedUp();
-        assertRestoresTheLeadersState(backup.history());
+        assertRestoresTheLeadersState(backup.timeline());
     }
 
     @Test
@@ -267,7 +267,7 @@ final class ContinuousBackupTest {
         backup.write("more", 1);
         backup.awaitBackedUp();
 
-        assertRestoresTheLeadersState(backup.history());
+        assertRestoresTheLeadersState(backup.timeline());
     }
 
     @ParameterizedTest
@@ -281,21 +281,21 @@ final class ContinuousBackupTest {
             backup.write("key" + i, 1);
             cluster.rounds(50);
         }
-        History history = backup.history();
-        assertTrue(history.ranges().get(0).first().revision() > 20);
-        assertTrue(history.ranges().get(0).first().timeMs() <= backup.nowMs() - 400);
+        BackupTimeline timeline = backup.timeline();
+        assertTrue(timeline.ranges().get(0).first().revision() > 20);
+        assertTrue(timeline.ranges().get(0).first().timeMs() <= backup.nowMs() - 400);
         assertTrue(files(backup.directory(), ".snap").size() <= 4);
         assertTrue(files(backup.directory(), ".log").size() < 20);
-        assertEquals(List.of(), verify(history));
+        assertEquals(List.of(), verify(timeline));
 
         cluster.rounds(2000);
         assertEquals(isByAge ? 1 : 3, files(backup.directory(), ".snap").size());
-        assertRestoresTheLeadersState(backup.history());
+        assertRestoresTheLeadersState(backup.timeline());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {5, 30})
-    void shouldKeepTheHistoriesOfTwoBootstrapsApart(int secondCount) throws IOException {
+    void shouldKeepTheTimelinesOfTwoBootstrapsApart(int secondCount) throws IOException {
         backup.retentionMs = 60_000;
         long clusterId = backup.start(3).leader().node.identity().clusterId();
         backup.write("first", 15);
@@ -308,12 +308,12 @@ final class ContinuousBackupTest {
         backup.awaitBackedUp();
 
         assertTrue(sizes().entrySet().containsAll(firstFiles.entrySet()));
-        assertTwoHistories(firstDigest);
+        assertTwoTimelines(firstDigest);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldStartANewHistoryAfterForceNewCluster(boolean restartsFirst) throws IOException {
+    void shouldStartANewTimelineAfterForceNewCluster(boolean restartsFirst) throws IOException {
         SimCluster cluster = backup.start(3);
         backup.write("common", 5);
         backup.awaitBackedUp();
@@ -336,33 +336,35 @@ final class ContinuousBackupTest {
         }
         backup.awaitBackedUp();
 
-        List<History> histories = backup.catalog().histories();
-        for (History history : histories) {
-            assertTrue(verify(history).stream().allMatch(problem -> problem.startsWith("gap")));
+        List<BackupTimeline> timelines = backup.catalog().timelines();
+        for (BackupTimeline timeline : timelines) {
+            assertTrue(verify(timeline).stream().allMatch(problem -> problem.startsWith("gap")));
         }
         assertEquals(
                 2,
-                histories.stream().mapToInt(history -> history.series().size()).sum());
+                timelines.stream()
+                        .mapToInt(timeline -> timeline.series().size())
+                        .sum());
         assertEquals(
-                firstDigest, restore(Target.atRevision(histories.get(0), 16)).digest());
-        assertRestoresTheLeadersState(histories.get(histories.size() - 1));
+                firstDigest, restore(Target.atRevision(timelines.get(0), 16)).digest());
+        assertRestoresTheLeadersState(timelines.get(timelines.size() - 1));
         if (!restartsFirst) {
-            assertTwoHistories(firstDigest);
+            assertTwoTimelines(firstDigest);
         }
     }
 
-    private void assertTwoHistories(long firstDigest) throws IOException {
-        List<History> histories = backup.catalog().histories();
-        assertEquals(2, histories.size());
-        assertTrue(assertThrows(BackupException.class, backup::history)
+    private void assertTwoTimelines(long firstDigest) throws IOException {
+        List<BackupTimeline> timelines = backup.catalog().timelines();
+        assertEquals(2, timelines.size());
+        assertTrue(assertThrows(BackupException.class, backup::timeline)
                 .getMessage()
                 .contains("holds 2 histories; choose one with --history"));
-        History first = backup.catalog()
-                .select(histories.get(0).series().get(0).series().name());
+        BackupTimeline first = backup.catalog()
+                .select(timelines.get(0).series().get(0).series().name());
         assertEquals(List.of(), verify(first));
         assertEquals(firstDigest, restore(Target.latest(first)).digest());
-        assertEquals(List.of(), verify(histories.get(1)));
-        assertRestoresTheLeadersState(histories.get(1));
+        assertEquals(List.of(), verify(timelines.get(1)));
+        assertRestoresTheLeadersState(timelines.get(1));
     }
 
     private Map<Path, Long> sizes() throws IOException {
@@ -379,9 +381,9 @@ final class ContinuousBackupTest {
         }
     }
 
-    private void assertRestoresTheLeadersState(History history) {
+    private void assertRestoresTheLeadersState(BackupTimeline timeline) {
         var live = backup.cluster.leader().machine();
-        assertNotNull(restore(Target.latest(history), restored -> {
+        assertNotNull(restore(Target.latest(timeline), restored -> {
             assertEquals(live.revision(), restored.revision());
             assertEquals(live.digestLow(), restored.digestLow());
             assertEquals(live.digestHigh(), restored.digestHigh());

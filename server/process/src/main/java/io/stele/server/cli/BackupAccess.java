@@ -3,7 +3,7 @@ package io.stele.server.cli;
 import io.stele.backup.BackupStore;
 import io.stele.backup.CheckedStore;
 import io.stele.backup.IoFailures;
-import io.stele.backup.Patience;
+import io.stele.backup.RetryPolicy;
 import io.stele.backup.destination.BackupStorage;
 import io.stele.backup.destination.BackupStores;
 import io.stele.server.config.ConfigException;
@@ -63,13 +63,14 @@ final class BackupAccess {
         if (timeoutNs < 0) {
             throw new ConfigException("--retry-timeout must be a time such as 30s or 1h, got '" + retryTimeout + "'");
         }
-        Patience patience = new Patience(TimeUnit.NANOSECONDS.toMillis(timeoutNs), clock, (failure, pauseMs) -> {
-            if (!IoFailures.isRefusal(failure)) {
-                task.warn(IoFailures.describe(failure) + "; retrying (--retry-timeout " + retryTimeout + ")");
-            }
-            sleepNs.accept(TimeUnit.MILLISECONDS.toNanos(pauseMs));
-            task.throwIfCancelled();
-        });
-        return CheckedStore.forCommand(link.apply(stores.destination(allowsDeleting)), patience);
+        RetryPolicy retryPolicy =
+                new RetryPolicy(TimeUnit.NANOSECONDS.toMillis(timeoutNs), clock, (failure, pauseMs) -> {
+                    if (!IoFailures.isRefusal(failure)) {
+                        task.warn(IoFailures.describe(failure) + "; retrying (--retry-timeout " + retryTimeout + ")");
+                    }
+                    sleepNs.accept(TimeUnit.MILLISECONDS.toNanos(pauseMs));
+                    task.throwIfCancelled();
+                });
+        return CheckedStore.forCommand(link.apply(stores.destination(allowsDeleting)), retryPolicy);
     }
 }

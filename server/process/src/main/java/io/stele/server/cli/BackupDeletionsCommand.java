@@ -2,8 +2,8 @@ package io.stele.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Deletions;
-import io.stele.backup.restore.History;
 import io.stele.backup.restore.Times;
 import io.stele.server.config.ConfigException;
 import java.io.IOException;
@@ -54,12 +54,12 @@ final class BackupDeletionsCommand implements Callable<Integer> {
             throw new ConfigException("--from-time must not be after --to-time");
         }
         try (LongTask task = new LongTask(spec.commandLine())) {
-            History history = backup.one(backup.read(task));
-            history.gaps().forEach(gap -> task.warn("gap: " + gap.describe()));
+            BackupTimeline timeline = backup.one(backup.read(task));
+            timeline.gaps().forEach(gap -> task.warn("gap: " + gap.describe()));
             new Deletions(prefix.getBytes(UTF_8), fromMs, toMs, deletion -> print(deletion, task))
-                    .search(history, task, replay -> LongTask.replayIn(workDirectory, replay));
+                    .search(timeline, task, replay -> LongTask.replayIn(workDirectory, replay));
             if (foundCount == 0) {
-                task.warn("no deletion found; the backup holds " + history.summary());
+                task.warn("no deletion found; the backup holds " + timeline.summary());
             }
         }
         return 0;

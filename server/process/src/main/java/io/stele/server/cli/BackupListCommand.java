@@ -2,8 +2,8 @@ package io.stele.server.cli;
 
 import com.google.gson.stream.JsonWriter;
 import io.stele.backup.BackupFile;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Gap;
-import io.stele.backup.restore.History;
 import io.stele.backup.restore.SeriesContent;
 import io.stele.backup.restore.Times;
 import io.stele.server.config.ConfigException;
@@ -43,22 +43,22 @@ final class BackupListCommand implements Callable<Integer> {
             throw new ConfigException("--write-out must be simple or json, got '" + format + "'");
         }
         try (LongTask task = new LongTask(spec.commandLine())) {
-            List<History> histories = backup.all(backup.read(task));
+            List<BackupTimeline> timelines = backup.all(backup.read(task));
             if (format.equals("json")) {
-                task.print(json(histories));
+                task.print(json(timelines));
             } else {
-                histories.forEach(history -> print(history, task));
+                timelines.forEach(timeline -> print(timeline, task));
             }
         }
         return 0;
     }
 
-    private static void print(History history, LongTask task) {
-        task.print("history " + history.name() + " of cluster " + Long.toHexString(history.clusterId()));
-        List<History.Range> ranges = history.ranges();
-        List<Gap> gaps = history.gaps();
+    private static void print(BackupTimeline timeline, LongTask task) {
+        task.print("history " + timeline.name() + " of cluster " + Long.toHexString(timeline.clusterId()));
+        List<BackupTimeline.Range> ranges = timeline.ranges();
+        List<Gap> gaps = timeline.gaps();
         for (int i = 0; i < ranges.size(); i++) {
-            History.Range range = ranges.get(i);
+            BackupTimeline.Range range = ranges.get(i);
             task.print("  restorable: revisions " + range.first().revision() + " to "
                     + range.last().revision() + ", "
                     + Times.format(range.first().timeMs()) + " to "
@@ -67,27 +67,27 @@ final class BackupListCommand implements Callable<Integer> {
                 task.print("  gap: " + gaps.get(i).describe());
             }
         }
-        history.shortfall().ifPresent(line -> task.print("  note: " + line));
+        timeline.shortfall().ifPresent(line -> task.print("  note: " + line));
         if (ranges.isEmpty()) {
             task.print("  nothing is restorable: there is no snapshot yet");
         }
-        for (SeriesContent content : history.series()) {
+        for (SeriesContent content : timeline.series()) {
             task.print("  series " + content.series().name() + ": snapshots " + content.snapshotCount()
                     + ", log segments " + content.segmentCount() + ", " + content.byteCount() + " bytes");
         }
     }
 
-    private static String json(List<History> histories) throws IOException {
+    private static String json(List<BackupTimeline> timelines) throws IOException {
         StringWriter text = new StringWriter();
         try (JsonWriter out = new JsonWriter(text)) {
             out.beginArray();
-            for (History history : histories) {
+            for (BackupTimeline timeline : timelines) {
                 out.beginObject();
-                out.name("history").value(history.name());
-                out.name("clusterId").value(Long.toHexString(history.clusterId()));
-                out.name("gaps").value(history.gaps().size());
+                out.name("history").value(timeline.name());
+                out.name("clusterId").value(Long.toHexString(timeline.clusterId()));
+                out.name("gaps").value(timeline.gaps().size());
                 out.name("restorable").beginArray();
-                for (History.Range range : history.ranges()) {
+                for (BackupTimeline.Range range : timeline.ranges()) {
                     out.beginObject();
                     write(out, "from", range.first(), range.first().timeMs());
                     write(out, "to", range.last(), range.endTimeMs());

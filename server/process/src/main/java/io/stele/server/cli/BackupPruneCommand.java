@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code stele backup prune}: deletes the old histories that retention leaves alone. */
+/** {@code stele backup prune}: deletes the old timelines that retention leaves alone. */
 @Command(
         name = "prune",
         mixinStandardHelpOptions = true,
@@ -47,7 +47,7 @@ final class BackupPruneCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (!backup.hasHistory() && (olderThan == null || isForced)) {
+        if (!backup.hasTimeline() && (olderThan == null || isForced)) {
             throw new ConfigException(isForced ? "--force needs --history" : "pass --older-than, --history or both");
         }
         long beforeMs = System.currentTimeMillis() - ageMs(olderThan == null ? AGE_DEFAULT : olderThan);

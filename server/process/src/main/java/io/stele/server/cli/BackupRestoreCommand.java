@@ -1,9 +1,9 @@
 package io.stele.server.cli;
 
 import io.stele.backup.BackupException;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Catalog;
 import io.stele.backup.restore.Fallback;
-import io.stele.backup.restore.History;
 import io.stele.backup.restore.Replay;
 import io.stele.backup.restore.StateName;
 import io.stele.backup.restore.Target;
@@ -125,27 +125,28 @@ final class BackupRestoreCommand implements Callable<Integer> {
         member.check();
         try (LongTask task = new LongTask(spec.commandLine())) {
             Catalog catalog = backup.read(task);
-            History history = state == null ? backup.one(catalog) : catalog.holding(state);
+            BackupTimeline timeline = state == null ? backup.one(catalog) : catalog.holding(state);
             long nextRevision = (catalog.revisionMax() / REVISION_STEP + 2) * REVISION_STEP;
             LongUnaryOperator bump = revision -> bumpRevision == null ? nextRevision - revision : bumpRevision;
             if (toRevision == null && toTime == null && toIndex == null && state == null) {
-                history.shortfall().ifPresent(task::warn);
+                timeline.shortfall().ifPresent(task::warn);
             }
             Fallback.run(
-                    history,
+                    timeline,
                     listed -> state == null ? target(listed, timeMs) : Target.atIndex(listed, state.index()),
-                    target -> restore(new Bumped(new Replay(target, task), bump, state), history, bumps, task));
+                    target -> restore(new Bumped(new Replay(target, task), bump, state), timeline, bumps, task));
         }
         return 0;
     }
 
-    private void restore(Bumped source, History history, boolean marksCompacted, LongTask task) throws IOException {
+    private void restore(Bumped source, BackupTimeline timeline, boolean marksCompacted, LongTask task)
+            throws IOException {
         String summary = member.restore(source, source.bump, marksCompacted);
         Replay.Result reached = source.replay.result();
         task.print("replayed to revision " + reached.revision() + ", applied at " + Times.format(reached.timeMs()));
         task.print(summary);
         task.print("to restore other members to the same state: --to-state "
-                + new StateName(history.clusterId(), reached.index(), reached.digest()) + " --bump-revision "
+                + new StateName(timeline.clusterId(), reached.index(), reached.digest()) + " --bump-revision "
                 + source.amount());
     }
 
@@ -157,13 +158,13 @@ final class BackupRestoreCommand implements Callable<Integer> {
         }
     }
 
-    private Target target(History history, Long timeMs) throws IOException {
+    private Target target(BackupTimeline timeline, Long timeMs) throws IOException {
         if (toRevision != null) {
-            return Target.atRevision(history, toRevision);
+            return Target.atRevision(timeline, toRevision);
         }
         if (timeMs != null) {
-            return Target.atTime(history, timeMs);
+            return Target.atTime(timeline, timeMs);
         }
-        return toIndex != null ? Target.atIndex(history, toIndex) : Target.latest(history);
+        return toIndex != null ? Target.atIndex(timeline, toIndex) : Target.latest(timeline);
     }
 }

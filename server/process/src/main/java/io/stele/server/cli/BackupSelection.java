@@ -4,8 +4,8 @@ import io.stele.backup.BackupException;
 import io.stele.backup.BackupStore;
 import io.stele.backup.IoFailures;
 import io.stele.backup.destination.BackupStores;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Catalog;
-import io.stele.backup.restore.History;
 import io.stele.backup.restore.Times;
 import io.stele.server.config.ConfigException;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class BackupSelection {
             paramLabel = "NAME",
             description = "Which history to use if the directory holds several: a name from 'stele backup list', or"
                     + " its beginning.")
-    private String history;
+    private String timeline;
 
     @Option(
             names = "--ignore-unreadable",
@@ -74,18 +74,18 @@ final class BackupSelection {
         return new BackupException("cannot read the backup: " + IoFailures.describe(failure), failure);
     }
 
-    boolean hasHistory() {
-        return history != null && !history.isEmpty();
+    boolean hasTimeline() {
+        return timeline != null && !timeline.isEmpty();
     }
 
-    /** The chosen history, or the only one. */
-    History one(Catalog catalog) {
-        return catalog.select(history);
+    /** The chosen timeline, or the only one. */
+    BackupTimeline one(Catalog catalog) {
+        return catalog.select(timeline);
     }
 
-    /** The chosen history, or all. */
-    List<History> all(Catalog catalog) {
-        return history == null ? catalog.histories() : List.of(one(catalog));
+    /** The chosen timeline, or all. */
+    List<BackupTimeline> all(Catalog catalog) {
+        return timeline == null ? catalog.timelines() : List.of(one(catalog));
     }
 
     static long timeMs(String flag, String text) {

@@ -1,6 +1,6 @@
 package io.stele.server.cli;
 
-import io.stele.backup.restore.History;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Verification;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,14 +38,14 @@ final class BackupVerifyCommand implements Callable<Integer> {
         int exitCode = 0;
         try (LongTask task = new LongTask(spec.commandLine())) {
             Verification verification = new Verification(task, replay -> LongTask.replayIn(workDirectory, replay));
-            for (History history : backup.all(backup.read(task))) {
-                List<String> problems = verification.problemsOf(history);
+            for (BackupTimeline timeline : backup.all(backup.read(task))) {
+                List<String> problems = verification.problemsOf(timeline);
                 problems.forEach(task::warn);
-                history.shortfall().ifPresent(task::warn);
+                timeline.shortfall().ifPresent(task::warn);
                 if (problems.isEmpty()) {
-                    task.print("verified " + history.name() + ": " + history.summary());
+                    task.print("verified " + timeline.name() + ": " + timeline.summary());
                 } else {
-                    task.warn(history.name() + " failed verification");
+                    task.warn(timeline.name() + " failed verification");
                     exitCode = Main.FAILED;
                 }
             }

@@ -127,7 +127,7 @@ final class BackupFaultSeedsTest {
         for (List<String> command : commands) {
             compare(command);
         }
-        pruneAnOldHistory();
+        pruneAnOldTimeline();
     }
 
     /** Under faults a command prints what it prints without them, or fails and says to run it again. */
@@ -166,8 +166,8 @@ final class BackupFaultSeedsTest {
         return new Outcome(outcome.exitCode(), out, outcome.err());
     }
 
-    /** However often a prune fails, it deletes the old history in the end, and nothing of the newest. */
-    private void pruneAnOldHistory() throws IOException {
+    /** However often a prune fails, it deletes the old timeline in the end, and nothing of the newest. */
+    private void pruneAnOldTimeline() throws IOException {
         List<Path> old = member.files("");
         member.dataDirectory = Files.move(member.dataDirectory, root.resolve("moved"));
         member.restart();

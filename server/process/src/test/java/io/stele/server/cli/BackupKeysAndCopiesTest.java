@@ -94,13 +94,15 @@ final class BackupKeysAndCopiesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotFinishASnapshotUnderAKeyThatWasRetiredMeanwhile() throws IOException {
         member.isEncrypted = true;
         member.snapshotIntervalMs = 1000;
         backUp();
         List<Path> before = member.files(".snap");
         member.write(100, 4000);
-        while (member.files(".partial").stream().noneMatch(file -> file.toString().contains("-snap-"))) {
+        while (member.files(".partial").stream()
+                .noneMatch(file -> file.toString().contains("-snap-"))) {
             member.run(1);
         }
         key("rotate");

@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.BackupException;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Deletions;
-import io.stele.backup.restore.History;
 import io.stele.backup.restore.Progress;
 import io.stele.backup.restore.Target;
 import io.stele.machine.model.Request;
@@ -69,19 +69,19 @@ final class BackupRestoreTest {
         }
         backup.awaitBackedUp();
 
-        History history = backup.history();
-        assertTrue(history.spans().get(0).snapshots().size() > 2);
+        BackupTimeline timeline = backup.timeline();
+        assertTrue(timeline.spans().get(0).snapshots().size() > 2);
         for (int revision = 1; revision <= 30; revision++) {
             long leases = revision;
             long digest = restore(
-                            Target.atRevision(history, revision),
+                            Target.atRevision(timeline, revision),
                             state -> assertEquals(leases, state.leases().count()))
                     .digest();
             assertEquals(digests.get(revision - 1), digest);
         }
         assertRefused(
                 "revision 32 is not in the backup, which holds revisions 1 to 31",
-                () -> Target.atRevision(history, 32));
+                () -> Target.atRevision(timeline, 32));
     }
 
     @Test
@@ -96,12 +96,12 @@ final class BackupRestoreTest {
         }
         cluster.rounds(300);
 
-        History history = backup.history();
+        BackupTimeline timeline = backup.timeline();
         for (int i = 0; i < times.size(); i++) {
-            assertEquals(i + 2, restore(Target.atTime(history, times.get(i))).revision());
+            assertEquals(i + 2, restore(Target.atTime(timeline, times.get(i))).revision());
         }
-        assertRefused("is not in the backup", () -> Target.atTime(history, backup.nowMs() + 1));
-        assertRefused("is not in the backup", () -> Target.atTime(history, BackupFixture.EPOCH_MS - 1));
+        assertRefused("is not in the backup", () -> Target.atTime(timeline, backup.nowMs() + 1));
+        assertRefused("is not in the backup", () -> Target.atTime(timeline, BackupFixture.EPOCH_MS - 1));
     }
 
     @Test
@@ -125,7 +125,7 @@ final class BackupRestoreTest {
                         Long.MAX_VALUE,
                         each -> found.add(
                                 each.revision() + " " + each.keyCount() + " " + new String(each.firstKey(), UTF_8)))
-                .search(backup.history(), Progress.NONE, replay -> BackupFixture.run(replay, machine -> {}));
+                .search(backup.timeline(), Progress.NONE, replay -> BackupFixture.run(replay, machine -> {}));
         assertEquals(List.of(revision + " 9 /app/0"), found);
     }
 
@@ -154,7 +154,7 @@ final class BackupRestoreTest {
 
     @ParameterizedTest
     @ValueSource(strings = {".log", ".snap"})
-    void shouldNameAFileFromAnotherHistory(String suffix) throws IOException {
+    void shouldNameAFileFromAnotherTimeline(String suffix) throws IOException {
         writeSome("other");
         Path other = Files.move(backup.directory(), backup.root.resolve("other"));
         Files.createDirectory(backup.directory());
@@ -194,13 +194,13 @@ final class BackupRestoreTest {
         Files.delete(segments.get(position));
         Files.writeString(backup.directory().resolve("notes.txt"), "unrelated");
 
-        History history = backup.history();
+        BackupTimeline timeline = backup.timeline();
         String before = segments.get(position - 1).getFileName().toString();
-        assertTrue(verify(history).get(0).contains(before));
-        assertRefused(before, () -> Target.latest(history));
-        assertRefused(before, () -> Target.atRevision(history, 151));
-        long revision = history.ranges().get(0).last().revision();
-        assertEquals(revision, restore(Target.atRevision(history, revision)).revision());
+        assertTrue(verify(timeline).get(0).contains(before));
+        assertRefused(before, () -> Target.latest(timeline));
+        assertRefused(before, () -> Target.atRevision(timeline, 151));
+        long revision = timeline.ranges().get(0).last().revision();
+        assertEquals(revision, restore(Target.atRevision(timeline, revision)).revision());
         assertTrue(backup.warnings.get(0).contains("notes.txt"));
     }
 
@@ -214,7 +214,7 @@ final class BackupRestoreTest {
         crc.update(bytes.array(), 12, 56);
         Files.write(file, bytes.putInt(8, (int) crc.getValue()).array());
 
-        assertThrows(UnsupportedVersionException.class, () -> restore(Target.latest(backup.history())));
+        assertThrows(UnsupportedVersionException.class, () -> restore(Target.latest(backup.timeline())));
     }
 
     @Test
@@ -255,9 +255,9 @@ final class BackupRestoreTest {
     }
 
     private void assertNamed(Path file) throws IOException {
-        History history = backup.history();
-        assertRefused(file.toString(), () -> restore(Target.latest(history)));
-        List<String> problems = verify(history);
+        BackupTimeline timeline = backup.timeline();
+        assertRefused(file.toString(), () -> restore(Target.latest(timeline)));
+        List<String> problems = verify(timeline);
         assertEquals(1, problems.size(), problems::toString);
         assertTrue(problems.get(0).contains(file.toString()), problems::toString);
     }

@@ -7,8 +7,8 @@ import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
 import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
+import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Catalog;
-import io.stele.backup.restore.History;
 import io.stele.backup.restore.Progress;
 import io.stele.backup.restore.Replay;
 import io.stele.backup.restore.Span;
@@ -35,7 +35,7 @@ import org.agrona.collections.LongArrayList;
 final class BackupCheck {
     private static final long EPOCH_MS = 1_800_000_000_000L;
     private static final long TIMEOUT_NS = 90 * SECOND_NS;
-    private static final int RESTORES_PER_HISTORY = 2;
+    private static final int RESTORES_PER_TIMELINE = 2;
     private static final int REGION_BYTES = 1024 * 1024;
 
     final SimBackupDirectory shared = new SimBackupDirectory();
@@ -102,13 +102,13 @@ final class BackupCheck {
         SimBackupDirectory merged = new SimBackupDirectory();
         world.members.forEach(member -> merged.merge(member.backup.directory));
         try {
-            List<History> histories =
-                    Catalog.read(merged, warning -> fail(warning)).histories();
-            for (History history : histories) {
-                check(history);
+            List<BackupTimeline> timelines =
+                    Catalog.read(merged, warning -> fail(warning)).timelines();
+            for (BackupTimeline timeline : timelines) {
+                check(timeline);
             }
-            checkCoverage(histories, lastIndex);
-            restoreUnderClients(histories, members.get(0));
+            checkCoverage(timelines, lastIndex);
+            restoreUnderClients(timelines, members.get(0));
         } catch (IOException | BackupException e) {
             throw new Violation("backup", e.getMessage(), e);
         }
@@ -132,18 +132,18 @@ final class BackupCheck {
         }
     }
 
-    private void check(History history) throws IOException {
-        for (String problem : new Verification(Progress.NONE, this::restore).problemsOf(history)) {
-            if (!problem.startsWith("gap") && !history.spans().isEmpty()) {
+    private void check(BackupTimeline timeline) throws IOException {
+        for (String problem : new Verification(Progress.NONE, this::restore).problemsOf(timeline)) {
+            if (!problem.startsWith("gap") && !timeline.spans().isEmpty()) {
                 fail(problem);
             }
         }
         SplittableRandom random = world.random(Decision.BACKUP, -1);
-        List<Span> spans = history.spans();
-        for (int i = 0; i < RESTORES_PER_HISTORY && !spans.isEmpty(); i++) {
+        List<Span> spans = timeline.spans();
+        for (int i = 0; i < RESTORES_PER_TIMELINE && !spans.isEmpty(); i++) {
             Span span = spans.get(random.nextInt(spans.size()));
             long revision = random.nextLong(span.first().revision(), span.last().revision() + 1);
-            Replay replay = new Replay(Target.atRevision(history, revision), Progress.NONE);
+            Replay replay = new Replay(Target.atRevision(timeline, revision), Progress.NONE);
             restore(replay);
             if (replay.result().revision() != revision) {
                 fail("a restore to revision " + revision + " has reached " + replay.result());
@@ -155,33 +155,35 @@ final class BackupCheck {
      * The end is always covered. So is all after the first snapshot, unless the destination failed, files expired, or a
      * member lost or released entries that it had applied.
      */
-    private void checkCoverage(List<History> histories, long lastIndex) {
-        boolean hasGap = histories.stream().anyMatch(history -> !history.gaps().isEmpty());
-        if (histories.stream()
-                .flatMap(history -> history.spans().stream())
+    private void checkCoverage(List<BackupTimeline> timelines, long lastIndex) {
+        boolean hasGap =
+                timelines.stream().anyMatch(timeline -> !timeline.gaps().isEmpty());
+        if (timelines.stream()
+                .flatMap(timeline -> timeline.spans().stream())
                 .noneMatch(span -> span.last().index() >= lastIndex)) {
             fail("entry " + lastIndex + " cannot be restored");
         }
         BackupOptions options = world.options.backup;
         boolean mayHaveGap =
                 options.isFaulty || options.expires() || world.options.rotMax > 0 || world.options.fillsDisks();
-        if (!mayHaveGap && (hasGap || histories.size() > 1)) {
+        if (!mayHaveGap && (hasGap || timelines.size() > 1)) {
             fail("it is not one history without a gap: "
-                    + histories.stream()
-                            .map(history -> history.summary() + " " + history.gaps())
+                    + timelines.stream()
+                            .map(timeline -> timeline.summary() + " " + timeline.gaps())
                             .toList());
         }
         world.coverage.note(hasGap ? Sometimes.BACKUP_HAD_GAP : Sometimes.BACKUP_HAD_NO_GAP);
     }
 
-    private void restoreUnderClients(List<History> histories, SimMember member) {
+    private void restoreUnderClients(List<BackupTimeline> timelines, SimMember member) {
         SplittableRandom random = world.random(Decision.BACKUP, -4);
-        List<History> restorable =
-                histories.stream().filter(history -> !history.spans().isEmpty()).toList();
-        History history = restorable.get(random.nextInt(restorable.size()));
-        Span span = history.spans().get(random.nextInt(history.spans().size()));
+        List<BackupTimeline> restorable = timelines.stream()
+                .filter(timeline -> !timeline.spans().isEmpty())
+                .toList();
+        BackupTimeline timeline = restorable.get(random.nextInt(restorable.size()));
+        Span span = timeline.spans().get(random.nextInt(timeline.spans().size()));
         long index = random.nextLong(span.first().index(), span.last().index() + 1);
-        new RestoreCheck(world, member).run(Target.atIndex(history, index));
+        new RestoreCheck(world, member).run(Target.atIndex(timeline, index));
     }
 
     private void restore(Replay replay) {

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The series that record one history of one cluster, for example one from each member's directory. What one of them
+ * The series that record one timeline of one cluster, for example one from each member's directory. What one of them
  * lacks may come from another.
  */
-public final class History {
+public final class BackupTimeline {
     /** Restorable states without a gap, from one or more spans. */
     public record Range(BackupFile first, BackupFile last, long endTimeMs) {}
 
@@ -21,7 +21,7 @@ public final class History {
     private final Reading reading;
     private final List<Span> spans = new ArrayList<>();
 
-    History(List<SeriesContent> series, Reading reading) {
+    BackupTimeline(List<SeriesContent> series, Reading reading) {
         this.series = List.copyOf(series);
         this.reading = reading;
         List<SeriesContent.Run> runs = series.stream()
@@ -130,13 +130,13 @@ public final class History {
     }
 
     /** Lists its series again, without the snapshots that have been set aside. */
-    History relisted() throws IOException {
+    BackupTimeline relisted() throws IOException {
         List<SeriesContent> contents = Catalog.contents(
                 series.stream().map(content -> content.series().name()).toList(), reading);
         if (contents.isEmpty()) {
             throw new BackupException(reading.store.describe(name()) + " has been deleted");
         }
-        return new History(contents, reading);
+        return new BackupTimeline(contents, reading);
     }
 
     private void add(BackupFile snapshot, List<SeriesContent.Run> runs) {

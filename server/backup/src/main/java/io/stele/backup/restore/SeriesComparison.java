@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Compares a series with a state at which another one ends. Indexes, revisions and times that merely follow each other
  * show nothing: a cluster that was bootstrapped again with the same flags has those too.
  */
-final class Lineage {
+final class SeriesComparison {
     /** What a series says of a state. */
     enum Verdict {
         SAME,
@@ -24,7 +24,7 @@ final class Lineage {
         UNKNOWN
     }
 
-    private Lineage() {}
+    private SeriesComparison() {}
 
     /** Whether a series went through the state at which a shorter one ends. */
     static Verdict compare(SeriesContent longer, SeriesContent shorter, Reading reading) throws IOException {

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /** Repeats a call to the destination until it succeeds, or has failed for a given time. Used by one thread. */
-public final class Patience {
+public final class RetryPolicy {
     private static final long PAUSE_MS_MIN = 250;
     private static final long PAUSE_MS_MAX = 15_000;
 
@@ -30,15 +30,15 @@ public final class Patience {
     private final Pause pause;
     private boolean isExhausted;
 
-    public Patience(long timeoutMs, NanoClock clock, Pause pause) {
+    public RetryPolicy(long timeoutMs, NanoClock clock, Pause pause) {
         timeoutNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         this.clock = clock;
         this.pause = pause;
     }
 
     /** One attempt, for a caller that has its own schedule. */
-    public static Patience none() {
-        return new Patience(0, () -> 0, (failure, pauseMs) -> {});
+    public static RetryPolicy none() {
+        return new RetryPolicy(0, () -> 0, (failure, pauseMs) -> {});
     }
 
     /**
