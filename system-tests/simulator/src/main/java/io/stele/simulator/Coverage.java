@@ -1,10 +1,10 @@
 package io.stele.simulator;
 
 import java.util.Arrays;
-import java.util.List;
-import java.util.stream.Stream;
+import java.util.HashMap;
+import java.util.Map;
 
-/** Counts the situations reached and the work done, in one run or many. */
+/** Counts the faults and situations reached and the work done, in one run or many. */
 @SuppressWarnings("EnumOrdinal") // counted at each step, because the counters end with the process
 public final class Coverage {
     /** The kinds of work that runs add up. */
@@ -22,11 +22,19 @@ public final class Coverage {
         SIMULATED_NS
     }
 
-    private final long[] counts = new long[Sometimes.values().length];
+    private static final class Tally {
+        private long count;
+        private long runCount;
+    }
+
+    private final Map<Goal, Tally> tallies = new HashMap<>();
     private final long[] totals = new long[Total.values().length];
 
-    public void note(Sometimes situation) {
-        counts[situation.ordinal()]++;
+    /** The run has reached a fault or a situation. */
+    public void note(Goal goal) {
+        Tally tally = tally(goal);
+        tally.count++;
+        tally.runCount = 1;
     }
 
     public void note(Total total) {
@@ -43,7 +51,10 @@ public final class Coverage {
     }
 
     public void add(Coverage other) {
-        Arrays.setAll(counts, i -> counts[i] + other.counts[i]);
+        other.tallies.forEach((goal, theirs) -> {
+            tally(goal).count += theirs.count;
+            tally(goal).runCount += theirs.runCount;
+        });
         Arrays.setAll(totals, i -> totals[i] + other.totals[i]);
     }
 
@@ -51,14 +62,16 @@ public final class Coverage {
         return totals[total.ordinal()];
     }
 
-    public long count(Sometimes situation) {
-        return counts[situation.ordinal()];
+    public long count(Goal goal) {
+        return tally(goal).count;
     }
 
-    /** The situations that runs of this scope must reach and did not. */
-    public List<Sometimes> never(Sometimes.Scope scope) {
-        return Stream.of(Sometimes.values())
-                .filter(situation -> situation.isIn(scope) && count(situation) == 0)
-                .toList();
+    /** The number of runs that have reached the goal. */
+    public long runCount(Goal goal) {
+        return tally(goal).runCount;
+    }
+
+    private Tally tally(Goal goal) {
+        return tallies.computeIfAbsent(goal, unused -> new Tally());
     }
 }

@@ -2,6 +2,7 @@ package io.stele.simulator.cli;
 
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Coverage.Total;
+import io.stele.simulator.Goal;
 import io.stele.simulator.Verdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ final class Campaign {
 
     /** Runs the numbers from {@code first} to {@code last}; returns the exit code. It also reports after a signal. */
     int run(Series series, long first, long last, boolean ledger) throws InterruptedException {
-        Report report = new Report(series.what() + "s " + first + "..", series.options(), series.scope());
+        Report report = new Report(series.what() + "s " + first + "..", series.options(), series.goals());
         Thread hook = new Thread(this::stopEarly, "runs-stop");
         Runtime.getRuntime().addShutdownHook(hook);
         long startNs = System.nanoTime();
@@ -48,16 +49,21 @@ final class Campaign {
             thread.start();
             threads.add(thread);
         }
+        List<Goal> missed;
         try {
             watch(threads, first, last, series.what(), startNs);
             double seconds = (System.nanoTime() - startNs) / 1e9;
             long done = Math.min(next.get(), last == Long.MAX_VALUE ? last : last + 1) - 1;
-            Report.printReached(total);
-            report.neverReached(total);
+            Report.printReached(series.goals(), total);
+            missed = series.isRandom() ? series.goals().missed(total) : List.of();
+            List<Goal> excused = new ArrayList<>(series.goals().unreached(total));
+            excused.removeAll(missed);
+            Report.printGoals("not reached, and not required of these runs:", excused);
             System.out.println(report.ledgerLine(total, done, violations.size(), seconds));
             if (ledger) {
                 report.appendToLedger(total, done, violations.size(), seconds);
             }
+            Report.printGoals("NEVER REACHED, although " + total.count(Total.RUNS) + " runs must reach them:", missed);
             if (!violations.isEmpty()) {
                 System.out.println(violations.size() + " of " + total.count(Total.RUNS) + " runs violated a check:");
                 violations.values().forEach(line -> System.out.println("  " + line));
@@ -68,7 +74,7 @@ final class Campaign {
         if (failure != null) {
             throw new IllegalStateException("the simulator itself failed", failure);
         }
-        return violations.isEmpty() ? 0 : 1;
+        return violations.isEmpty() && missed.isEmpty() ? 0 : 1;
     }
 
     /** On SIGINT and SIGTERM: finishes the current runs and starts no more. */

@@ -2,7 +2,8 @@ package io.stele.simulator.cli;
 
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Coverage.Total;
-import io.stele.simulator.Sometimes;
+import io.stele.simulator.Goal;
+import io.stele.simulator.Goals;
 import io.stele.simulator.Verdict;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +26,7 @@ final class Report {
 
     private final String what;
     private final String options;
-    private final Sometimes.Scope scope;
+    private final Goals goals;
     /** Read at the start, because the checkout may change during a long run. */
     private final String commit = commit();
 
@@ -33,28 +34,34 @@ final class Report {
      * @param what the kind of run and its first seed; the last seed is appended
      * @param options further options of the run
      */
-    Report(String what, String options, Sometimes.Scope scope) {
+    Report(String what, String options, Goals goals) {
         this.what = what;
         this.options = options;
-        this.scope = scope;
+        this.goals = goals;
     }
 
-    static void printReached(Coverage coverage) {
-        StringBuilder printReached = new StringBuilder("situations reached:");
-        for (Sometimes situation : Sometimes.values()) {
-            if (coverage.count(situation) > 0) {
-                printReached.append(
-                        String.format(Locale.ROOT, "%n  %,12d  %s", coverage.count(situation), name(situation)));
-            }
+    static void printReached(Goals goals, Coverage coverage) {
+        printReached("faults", goals.faults(), coverage);
+        printReached("situations", goals.situations(), coverage);
+    }
+
+    private static void printReached(String kind, List<Goal> goals, Coverage coverage) {
+        List<Goal> reached =
+                goals.stream().filter(goal -> coverage.count(goal) > 0).toList();
+        if (!reached.isEmpty()) {
+            System.out.printf(Locale.ROOT, "%14s %9s  %s reached%n", "times", "runs", kind);
         }
-        System.out.println(printReached);
+        for (Goal goal : reached) {
+            System.out.printf(
+                    Locale.ROOT, "%,14d %,9d  %s%n", coverage.count(goal), coverage.runCount(goal), goal.text());
+        }
     }
 
-    void neverReached(Coverage coverage) {
-        if (!coverage.never(scope).isEmpty()) {
-            StringBuilder never = new StringBuilder("never reached:");
-            coverage.never(scope).forEach(situation -> never.append(String.format("%n  %s", name(situation))));
-            System.out.println(never);
+    /** Prints nothing if there are no goals. */
+    static void printGoals(String heading, List<Goal> goals) {
+        if (!goals.isEmpty()) {
+            System.out.println(heading);
+            goals.forEach(goal -> System.out.println("  " + goal.text()));
         }
     }
 
@@ -86,7 +93,9 @@ final class Report {
                 c.count(Total.ANSWERS),
                 c.count(Total.SIMULATED_NS) / 3.6e12,
                 seconds,
-                c.never(scope).size(),
+                goals.unreached(c).stream()
+                        .filter(goal -> goal.rate() != Goal.Rate.RARE)
+                        .count(),
                 c.count(Total.EVENTS));
     }
 
@@ -100,10 +109,6 @@ final class Report {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }
-    }
-
-    private static String name(Sometimes situation) {
-        return situation.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     private static Path home() {

@@ -1,6 +1,6 @@
 package io.stele.simulator.cli;
 
-import io.stele.simulator.Sometimes;
+import io.stele.simulator.Goals;
 import io.stele.simulator.Verdict;
 import java.util.function.LongFunction;
 
@@ -9,7 +9,13 @@ import java.util.function.LongFunction;
  *
  * @param what the meaning of the number
  * @param options the options of the runs, for the ledger
+ * @param isRandom whether the runs are unfiltered seeds, so that a long series must reach the goals
  * @param replay the command that repeats one run
  */
 record Series(
-        String what, String options, Sometimes.Scope scope, LongFunction<Verdict> run, LongFunction<String> replay) {}
+        String what,
+        String options,
+        Goals goals,
+        boolean isRandom,
+        LongFunction<Verdict> run,
+        LongFunction<String> replay) {}

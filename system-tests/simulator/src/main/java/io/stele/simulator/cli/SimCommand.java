@@ -1,8 +1,8 @@
 package io.stele.simulator.cli;
 
 import io.stele.server.config.Version;
+import io.stele.simulator.Goals;
 import io.stele.simulator.Ports;
-import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.Violation;
 import io.stele.simulator.cluster.ClusterPorts;
@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
             "One seed is one run, always the same. Without options: two hundred seeds.",
             "",
             "A run continues after a violation, and prints each one with the command that replays it.",
-            "Exit code 0: nothing was violated. 1: a check was violated.",
+            "Exit code 0: nothing was violated. 1: a check was violated, or a long series never reached a fault",
+            "or a situation. 200 seeds must reach all faults and the common situations, and 1000 the uncommon ones.",
             ""
         })
 public final class SimCommand implements Callable<Integer> {
@@ -93,12 +94,12 @@ public final class SimCommand implements Callable<Integer> {
         long last = seeds != null ? seeds.last() : hours != null ? Long.MAX_VALUE : first + SEEDS_DEFAULT - 1;
         long deadlineNs = hours == null ? Long.MAX_VALUE : (long) (hours * 3_600_000_000_000L);
         Series series = new Series(
-                node ? "node seed" : "cluster seed",
-                twice ? "twice" : "",
-                node ? Sometimes.Scope.NODE : Sometimes.Scope.CLUSTER,
-                this::run,
-                this::replay);
+                node ? "node seed" : "cluster seed", twice ? "twice" : "", goals(), true, this::run, this::replay);
         return new Campaign(threads, deadlineNs).run(series, first, last, ledger || hours != null);
+    }
+
+    private Goals goals() {
+        return node ? Simulation.GOALS : ClusterSimulation.GOALS;
     }
 
     private String replay(long number) {
@@ -139,7 +140,7 @@ public final class SimCommand implements Callable<Integer> {
         Verdict verdict = run(number, listener);
         if (verdict.passed()) {
             System.out.printf(Locale.ROOT, "trace %016x%n", verdict.traceHash());
-            Report.printReached(verdict.coverage());
+            Report.printReached(goals(), verdict.coverage());
             System.out.println(verdict.name() + ": nothing was violated");
             return 0;
         }

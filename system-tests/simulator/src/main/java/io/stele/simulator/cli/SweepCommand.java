@@ -1,5 +1,6 @@
 package io.stele.simulator.cli;
 
+import io.stele.simulator.Goals;
 import io.stele.simulator.Ports;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -81,9 +83,10 @@ final class SweepCommand implements Callable<Integer> {
         System.out.printf(Locale.ROOT, "%s: %d calls, %d runs%n", script.name(), calls, calls * variants);
         Campaign campaign = new Campaign(threads, Long.MAX_VALUE);
         Series series = new Series(
-                script.name() + " telling",
+                script.name() + " run",
                 "sweep",
-                Sometimes.Scope.NODE,
+                Goals.of(Sometimes.Scope.NODE, Stream.empty()),
+                false,
                 number -> sweep.run(Sweep.point(1 + number / variants, (int) (number % variants), tears)),
                 number -> "bin/stele-sim sweep " + script.name() + " --point "
                         + Sweep.point(1 + number / variants, (int) (number % variants), tears));

@@ -1,7 +1,9 @@
 package io.stele.simulator.cluster;
 
-/** The faults of a cluster run. Each seed enables about half of them. */
-enum ClusterFault {
+import io.stele.simulator.Goal;
+
+/** The faults of a cluster run. Each seed enables about half of them, and 200 seeds must inject them all. */
+enum ClusterFault implements Goal {
     /** One machine loses its power. */
     POWER_CUT(4),
     /** The leader's machine loses its power. */
@@ -30,6 +32,8 @@ enum ClusterFault {
     PAUSE(3),
     /** The leader is paused for a while. */
     PAUSE_LEADER(3),
+    /** The leader's node thread hangs for several election timeouts, while its I/O threads go on answering. */
+    LEADER_THREAD_STALL(8),
     /** A partition into two groups. */
     SPLIT(4),
     /** One member is cut off from all others. */
@@ -40,7 +44,7 @@ enum ClusterFault {
     /** A partition into two groups, with one member that reaches both. */
     BRIDGE(2),
     /** Each member reaches only its two neighbours. */
-    RING(1),
+    RING(2),
     /** Frames on some links are delayed and then arrive together. */
     CLOG(3),
     /** Heavy packet loss for a while. */

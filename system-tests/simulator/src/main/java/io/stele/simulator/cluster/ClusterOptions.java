@@ -18,9 +18,11 @@ import io.stele.simulator.workload.WorkloadOptions.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The configuration that a cluster seed selects: members, their settings, the workload and the faults. */
 final class ClusterOptions {
@@ -31,6 +33,12 @@ final class ClusterOptions {
 
     /** Longer than a WAL segment or a snapshot chunk. Two such values exceed the request limit. */
     private static final int LONG_VALUE = 40_000;
+
+    private static final long HEARTBEAT_MS_MIN = 10;
+    private static final long HEARTBEAT_MS_MAX = 100;
+
+    /** The heartbeat intervals of all members that a run should not exceed. */
+    private static final long HEARTBEATS_PER_RUN = 4000;
 
     private static final long REMEMBERED_BYTES = 50_000_000;
 
@@ -110,8 +118,6 @@ final class ClusterOptions {
         features.removeIf(feature -> !feature.isDrawn(prng, kind));
         SplittableRandom random = prng.stream(Decision.OPTIONS, 10, 0);
         memberCount = MEMBER_COUNTS[random.nextInt(MEMBER_COUNTS.length)];
-        heartbeatMs = (int) Prng.logUniform(random, 10, 100);
-        electionMs = heartbeatMs * (5 + random.nextInt(6));
         chaosNs = Prng.logUniform(random, 3 * SECOND_NS, 60 * SECOND_NS);
         thinkNs = Prng.logUniform(random, 5 * MS_NS, 500 * MS_NS);
         timeoutNs = Prng.logUniform(random, 300 * MS_NS, 9 * SECOND_NS);
@@ -157,6 +163,18 @@ final class ClusterOptions {
         faultWeights.merge(ClusterFault.CALM, 1, Integer::sum);
         boolean damagesDisks = injects(ClusterFault.ROT) || injects(ClusterFault.OLD_IMAGE);
         rotMax = damagesDisks ? (memberCount - 1) / 2 : 0;
+        heartbeatMs = (int) Prng.logUniform(random, heartbeatMsMin(), HEARTBEAT_MS_MAX);
+        electionMs = heartbeatMs * (5 + random.nextInt(6));
+    }
+
+    /** Most runs that wait long for slow disks or old images have slow heartbeats, which would otherwise fill them. */
+    private long heartbeatMsMin() {
+        if (kind != ClusterKind.FULL || has(Feature.ANY_HEARTBEAT)) {
+            return HEARTBEAT_MS_MIN;
+        }
+        long progressNs = 2L * ProgressCheck.STEPS * (environment.syncNs() + environment.roundTripNs());
+        long durationMs = (agingNs() + chaosNs + progressNs) / MS_NS;
+        return Math.min(HEARTBEAT_MS_MAX, HEARTBEAT_MS_MIN + memberCount * durationMs / HEARTBEATS_PER_RUN);
     }
 
     boolean has(Feature feature) {
@@ -179,12 +197,14 @@ final class ClusterOptions {
         // Damage needs a fixed membership, so that the simulator knows which copies are intact.
         boolean mayDamage = memberCount > 1 && membershipChangeIntervalNs == 0;
         return switch (fault) {
-            case ROT -> mayDamage && chance < 50;
-            case LOST_DISK -> isDrawn(ClusterFault.ROT) && chance < 67;
+            case ROT -> mayDamage && chance < 60;
+            case LOST_DISK -> isDrawn(ClusterFault.ROT) && chance < 85;
             // Corruption often uses up the minority that may be damaged, so some seeds have old images alone.
-            case OLD_IMAGE -> isFull && mayDamage && chance < (isDrawn(ClusterFault.ROT) ? 75 : 33);
+            case OLD_IMAGE -> isFull && mayDamage && chance < (isDrawn(ClusterFault.ROT) ? 85 : 67);
             case FAILED_STARTS -> isFull && chance < 67;
+            case LEADER_THREAD_STALL -> isFull && chance < 90;
             case SLOW_DISK, FULL_DISK_LEADER -> isFull && chance < 50;
+            case RING -> memberCount > 3 || chance < 50;
             default -> chance < 50;
         };
     }
@@ -199,10 +219,12 @@ final class ClusterOptions {
         if (!has(Feature.ENVIRONMENT)) {
             return null;
         }
-        Unfitness[] all = Unfitness.values();
+        List<Unfitness> others = Stream.of(Unfitness.values())
+                .filter(each -> each != Unfitness.FULL_DISK)
+                .toList();
         return injects(ClusterFault.FULL_DISK_LEADER)
                 ? Unfitness.FULL_DISK
-                : all[prng.stream(Decision.OPTIONS, "unfitness").nextInt(all.length)];
+                : others.get(prng.stream(Decision.OPTIONS, "unfitness").nextInt(others.size()));
     }
 
     /** The time before the first fault, in which images grow old. Only seeds with a light load can afford it. */

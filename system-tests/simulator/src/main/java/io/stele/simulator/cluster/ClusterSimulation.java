@@ -1,17 +1,28 @@
 package io.stele.simulator.cluster;
 
 import io.stele.simulator.Decision;
+import io.stele.simulator.Goal;
+import io.stele.simulator.Goals;
 import io.stele.simulator.NodeLogs;
 import io.stele.simulator.Prng;
+import io.stele.simulator.Rot;
+import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.Violation;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * One cluster run. In the fault phase, no safety check may fail. In the recovery phase, faults end and a quorum must
  * make progress.
  */
 public final class ClusterSimulation {
+    public static final Goals GOALS = Goals.of(
+            Sometimes.Scope.CLUSTER,
+            Stream.<Goal[]>of(ClusterFault.values(), BackgroundFault.values(), Rot.Kind.values(), Unfitness.values())
+                    .flatMap(Stream::of)
+                    .filter(fault -> fault != ClusterFault.CALM));
+
     private final ClusterWorld world;
     private final Nemesis nemesis;
 

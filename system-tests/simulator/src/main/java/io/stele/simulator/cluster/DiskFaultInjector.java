@@ -57,6 +57,7 @@ final class DiskFaultInjector implements FaultPlan {
         errorHappened = now == DiskFault.EIO || now == DiskFault.NO_SPACE;
         pageSyncFailed = errorHappened && operation == DiskOperation.SYNC && name.startsWith("pages");
         run.coverage.note(Total.FAULTS);
+        run.coverage.note(errorHappened ? ClusterFault.ERROR_AT_CALL : ClusterFault.CRASH_AT_CALL);
         run.log(memberName + ": " + now + " at " + operation + " " + name);
         return now;
     }

@@ -24,7 +24,7 @@ enum Feature {
     /** The host of a stopped process replies "port unreachable". */
     PORT_UNREACHABLE(75, LEVEL_ONE),
     ROLLING_UPGRADE(50, PLAIN),
-    AUTH(50, PLAIN),
+    AUTH(60, PLAIN),
     INDEXES(75, PLAIN),
     /** A rolling upgrade starts from the previous feature level, and not from level 1. */
     PREVIOUS_LEVEL(67, FULL),
@@ -37,6 +37,8 @@ enum Feature {
     SLEEP_UNTIL_DUE(50, FULL),
     /** A lasting {@link Environment}, and the {@link ProgressCheck}. */
     ENVIRONMENT(100, FULL),
+    /** Heartbeats may be frequent even in a long run, which can then take many seconds. */
+    ANY_HEARTBEAT(8, FULL),
     /** A {@link ProbingClient} and {@link InterleavedReads}. */
     PROBED_READS(100, FULL);
 

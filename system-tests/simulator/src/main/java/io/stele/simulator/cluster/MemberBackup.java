@@ -67,10 +67,17 @@ final class MemberBackup implements SimBackupDirectory.Observer, Bookmark.Storag
     @Override
     public void beforeCall(boolean needsSpace) throws IOException {
         long nowNs = run.time.nanoTime();
-        if (isInjecting()
-                && (nowNs < missingUntilNs
-                        || (needsSpace && nowNs < fullUntilNs)
-                        || random.nextInt(CALLS_PER_ERROR) == 0)) {
+        if (!isInjecting()) {
+            return;
+        }
+        failIf(nowNs < missingUntilNs, BackgroundFault.BACKUP_DIRECTORY_MISSING);
+        failIf(needsSpace && nowNs < fullUntilNs, BackgroundFault.BACKUP_DIRECTORY_FULL);
+        failIf(random.nextInt(CALLS_PER_ERROR) == 0, BackgroundFault.BACKUP_CALL_ERROR);
+    }
+
+    private void failIf(boolean fails, BackgroundFault fault) throws IOException {
+        if (fails) {
+            run.coverage.note(fault);
             throw new IOException("simulated failure");
         }
     }
@@ -110,7 +117,10 @@ final class MemberBackup implements SimBackupDirectory.Observer, Bookmark.Storag
             switch (random.nextInt(3)) {
                 case 0 -> missingUntilNs = untilNs;
                 case 1 -> fullUntilNs = untilNs;
-                default -> hangsUntilNs = untilNs;
+                default -> {
+                    hangsUntilNs = untilNs;
+                    run.coverage.note(BackgroundFault.BACKUP_DIRECTORY_HANGS);
+                }
             }
         }
         if (threads.isNodeBlocked() || (isInjecting() && nowNs < hangsUntilNs)) {

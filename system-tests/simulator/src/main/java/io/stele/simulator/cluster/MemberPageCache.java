@@ -87,10 +87,11 @@ final class MemberPageCache {
         if (!member.isUp() || run.isFaultPhaseOver) {
             return;
         }
+        run.coverage.note(BackgroundFault.PAGE_EVICTION);
         member.disk.evict(random.nextLong(), random.nextBoolean() ? 1 : random.nextDouble());
         if (random.nextInt(EVICTIONS_PER_FAILURE) == 0) {
             member.disk.failLoads(1 + random.nextInt(4));
-            run.coverage.note(Sometimes.READER_FAILED);
+            run.coverage.note(BackgroundFault.PAGE_READ_ERROR);
         }
         run.scheduler.set(evictionSlot, run.time.nanoTime() + ClusterOptions.around(random, evictionPeriodNs));
     }

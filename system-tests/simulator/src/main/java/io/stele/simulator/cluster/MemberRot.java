@@ -68,7 +68,6 @@ final class MemberRot {
     /** Empties the disk of a stopped member. */
     void loseAll() {
         replace(new SimDisk(), "all files are lost");
-        run.coverage.note(Sometimes.DISK_LOST);
     }
 
     /** Returns the disk of a stopped member to an image that it must detect. */
@@ -123,16 +122,16 @@ final class MemberRot {
     }
 
     /** Corrupts any one file, and possibly further places in the WAL and the pages. */
-    private static String damage(SimDisk disk, SplittableRandom random, boolean mayDamageLog) {
+    private String damage(SimDisk disk, SplittableRandom random, boolean mayDamageLog) {
         List<String> names = new ArrayList<>(disk.names());
         names.removeIf(name -> !mayDamageLog && name.startsWith("wal"));
-        Rot.Damage first = names.isEmpty() ? Rot.NONE : Rot.damage(disk, names, random);
+        Rot.Damage first = names.isEmpty() ? Rot.NONE : Rot.damage(disk, names, random, run.coverage);
         StringBuilder text = new StringBuilder(first.text());
         // No member can detect the loss of both the WAL's end and its copy in this file.
         boolean isCopyDamaged = first.file().equals("wal.headers");
         names.removeIf(name -> (isCopyDamaged || !name.startsWith("wal-")) && !name.startsWith("pages"));
         for (int i = names.isEmpty() ? 0 : random.nextInt(4); i > 0; i--) {
-            text.append(", ").append(Rot.damage(disk, names, random));
+            text.append(", ").append(Rot.damage(disk, names, random, run.coverage));
         }
         return text.toString();
     }

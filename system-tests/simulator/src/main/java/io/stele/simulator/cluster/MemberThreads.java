@@ -89,6 +89,12 @@ final class MemberThreads {
         pausedUntilNs = untilNs;
     }
 
+    /** Blocks only the node thread, as a sync does. */
+    void stallNode(long untilNs) {
+        ThreadState node = threads.get(SimThread.NODE);
+        node.syncingUntilNs = Math.max(node.syncingUntilNs, untilNs);
+    }
+
     /** Ends a pause, a disk delay and all waits for syncs. */
     void resume() {
         pausedUntilNs = 0;

@@ -24,6 +24,10 @@ final class Nemesis {
     };
     private static final int CALLS_MAX = 2_000;
     private static final int FAILED_STARTS_MAX = 40;
+
+    /** Time for the other members to elect a leader, and for that leader to commit a write. */
+    private static final long STALL_ELECTION_TIMEOUTS = 4;
+
     private static final long SLOW_DISK_NS_MAX = 12 * SECOND_NS;
 
     private final ClusterWorld world;
@@ -86,13 +90,13 @@ final class Nemesis {
         if (fault != ClusterFault.CALM) {
             world.coverage.note(Total.FAULTS);
         }
+        if (takesEffectNow(fault, up.size(), leader != null)) {
+            world.coverage.note(fault);
+        }
         switch (fault) {
             case POWER_CUT -> any.powerCut();
             case POWER_CUT_LEADER -> leaderOrAny.powerCut();
-            case POWER_CUT_ALL -> {
-                world.coverage.note(Sometimes.ALL_CRASHED);
-                up.forEach(SimMember::powerCut);
-            }
+            case POWER_CUT_ALL -> up.forEach(SimMember::powerCut);
             case ROT -> rot(any);
             case LOST_DISK -> loseDisk(any);
             case OLD_IMAGE -> restoreImage(any);
@@ -107,8 +111,22 @@ final class Nemesis {
             case SLOW_DISK -> slowDown(random.nextBoolean() ? leaderOrAny : any);
             case PAUSE -> pause(any);
             case PAUSE_LEADER -> pause(leaderOrAny);
+            case LEADER_THREAD_STALL -> stallNodeThread(leaderOrAny);
             default -> injectNetworkFault(fault, any, leaderOrAny);
         }
+    }
+
+    /** A fault that has further conditions is counted where it happens. */
+    private static boolean takesEffectNow(ClusterFault fault, int upCount, boolean hasLeader) {
+        return switch (fault) {
+            case ROT, LOST_DISK, OLD_IMAGE, FAILED_STARTS, CRASH_AT_CALL, ERROR_AT_CALL -> false;
+            case POWER_CUT_LEADER, PAUSE_LEADER, LEADER_THREAD_STALL, FULL_DISK_LEADER -> hasLeader;
+            case ISOLATE_LEADER -> hasLeader && upCount > 1;
+            case SPLIT, ISOLATE, ONE_WAY, CLOG, STORM -> upCount > 1;
+            case BRIDGE -> upCount > 2;
+            case RING -> upCount > 3;
+            default -> true;
+        };
     }
 
     private void injectDiskFault(ClusterFault fault, SimMember member) {
@@ -123,7 +141,6 @@ final class Nemesis {
             }
             default -> {
                 world.log(member + ": disk stalls");
-                world.coverage.note(Sometimes.DISK_STALLED);
                 member.threads.delay.begin(EnumSet.allOf(Calls.class), DiskDelay.HANG_NS, untilNs());
             }
         }
@@ -156,6 +173,7 @@ final class Nemesis {
             } else {
                 member.kill();
             }
+            world.coverage.note(ClusterFault.ROT);
             member.rot.damage(random, !isPowerCut);
         }
     }
@@ -172,6 +190,7 @@ final class Nemesis {
         }
         if (mayReplaceDisk(member)) {
             crash(member);
+            world.coverage.note(ClusterFault.LOST_DISK);
             member.rot.loseAll();
             hinderDetection(member);
         }
@@ -181,6 +200,7 @@ final class Nemesis {
         if (mayReplaceDisk(member)) {
             world.imagesOf(member).anyDetectable().ifPresent(image -> {
                 crash(member);
+                world.coverage.note(ClusterFault.OLD_IMAGE);
                 world.coverage.note(image.reason());
                 member.rot.restore(image.disk());
                 hinderDetection(member);
@@ -224,6 +244,11 @@ final class Nemesis {
         member.pause(untilNs());
     }
 
+    private void stallNodeThread(SimMember member) {
+        world.log(member + ": the node thread stalls");
+        member.threads.stallNode(untilNs() + STALL_ELECTION_TIMEOUTS * world.options.electionMs * MS_NS);
+    }
+
     private void injectNetworkFault(ClusterFault fault, SimMember any, SimMember leader) {
         if (random.nextBoolean()) {
             world.networkFaults.calm();
@@ -247,7 +272,6 @@ final class Nemesis {
                 return;
             }
         }
-        world.coverage.note(Sometimes.NETWORK_FAULT_INJECTED);
         if (random.nextInt(3) > 0) {
             world.scheduler.once(untilNs(), () -> {
                 if (world.networkFaults.isCut()) {

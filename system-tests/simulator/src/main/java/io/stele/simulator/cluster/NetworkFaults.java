@@ -107,6 +107,7 @@ final class NetworkFaults implements SimPeerFaults {
         SplittableRandom random =
                 new SplittableRandom(Prng.hash(world.prng.seed(), Decision.NETWORK, link, ++frameCounts[link]));
         if (!isFair && random.nextInt(NetworkFaultOptions.MILLION) < Math.max(options.lost, stormLost)) {
+            world.coverage.note(BackgroundFault.FRAME_LOST);
             return -1;
         }
         long delayNs = isFair ? Math.min(options.delayNs, MS_NS) : delayNs(random, isLater);
@@ -124,6 +125,7 @@ final class NetworkFaults implements SimPeerFaults {
     private long delayNs(SplittableRandom random, boolean isLater) {
         long delayNs = options.delayNs;
         if (options.jitterNs > 0) {
+            world.coverage.note(BackgroundFault.FRAME_JITTER);
             delayNs += ClusterOptions.around(random, options.jitterNs) / 4;
         }
         return isLater ? delayNs + random.nextLong(options.repeatDelayNs) : delayNs;
@@ -131,16 +133,13 @@ final class NetworkFaults implements SimPeerFaults {
 
     @Override
     public boolean repeats(long from, long to, StreamKind streamKind, int length) {
-        isRepeat = happens(from, to, 1, options.repeated, frameCount(from, to));
-        if (isRepeat) {
-            world.coverage.note(Sometimes.FRAME_REPEATED);
-        }
+        isRepeat = happens(from, to, BackgroundFault.FRAME_REPEATED, options.repeated, frameCount(from, to));
         return isRepeat;
     }
 
     @Override
     public int flippedBit(long from, long to, int bits) {
-        if (!happens(from, to, 2, options.flipped, frameCount(from, to))) {
+        if (!happens(from, to, BackgroundFault.FRAME_CORRUPTED, options.flipped, frameCount(from, to))) {
             return -1;
         }
         int link = link(from, to);
@@ -156,7 +155,8 @@ final class NetworkFaults implements SimPeerFaults {
             return false;
         }
         if (isThere) {
-            return happens(from, to, 5, FALSE_REPORTS_PER_MILLION, frameCount(from, to));
+            return happens(
+                    from, to, BackgroundFault.FALSE_PORT_UNREACHABLE, FALSE_REPORTS_PER_MILLION, frameCount(from, to));
         }
         SimMember ended = world.memberById(to);
         boolean isReported = Prng.hash(world.prng.seed(), Decision.NETWORK, ended.number, -ended.bootNumber()) % 3 != 0;
@@ -171,13 +171,18 @@ final class NetworkFaults implements SimPeerFaults {
         return link < 0 ? 0 : frameCounts[link];
     }
 
-    private boolean happens(long from, long to, int what, int ofMillion, long number) {
+    private boolean happens(long from, long to, BackgroundFault fault, int ofMillion, long number) {
         int link = link(from, to);
         if (ofMillion == 0 || isFair || link < 0) {
             return false;
         }
-        long hash = Prng.hash(world.prng.seed(), Decision.NETWORK, link + (long) what * cut.length, number);
-        return Long.remainderUnsigned(hash, NetworkFaultOptions.MILLION) < ofMillion;
+        long hash = Prng.hash(
+                world.prng.seed(), Decision.NETWORK, link + (long) fault.name().hashCode() * cut.length, number);
+        boolean happens = Long.remainderUnsigned(hash, NetworkFaultOptions.MILLION) < ofMillion;
+        if (happens) {
+            world.coverage.note(fault);
+        }
+        return happens;
     }
 
     @Override
@@ -189,6 +194,11 @@ final class NetworkFaults implements SimPeerFaults {
     @Override
     public boolean isBackPressured(long from, long to, StreamKind streamKind) {
         return streamKind == StreamKind.BULK
-                && happens(from, to, 4, options.backPressured, world.time.nanoTime() >> 20);
+                && happens(
+                        from,
+                        to,
+                        BackgroundFault.PEER_BACK_PRESSURE,
+                        options.backPressured,
+                        world.time.nanoTime() >> 20);
     }
 }

@@ -80,6 +80,7 @@ final class ProgressCheck {
         Runnable impose = () -> unfit.forEach(member -> unfitness.impose(world, member));
         String beside = "beside " + unfitness + " " + unfit;
         world.log("progress is checked " + beside);
+        world.coverage.note(unfitness);
         impose.run();
         // A leader still takes writes until it has measured its free space.
         world.runTo(world.time.nanoTime() + world.options.electionMs * MS_NS);

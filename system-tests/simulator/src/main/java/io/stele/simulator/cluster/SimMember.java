@@ -175,6 +175,9 @@ final class SimMember {
         long driftMax = world.options.driftPpmMax;
         SplittableRandom clocks = world.prng.stream(Decision.CLOCK, number, bootNumber());
         long driftPpm = driftMax == 0 ? 0 : clocks.nextLong(2 * driftMax + 1) - driftMax;
+        if (driftPpm != 0) {
+            world.coverage.note(BackgroundFault.CLOCK_DRIFT);
+        }
         clock = new MemberClock(world.time, 1 + clocks.nextLong(1L << 40), driftPpm);
         pauses = new PauseMeter(world.options, nowNs);
         threads.onStarting();
@@ -207,6 +210,7 @@ final class SimMember {
         for (; startsToFail > 0; startsToFail--) {
             host.failStart(context(), new Observers());
             world.log(name + ": boot " + bootNumber() + " fails");
+            world.coverage.note(ClusterFault.FAILED_STARTS);
             world.coverage.note(
                     rot.isOnUndetectedImage() ? Sometimes.START_FAILED_ON_OLD_IMAGE : Sometimes.START_FAILED);
             tracked.onStarting(build());
@@ -342,6 +346,7 @@ final class SimMember {
         int oneIn = world.options.slowCycleOneIn;
         boolean isSlow = oneIn > 0 && !world.run.isFaultPhaseOver && random.nextInt(oneIn) == 0;
         if (isSlow) {
+            world.coverage.note(BackgroundFault.SLOW_CYCLE);
             long atMostNs = world.options.electionMs * MS_NS / 4;
             clock.pass(1 + random.nextLong(atMostNs / 2), atMostNs);
         }

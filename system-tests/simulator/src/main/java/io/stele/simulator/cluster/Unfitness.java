@@ -1,15 +1,21 @@
 package io.stele.simulator.cluster;
 
+import io.stele.simulator.Goal;
 import io.stele.simulator.cluster.DiskDelay.Calls;
 import java.util.EnumSet;
 
 /** The lasting reasons for which a running member cannot take a write. */
-enum Unfitness {
+enum Unfitness implements Goal {
     /** Another program also takes whatever space the member frees. */
     FULL_DISK,
     HUNG_DISK,
     PAUSED,
     ISOLATED;
+
+    @Override
+    public String text() {
+        return "unfit minority: " + Goal.super.text();
+    }
 
     /** Makes or keeps a member unfit. */
     void impose(ClusterWorld world, SimMember member) {

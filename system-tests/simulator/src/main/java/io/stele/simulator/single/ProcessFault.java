@@ -1,7 +1,9 @@
 package io.stele.simulator.single;
 
+import io.stele.simulator.Goal;
+
 /** How a process of the single node ends, or which fault it meets first. */
-enum ProcessFault {
+enum ProcessFault implements Goal {
     /** A clean stop at a random step. */
     CLEAN_STOP,
     /** Power is cut between two steps. */

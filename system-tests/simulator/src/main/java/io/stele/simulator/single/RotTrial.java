@@ -24,7 +24,7 @@ final class RotTrial {
             long applied = world.prefix.lastIndex();
             world.host = Testbed.singleHost(intact.name());
             world.host.restore(intact.image());
-            String damage = Rot.damage(world.host.disk(), prng.stream(Decision.ROT, 0, i))
+            String damage = Rot.damage(world.host.disk(), prng.stream(Decision.ROT, 0, i), world.coverage)
                     .text();
             world.trace.log("rot: " + damage);
             try {

@@ -2,8 +2,10 @@ package io.stele.simulator.single;
 
 import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Decision;
+import io.stele.simulator.Goals;
 import io.stele.simulator.Ports;
 import io.stele.simulator.Prng;
+import io.stele.simulator.Rot;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.Violation;
@@ -14,12 +16,16 @@ import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.SimCrash;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * One single-node run. The node restarts several times under load and faults. Then the faults end, and it must hold
  * every acknowledged write. Finally its files are corrupted: it may refuse to serve, but not return wrong data.
  */
 public final class Simulation {
+    public static final Goals GOALS =
+            Goals.of(Sometimes.Scope.NODE, Stream.concat(Stream.of(ProcessFault.values()), Rot.KINDS.stream()));
+
     private static final DiskFault[] CRASHES = {
         DiskFault.CRASH_BEFORE, DiskFault.CRASH_INSIDE, DiskFault.CRASH_INSIDE, DiskFault.CRASH_AFTER
     };
@@ -84,6 +90,9 @@ public final class Simulation {
         } catch (StorageException e) {
             stopped(e);
         }
+        if (world.injection.happened()) {
+            world.coverage.note(fault);
+        }
         world.host.freeDisk();
     }
 
@@ -102,6 +111,9 @@ public final class Simulation {
         }
         if (step != endStep) {
             return false;
+        }
+        if (world.injection.fault() == DiskFault.NONE) {
+            world.coverage.note(fault);
         }
         if (fault == ProcessFault.FULL_DISK) {
             world.host.fillDisk(prng.next(Decision.FAULT, 20_000));

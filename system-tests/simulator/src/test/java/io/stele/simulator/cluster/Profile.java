@@ -4,6 +4,7 @@ import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.SimTime.SECOND_NS;
 
 import io.stele.machine.FeatureLevel;
+import io.stele.simulator.Goal;
 import io.stele.simulator.Prng;
 import io.stele.simulator.workload.WorkloadOptions.Kind;
 import java.util.function.Predicate;
@@ -66,6 +67,8 @@ public enum Profile {
     LOST_DISKS(options ->
             options.memberCount == 3 && options.injects(ClusterFault.LOST_DISK) && options.downNs < SECOND_NS / 2),
     UPGRADES(options -> options.memberCount == 3 && options.rolloutNs > 600 * MS_NS && options.downNs < SECOND_NS / 2),
+    UPGRADES_WITH_JOINS(options -> options.rolloutNs > 600 * MS_NS && MEMBERSHIP.condition.test(options)),
+    SOLE_VOTERS(options -> options.memberCount == 3 && options.votersMin == 1 && MEMBERSHIP.condition.test(options)),
     AUTH(options -> options.authChangeNs > 0 && options.rolloutNs == 0),
     OLD_IMAGES(ClusterKind.FULL, options -> restoresImages(options) && options.agingNs() == 0),
     AGED_IMAGES(ClusterKind.FULL, options -> restoresImages(options) && options.agingNs() > 0),
@@ -79,8 +82,6 @@ public enum Profile {
     READS_IN_ELECTIONS(ClusterKind.FULL, options -> ELECTIONS.condition.test(options) && readsOften(options)),
     READS_BY_USERS(ClusterKind.FULL, options -> AUTH.condition.test(options) && readsOften(options)),
     BACKUPS(ClusterKind.FULL, options -> options.backup != null && isQuick(options)),
-    COLD_CACHES(ClusterKind.FULL, options -> options.has(Feature.COLD_PAGE_CACHE) && options.authChangeNs > 0),
-    SEALED(ClusterKind.FULL, options -> options.has(Feature.SEALED_FRAMES)),
     /** Quick elections, and no client or operator beside the {@link IdentityScenario}. */
     IDENTITY(options -> options.electionMs <= 150
             && options.fsyncNs < 2 * MS_NS
@@ -107,6 +108,11 @@ public enum Profile {
     Profile(ClusterKind kind, Predicate<ClusterOptions> condition) {
         this.kind = kind;
         this.condition = condition;
+    }
+
+    /** The unfiltered seeds 1 to 200. */
+    public static LongStream firstSeeds() {
+        return LongStream.rangeClosed(1, Goal.Rate.COMMON.requiredFromRuns).map(seed -> seed + SEED_OFFSET);
     }
 
     /** All matching seeds, in ascending order. */

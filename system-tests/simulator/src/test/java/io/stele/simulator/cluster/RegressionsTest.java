@@ -12,8 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Situations in which seeds have found a bug in the node, a check or the simulator. Each case runs its profile's seeds
- * until one reaches the situation, and fails if none does or if a run violates a check. README.md lists the bugs that
- * have a scripted test instead.
+ * until one reaches the situation, and fails if none does or if a run violates a check.
  */
 @Tag("slow")
 class RegressionsTest {

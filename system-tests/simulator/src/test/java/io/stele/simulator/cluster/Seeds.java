@@ -1,16 +1,10 @@
 package io.stele.simulator.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.simulator.Coverage;
 import io.stele.simulator.NodeLogs;
 import io.stele.simulator.Prng;
-import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.PrimitiveIterator;
 import java.util.function.Predicate;
 
 /** Runs seeds that must pass. */
@@ -27,17 +21,6 @@ final class Seeds {
     static Verdict passed(Verdict verdict) {
         assertTrue(verdict.passed(), verdict.name() + ": " + verdict.violation());
         return verdict;
-    }
-
-    /** Runs at least {@code min} seeds, and up to {@code max} until all situations are reached. */
-    static void assertReach(List<Sometimes> situations, Profile profile, int min, int max) {
-        List<Sometimes> missing = new ArrayList<>(situations);
-        PrimitiveIterator.OfLong seeds = profile.seeds().iterator();
-        for (int i = 0; i < min || (i < max && !missing.isEmpty()); i++) {
-            Coverage coverage = run(seeds.nextLong()).coverage();
-            missing.removeIf(situation -> coverage.count(situation) > 0);
-        }
-        assertEquals(List.of(), missing);
     }
 
     /** Passes unstarted clusters without faults or load to the test, until it has accepted {@code count}. */

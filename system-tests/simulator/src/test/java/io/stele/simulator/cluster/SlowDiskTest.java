@@ -103,6 +103,7 @@ class SlowDiskTest {
         });
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource(names = {"READS", "SYNCS"})
     void shouldRenewLeasesWhileNoMemberCanApply(Fault fault) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Coverage.Total;
-import io.stele.simulator.Sometimes;
+import io.stele.simulator.Goal;
 import io.stele.simulator.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +36,7 @@ class SeedsTest {
         assertTrue(total.count(Total.ENTRIES) >= ENTRIES_MIN, "entries checked: " + total.count(Total.ENTRIES));
         assertTrue(total.count(Total.ANSWERS) >= ANSWERS_MIN, "answers checked: " + total.count(Total.ANSWERS));
         assertTrue(total.count(Total.CRASHES) >= CRASHES_MIN, "crashes: " + total.count(Total.CRASHES));
-        List<Sometimes> never = total.never(Sometimes.Scope.NODE);
+        List<Goal> never = Simulation.GOALS.unreached(total);
         assertTrue(never.isEmpty(), "never reached: " + never);
     }
 }

@@ -1,0 +1,29 @@
+package io.stele.simulator.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.simulator.Sometimes;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Situations that too few unfiltered seeds reach. Each case runs its profile's seeds until one reaches it. */
+@Tag("slow")
+class RareSituationsTest {
+    private static final int SEEDS_MAX = 600;
+
+    @ParameterizedTest
+    @CsvSource({
+        "LEARNER_PROMOTED, MEMBERSHIP",
+        "MEMBER_REPLACED, MEMBERSHIP",
+        "SHRUNK_TO_ONE, SOLE_VOTERS",
+        "OLD_RELEASE_COULD_NOT_JOIN, UPGRADES_WITH_JOINS",
+        "LEASE_LOST, LEASES_ON_STALLED_DISKS",
+        "SESSION_WRITE_OVERTAKEN, SESSIONS"
+    })
+    void shouldReachTheSituationWithoutAViolation(Sometimes situation, Profile profile) {
+        assertTrue(profile.seeds()
+                .limit(SEEDS_MAX)
+                .anyMatch(seed -> Seeds.run(seed).coverage().count(situation) > 0));
+    }
+}
