@@ -17,6 +17,7 @@ import io.stele.transport.codec.ProbeReplyDecoder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -24,12 +25,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * A client that confirms its own reads with {@link ReadQuorum}, as the Java client does. Unlike that one, it reads at
  * any member, however unfit, and accepts a result that is older than one it has seen. So it tests the rule alone.
- * Each probe arrives after its own delay. The client also writes the keys that it reads.
+ * Each probe arrives after its own delay. The client also writes the keys that it reads. While there is a deposed
+ * leader, it writes through the new leader and often reads at the deposed one.
  */
 final class ProbingClient {
     private static final int WRITER_NUMBER = 520;
     private static final int WRITE_ONE_IN = 3;
     private static final int LATE_ONE_IN = 8;
+    private static final int REACHES_NEW_LEADER_ONE_IN = 4;
 
     /** A read wakes every member, so quicker ones would take most of a run's time. */
     private static final long THINK_NS_MIN = 25 * MS_NS;
@@ -50,7 +53,7 @@ final class ProbingClient {
     }
 
     void schedule() {
-        long thinkNs = Math.max(THINK_NS_MIN, world.options.thinkNs);
+        long thinkNs = Math.max(THINK_NS_MIN, deposedLeader().isPresent() ? 0 : world.options.thinkNs);
         world.scheduler.once(world.time.nanoTime() + ClusterOptions.around(random, thinkNs), this::turn);
     }
 
@@ -59,7 +62,12 @@ final class ProbingClient {
             return;
         }
         schedule();
-        if (random.nextInt(WRITE_ONE_IN) == 0 && writer.ensureConnected() && writer.isQuiet()) {
+        boolean hasDeposedLeader = deposedLeader().isPresent();
+        if (hasDeposedLeader && writer.member() != world.leader()) {
+            writer.cut();
+            writer.connect(world.leader());
+        }
+        if ((hasDeposedLeader || random.nextInt(WRITE_ONE_IN) == 0) && writer.ensureConnected() && writer.isQuiet()) {
             writer.send(id -> workload.hotWrite(id, random));
         } else {
             read();
@@ -71,7 +79,14 @@ final class ProbingClient {
         if (up.isEmpty()) {
             return;
         }
-        Round round = new Round(up.get(random.nextInt(up.size())));
+        Round round = new Round(deposedLeader()
+                .filter(deposed -> random.nextBoolean())
+                .orElseGet(() -> up.get(random.nextInt(up.size()))));
+        if (round.reader.isLeader()
+                && round.reader != world.leader()
+                && random.nextInt(REACHES_NEW_LEADER_ONE_IN) > 0) {
+            up.remove(world.leader()); // its answer alone would show the client that the read is stale
+        }
         for (SimMember member : up) {
             Link link = links.computeIfAbsent(member, Link::new);
             long delayNsMax = random.nextInt(LATE_ONE_IN) == 0 ? 4 * MS_NS * world.options.electionMs : MS_NS;
@@ -79,6 +94,14 @@ final class ProbingClient {
                     world.time.nanoTime() + Prng.logUniform(random, delayNsMax / 100, delayNsMax),
                     () -> round.arriveAt(link));
         }
+    }
+
+    /** A member that still considers itself the leader, although another one leads in a later term. */
+    private Optional<SimMember> deposedLeader() {
+        SimMember leader = world.leader();
+        return world.members.stream()
+                .filter(member -> member != leader && member.isLeader())
+                .findFirst();
     }
 
     /** One read, and its probes. */

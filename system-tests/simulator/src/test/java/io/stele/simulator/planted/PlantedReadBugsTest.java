@@ -2,14 +2,13 @@ package io.stele.simulator.planted;
 
 import static io.stele.simulator.planted.FlawedClients.BODY;
 import static io.stele.simulator.planted.FlawedClients.is;
-import static io.stele.simulator.planted.Search.search;
+import static io.stele.simulator.planted.Search.searchFirstSeeds;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.simulator.ForwardingClientLink;
 import io.stele.simulator.InterceptedReader;
 import io.stele.simulator.Ports;
 import io.stele.simulator.cluster.ClusterPorts;
-import io.stele.simulator.cluster.Profile;
 import io.stele.simulator.workload.Identity;
 import io.stele.transport.ReadQuorum;
 import io.stele.transport.ReplySplitter;
@@ -31,18 +30,23 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Bugs in the reads that I/O threads answer, and that clients confirm. */
+/** Bugs in the reads that I/O threads answer, and that clients confirm. Any 200 seeds must find each of them. */
 @Tag("slow")
 class PlantedReadBugsTest {
     @Test
     void shouldFindThatAReaderSeesHalfATransaction() {
-        search(Profile.READS, "answers").inCluster(() -> Search.members(1, new EarlyRevision()));
+        searchFirstSeeds("answers").inCluster(() -> new ClusterPorts() {
+            @Override
+            public Ports node(int member) {
+                return new EarlyRevision();
+            }
+        });
     }
 
     /** A leader names itself as the only voter. */
     @Test
     void shouldFindThatADeposedLeaderConfirmsReads() {
-        search(Profile.READS_IN_ELECTIONS, "real time").inAllMembers(inReaders(reader -> new InterceptedReader(reader) {
+        searchFirstSeeds("real time").inAllMembers(inReaders(reader -> new InterceptedReader(reader) {
             @Override
             protected UnsafeBuffer onReply(UnsafeBuffer frame) {
                 if (!is(frame, ProbeReplyDecoder.TEMPLATE_ID)
@@ -58,7 +62,7 @@ class PlantedReadBugsTest {
 
     @Test
     void shouldFindThatAClientAcceptsALaggingFollower() {
-        search(Profile.READS, "real time").inCluster(() -> new ClusterPorts() {
+        searchFirstSeeds("real time").inCluster(() -> new ClusterPorts() {
             @Override
             public boolean letsReadStand(ReadQuorum.Verdict verdict) {
                 return verdict != ReadQuorum.Verdict.UNCONFIRMED;
@@ -68,7 +72,7 @@ class PlantedReadBugsTest {
 
     @Test
     void shouldFindThatAMemberReadsBeforeItHasAppliedItsCommitIndex() {
-        search(Profile.READS, "real time").inAllMembers(inReaders(reader -> new InterceptedReader(reader) {
+        searchFirstSeeds("real time").inAllMembers(inReaders(reader -> new InterceptedReader(reader) {
             @Override
             protected Caller onRequest(Caller caller, UnsafeBuffer frame) {
                 if (is(frame, RangeRequestDecoder.TEMPLATE_ID)) {
@@ -82,7 +86,7 @@ class PlantedReadBugsTest {
     /** Each probe gets the commit index of the one before. */
     @Test
     void shouldFindThatTheCommitIndexIsPublishedLate() {
-        search(Profile.READS, "published view").inAllMembers(inReaders(reader -> new InterceptedReader(reader) {
+        searchFirstSeeds("published view").inAllMembers(inReaders(reader -> new InterceptedReader(reader) {
             private long published;
 
             @Override
@@ -100,7 +104,7 @@ class PlantedReadBugsTest {
 
     @Test
     void shouldFindThatARevokedUserKeepsReading() {
-        search(Profile.READS_BY_USERS, "access").inAllMembers(inReaders(LastingPermits::new));
+        searchFirstSeeds("access").inAllMembers(inReaders(LastingPermits::new));
     }
 
     static Ports inReaders(UnaryOperator<IoReader> flaw) {

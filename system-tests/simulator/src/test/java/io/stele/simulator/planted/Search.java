@@ -19,26 +19,27 @@ final class Search {
     private static final int CLUSTER_SEEDS_MAX = 400;
     private static final int NODE_SEEDS_MAX = 1000;
 
-    private final Profile profile;
+    private final LongStream seeds;
     private final List<String> checks;
 
-    private Search(Profile profile, List<String> checks) {
-        this.profile = profile;
+    private Search(LongStream seeds, List<String> checks) {
+        this.seeds = seeds;
         this.checks = checks;
     }
 
     /** A search in the profile's seeds, for a bug that these checks are meant to find. */
     static Search search(Profile profile, String... checks) {
-        return new Search(profile, List.of(checks));
+        return new Search(profile.seeds().limit(CLUSTER_SEEDS_MAX), List.of(checks));
+    }
+
+    /** Likewise in the unfiltered seeds 1 to 200. */
+    static Search searchFirstSeeds(String... checks) {
+        return new Search(Profile.firstSeeds(), List.of(checks));
     }
 
     /** Creates the bug anew for each seed. */
     void inCluster(Supplier<ClusterPorts> bug) {
-        assertFound(
-                checks,
-                profile.seeds()
-                        .limit(CLUSTER_SEEDS_MAX)
-                        .mapToObj(seed -> ClusterSimulation.run(seed, bug.get(), null)));
+        assertFound(checks, seeds.mapToObj(seed -> ClusterSimulation.run(seed, bug.get(), null)));
     }
 
     /** Plants a single-node bug in the first member. */
