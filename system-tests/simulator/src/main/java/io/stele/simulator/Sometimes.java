@@ -205,7 +205,7 @@ public enum Sometimes implements Goal {
     private final Rate rate;
 
     Sometimes() {
-        this(Scope.NODE);
+        this(Scope.NODE, Rate.UNCOMMON);
     }
 
     Sometimes(Scope scope) {
