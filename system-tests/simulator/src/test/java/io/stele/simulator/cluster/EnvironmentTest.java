@@ -4,7 +4,12 @@ import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.SimTime.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stele.harness.Tier;
+import io.stele.simulator.workload.RequestWriter;
+import io.stele.transport.codec.MemberOperation;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,7 +19,7 @@ class EnvironmentTest {
     @ParameterizedTest
     @CsvSource({"600,0", "3000,0", "0,400", "3000,400"})
     void shouldServeWhileAllMembersAreSlow(long syncMs, long roundTripMs) {
-        Seeds.onQuietClusters(2, world -> {
+        Seeds.onQuietClusters(Tier.count(1, 2), world -> {
             Seeds.bootAll(world, 30 * SECOND_NS);
             new ProgressCheck(
                             world,
@@ -56,6 +61,27 @@ class EnvironmentTest {
             world.runTo(world.time.nanoTime() + withinNs / 4);
             world.members.forEach(
                     member -> assertEquals(term, member.node().raft().term()));
+            return true;
+        });
+    }
+
+    /** If the leader crashed after such an entry and before it saved the origin, no follower would accept its log. */
+    @Test
+    void shouldHoldAMembershipChangeWhileTheLeaderSavesTheOrigin() {
+        Seeds.onQuietClusters(1, world -> {
+            slowFromTheStart(world, new Environment(200 * MS_NS, Environment.ALL, 0, 0));
+            world.members.forEach(SimMember::boot);
+            world.runUntil("a leader", 30 * SECOND_NS, () -> world.leader() != null);
+            SimMember leader = world.leader();
+            RequestWriter add = new RequestWriter()
+                    .memberChange(MemberOperation.ADD_LEARNER, 0, List.of("http://learner:2380"), List.of());
+            leader.send(leader.connect(), add.take(world.nextCorrelationId()));
+
+            // The log asserts that it gets no such entry while the origin is provisional.
+            world.runUntil(
+                    "the learner",
+                    30 * SECOND_NS,
+                    () -> leader.node().raft().membership().learners().length == 1);
             return true;
         });
     }
