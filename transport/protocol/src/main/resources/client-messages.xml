@@ -586,7 +586,7 @@
     <sbe:message name="DiagnosticsRequest" id="39" semanticType="REQUEST" sinceVersion="2" description="Asks for the data of the status page; needs root">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
     </sbe:message>
-    <sbe:message name="LineageRequest" id="44" semanticType="REQUEST" sinceVersion="4" description="Peer port only: a member asks which timeline runs at this address">
+    <sbe:message name="LineageRequest" id="44" semanticType="REQUEST" sinceVersion="4" description="Peer port only: a member asks which timeline runs at this address. The block may continue with a uint16 length and the sender's peer URL">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="clusterId" id="2" type="int64" description="The sender's"/>
         <field name="memberId" id="3" type="int64" description="The sender's"/>

@@ -14,7 +14,6 @@ import io.stele.server.node.state.OpenState;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.ClusterOrigin;
-import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;
 import java.util.Arrays;
 import java.util.List;
@@ -34,11 +33,11 @@ import org.slf4j.LoggerFactory;
  */
 final class ForceNewCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
-    private static final int ENTRIES_AT_ONCE = 1024;
 
     private final MemberMetadata metadata;
     private final LineageFile lineage;
     private final Wal wal;
+    private final OpenState state;
     private final PageStore store;
     private final StateMachine machine;
     private final long memberId;
@@ -47,6 +46,7 @@ final class ForceNewCluster {
         this.lineage = lineage;
         this.metadata = metadata;
         this.wal = wal;
+        this.state = state;
         store = state.store();
         machine = state.machine();
         memberId = metadata.memberId();
@@ -64,7 +64,7 @@ final class ForceNewCluster {
         if (machine.members().membership().isEmpty()) {
             return;
         }
-        applyLog();
+        LogReplay.applyAll(wal, state);
         Membership membership = machine.members().membership();
         if (!membership.contains(memberId)) {
             throw new StorageException(
@@ -74,6 +74,7 @@ final class ForceNewCluster {
         }
         supersede(config);
         metadata.saveOrigin(origin); // before the state, so that no crash leaves the new timeline under the old origin
+        clearVoteFloor(); // before the state too, because a sole voter with a vote floor never leads
         if (membership.memberIds().length > 1) {
             machine.members().keepOnly(memberId);
             StateMachine.markInstalled(store); // the log does not lead to this state, so a backup must not continue
@@ -94,7 +95,6 @@ final class ForceNewCluster {
                     revision);
         }
         store.checkpoint(); // makes the applied state durable before the WAL is released
-        clearVoteFloor();
     }
 
     /** Before the origin changes, because a crash would then lose the one that is superseded. */
@@ -116,19 +116,6 @@ final class ForceNewCluster {
         machine.members().move(memberId, moved.name(), peerUrls);
         StateMachine.markInstalled(store);
         LOG.warn("--force-new-cluster lists this member at {}, as --moved-members requests", peerUrls);
-    }
-
-    private void applyLog() {
-        EntryView entry = new EntryView();
-        for (long index = machine.appliedIndex() + 1; index <= wal.lastIndex(); index++) {
-            if (!wal.read(index, entry)) {
-                throw new StorageException(StorageException.Kind.CORRUPT, "entry " + index + " is not in the log");
-            }
-            machine.apply(index, entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length(), null);
-            while (index % ENTRIES_AT_ONCE == 0 && store.wantsBackgroundWork()) {
-                store.doBackgroundWork();
-            }
-        }
     }
 
     /** Clears the vote floor: the lost entries could only have come from the removed members. */

@@ -2,7 +2,6 @@ package io.stele.server.node;
 
 import io.stele.backup.agent.BackupAgent;
 import io.stele.consensus.Raft;
-import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateMachine;
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
@@ -22,7 +21,6 @@ import io.stele.server.node.backup.BackupHooks;
 import io.stele.server.node.counters.NodeCounters;
 import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.leadership.WarmUpPolicy;
-import io.stele.server.node.lineage.Lineage;
 import io.stele.server.node.lineage.LineageFile;
 import io.stele.server.node.lineage.LineageReport;
 import io.stele.server.node.lineage.MemberTimeline;
@@ -76,9 +74,6 @@ public final class Node implements AutoCloseable {
     private final BackupFeed backupFeed;
     private final BackupAgent backupAgent;
 
-    /** Only in the simulator: a release that knows no lineages. */
-    private final boolean isOlderRelease;
-
     private boolean clean;
 
     private Node(
@@ -88,7 +83,7 @@ public final class Node implements AutoCloseable {
             PeerLink peerLink,
             ClientLink clientLink) {
         files = context.files;
-        isOlderRelease = context.featureLevel < FeatureLevel.LINEAGE;
+
         identity = storage.identity();
         metadata = storage.metadata();
         wal = storage.wal();
@@ -140,9 +135,9 @@ public final class Node implements AutoCloseable {
         List<MemberRecord> seedMembers = storage.seedMembers();
         LineageFile file = storage.lineage();
         return new LineageCheck(
-                isOlderRelease ? null : context.lineageQuery,
+                context.lineageQuery,
                 () -> OwnTimeline.of(cluster, metadata, state.machine(), seedMembers),
-                isOlderRelease ? Lineage.NONE : file.read(),
+                file.read(),
                 report -> {
                     file.stage(report);
                     spaceAgent.wake();
@@ -302,11 +297,9 @@ public final class Node implements AutoCloseable {
         return lineage.published();
     }
 
-    /** What the peer port answers to a lineage query; for the simulator, on the thread that runs the agents. */
+    /** What the peer port answers to a lineage query; for the thread that runs the agents. */
     public LineageReport answerQuery(MemberTimeline sender) {
-        return isOlderRelease
-                ? LineageReport.ofOlderRelease(identity.clusterId(), identity.memberId())
-                : lineage.answer(sender, time.nanoTime());
+        return lineage.answer(sender, time.nanoTime());
     }
 
     /** Whether the member is fenced: it serves no requests until it has installed a snapshot. Any thread. */

@@ -250,7 +250,7 @@ public final class NodeAgent implements Agent {
     }
 
     private void reportHealth(long nowNs) {
-        log.leadership().mayCampaign(handshake.isComplete());
+        log.leadership().mayCampaign(handshake.mayCampaign());
         health.report(nowNs, time.activeNs());
     }
 

@@ -12,6 +12,7 @@ import io.stele.server.node.agent.SpaceGuard;
 import io.stele.server.node.identity.OriginRules;
 import io.stele.server.node.lineage.LineageFile;
 import io.stele.server.node.log.RaftSetup;
+import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.OpenState;
@@ -108,6 +109,9 @@ final class StorageRecovery implements AutoCloseable {
         SetAsideStates setAside = new SetAsideStates(context.files, metadata.isDiverged());
         exchange = new SnapshotInstall(
                 files, context.files, pageSettings(context, writes), context.index, limits, setAside);
+        if (files.exists(ReplicatedLog.FORKED)) {
+            setForkAside(setAside);
+        }
         openLogAndState();
         metadata.saveOrigin(origin());
         LineageFile lineage = new LineageFile(files);
@@ -125,6 +129,28 @@ final class StorageRecovery implements AutoCloseable {
         return new Recovered(identity, metadata, lineage, wal, exchange, state, space, seedMembers, appliedIndex());
     }
 
+    /**
+     * Keeps all that a rolled-back sole voter has committed as a diverged state, and leaves the member empty and
+     * fenced. A start after a crash continues with the steps that remain.
+     */
+    private void setForkAside(SetAsideStates setAside) {
+        if (!metadata.isFenced()) {
+            openLogAndState();
+            bootstrap();
+            if (!metadata.isFenced()) {
+                LogReplay.applyAll(wal, state);
+                state.store().checkpoint();
+            }
+            CloseHelper.closeAll(state, wal);
+            state = null;
+            wal = null;
+        }
+        metadata.fenceDiverged();
+        setAside.keepDiverged();
+        files.list().stream().filter(name -> name.startsWith("wal")).forEach(files::delete);
+        files.delete(ReplicatedLog.FORKED);
+    }
+
     /** Static, because the result must not keep the first state in memory after a snapshot has replaced it. */
     private static UnaryOperator<PageStoreContext> pageSettings(NodeContext context, DiskWrites writes) {
         return pages -> context.pages.apply(pages.writes(writes));
@@ -133,9 +159,6 @@ final class StorageRecovery implements AutoCloseable {
     /** A new directory draws an origin. A sole voter needs no other member's agreement. */
     private ClusterOrigin origin() {
         ClusterOrigin stored = metadata.origin();
-        if (context.featureLevel < FeatureLevel.CLUSTER_ORIGIN) {
-            return stored.with(ClusterOrigin.Status.LEGACY); // what an older release leaves, for the simulator
-        }
         boolean isAlone = !hasOthers() && !config.cluster().existing();
         return stored.equals(ClusterOrigin.UNDRAWN)
                 ? drawOrigin(isAlone ? ClusterOrigin.Status.SETTLED : ClusterOrigin.Status.PROVISIONAL)
@@ -143,9 +166,7 @@ final class StorageRecovery implements AutoCloseable {
     }
 
     private ClusterOrigin drawOrigin(ClusterOrigin.Status status) {
-        return context.featureLevel < FeatureLevel.CLUSTER_ORIGIN
-                ? metadata.origin()
-                : ClusterOrigin.draw(context.seed, status);
+        return ClusterOrigin.draw(context.seed, status);
     }
 
     /** The lost members may have backed up other entries than this one is about to apply. */
@@ -306,6 +327,10 @@ final class StorageRecovery implements AutoCloseable {
         try {
             return context.joining.get().members();
         } catch (IllegalStateException | ConfigException e) {
+            if (metadata.isDiverged()) {
+                LOG.info("no peer returned the member list ({}); waiting for the peers to connect", e.getMessage());
+                return cluster.existing() ? List.of() : identity.initialMembers(cluster);
+            }
             if (cluster.existing()) {
                 throw e;
             }

@@ -7,7 +7,11 @@ import io.stele.server.config.MemberRules;
 import io.stele.server.node.Joining;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
+import io.stele.server.node.OlderRelease;
 import io.stele.server.node.agent.Wakeable;
+import io.stele.server.node.lineage.LineageReport;
+import io.stele.server.node.lineage.LineageRequestDescriptor;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
@@ -21,6 +25,7 @@ import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -44,6 +49,7 @@ public final class SimHost {
     private long clientQueueBytes = 16 * 1024 * 1024;
     private long memberId;
     private Node node;
+    private OlderRelease release;
     private SimClientLink clients;
 
     SimHost(InitialMember self, List<InitialMember> initialCluster, Joining joining, SimPeerNetwork network) {
@@ -93,9 +99,11 @@ public final class SimHost {
     /** Starts a process. The context has its settings, clock and seed; the host adds the disk and the links. */
     public Node start(NodeContext context, Wiring wiring) {
         clients = new SimClientLink(clientInFlightMax, clientQueueBytes);
+        release = new OlderRelease(context);
         node = Node.open(withStorage(context, wiring)
-                .peers(identity -> wiring.peers(bind(identity)))
+                .peers(identity -> release.peers(wiring.peers(bind(identity)), identity.bootId()))
                 .clients(identity -> wiring.clients(clients)));
+        release.onOpened(node);
         node.writerAgent().wakers(Wakeable.NEVER_ASLEEP, Wakeable.NEVER_ASLEEP);
         wiring.beforeAgents(node);
         node.nodeAgent().onStart();
@@ -128,6 +136,13 @@ public final class SimHost {
     private PeerLink bind(PeerIdentity identity) {
         memberId = identity.memberId();
         return network == null ? PeerLink.NONE : network.open(identity);
+    }
+
+    /** What the peer port answers to a lineage query, which passes through its wire form. */
+    public LineageReport answerQuery(MemberTimeline sender) {
+        ExpandableArrayBuffer request = new ExpandableArrayBuffer();
+        LineageRequestDescriptor.encode(request, 0, 1, sender);
+        return release.answer(LineageRequestDescriptor.decode(request, 0));
     }
 
     public SimClient connect() {

@@ -64,7 +64,7 @@ public final class Testbed {
                         && faults.isConnected(sender.memberId(), host.memberId())
                         && faults.isConnected(host.memberId(), sender.memberId()))
                 .findFirst()
-                .map(host -> host.node().answerQuery(sender))
+                .map(host -> host.answerQuery(sender))
                 .orElse(null));
     }
 

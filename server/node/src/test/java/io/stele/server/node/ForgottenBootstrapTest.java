@@ -21,6 +21,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * A provisional member has the empty entries of an interrupted bootstrap. The other members lose their disks, bootstrap
  * again and use the same terms. The member must never hold those entries under the new origin.
+ *
+ * <p>In the rows, {@code isRemembered} says whether the others know the member from their new bootstrap, and so find it
+ * rolled back. A first term of 2 is the least whose entry is not the same in every timeline, and the new cluster soon
+ * uses that term too. A first term of 9 is above all of the new cluster's, so the old entry would win an election.
  */
 final class ForgottenBootstrapTest {
     private static final int KEY_COUNT = 10;
@@ -28,6 +32,10 @@ final class ForgottenBootstrapTest {
     @AutoClose
     private final SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> {});
 
+    /**
+     * The old entries have the terms 1, 2, 3 and so on. Two is the least number with an entry of its own; with three or
+     * eight, the last has the index of one of the new cluster's early or later entries.
+     */
     @ParameterizedTest
     @CsvSource({"2, false", "3, false", "8, false", "2, true", "8, true"})
     @Tag("slow")
@@ -98,7 +106,12 @@ final class ForgottenBootstrapTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 2, 9", "1, 3, 3", "1, 8, 1", "9, 1, 1"})
+    @CsvSource({
+        "1, 2, 9", // the old entries end in term 2, below all terms of the new cluster
+        "1, 3, 3", // they end in term 3, in which the new cluster begins
+        "1, 8, 1", // they span the terms 1 to 8, and so those of the new cluster
+        "9, 1, 1" // the only old entry has a term above all of the new cluster's
+    })
     void shouldTakeNoEntryIntoTheBootstrapOfAnOlderRelease(int lateTerm, int entryCount, int firstTerm) {
         Member late = interruptBootstrap(lateTerm, entryCount);
         cluster.members.stream().filter(member -> member.node != null).forEach(Member::kill);
@@ -153,7 +166,10 @@ final class ForgottenBootstrapTest {
         assertEquals(0, late.node.raft().leaderId());
     }
 
-    /** Both bootstraps have the legacy origin, so only their logs tell them apart. */
+    /**
+     * Both bootstraps have the legacy origin, so only their logs tell them apart. The old one has committed in a term
+     * that is a little, or far, above those in which the new one has written.
+     */
     @ParameterizedTest
     @CsvSource({"5", "9"})
     void shouldRefuseALeaderWhoseTermsCannotFollowItsCommittedEntries(int term) {
@@ -218,7 +234,7 @@ final class ForgottenBootstrapTest {
         cluster.rounds(500);
         founders.forEach(Member::kill);
         late.host.restore(own);
-        cluster.others(late).forEach(Member::start); // a new leader probes from the end of its log
+        cluster.others(late).forEach(Member::start); // a new leader compares from the end of its log
         return origin(cluster.leader());
     }
 

@@ -200,7 +200,7 @@ final class OldImageTest {
 
     /** An empty member hides its boot ID until it learns the cluster's feature level. It stays the same process. */
     @Test
-    void shouldDetectAnEmptiedMemberThatCatchesUpBeforeAnAnswerArrives() {
+    void shouldTakeNoEntryBeforeAnAnswerArrives() {
         try (SimCluster young = new SimCluster(3)) {
             Member leader = young.leader();
             assertEquals("ok", leader.putNow("a", "1"));
@@ -223,8 +223,8 @@ final class OldImageTest {
                 return (each.incarnation() == 0 && each.bootId() != 0) || each.knownBootId() == oldBootId;
             });
             assertEquals("ok", leader.putNow("b", "1"));
-            long commit = leader.node.raft().commitIndex();
-            young.until("caught up", () -> emptied.node.raft().commitIndex() >= commit);
+            young.rounds(500);
+            assertEquals(0, emptied.node.raft().lastIndex());
             loseHandshakes(young, each -> each.knownBootId() == oldBootId);
             young.rounds(300);
             loseHandshakes(young, each -> false);

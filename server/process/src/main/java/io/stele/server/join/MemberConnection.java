@@ -6,6 +6,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.Version;
 import io.stele.server.node.lineage.LineageDescriptor;
 import io.stele.server.node.lineage.LineageReport;
+import io.stele.server.node.lineage.LineageRequestDescriptor;
 import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.Survivor;
@@ -24,7 +25,6 @@ import io.stele.transport.codec.ClientHelloEncoder;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.LineageReplyDecoder;
-import io.stele.transport.codec.LineageRequestEncoder;
 import io.stele.transport.codec.MemberChangeRequestEncoder;
 import io.stele.transport.codec.MemberItemDecoder;
 import io.stele.transport.codec.MemberListReplyDecoder;
@@ -187,14 +187,8 @@ public final class MemberConnection implements AutoCloseable {
         if (wireVersion < LINEAGE_SCHEMA_VERSION) {
             return LineageReport.ofOlderRelease(clusterId, memberId);
         }
-        LineageRequestEncoder request = new LineageRequestEncoder()
-                .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
-                .correlationId(++correlationId)
-                .clusterId(sender.clusterId())
-                .memberId(sender.memberId())
-                .originId(sender.origin().id())
-                .originStatus(sender.origin().status().code());
-        UnsafeBuffer frame = call(request.limit(), LineageReplyDecoder.TEMPLATE_ID);
+        int limit = LineageRequestDescriptor.encode(buffer, Integer.BYTES, ++correlationId, sender);
+        UnsafeBuffer frame = call(limit, LineageReplyDecoder.TEMPLATE_ID);
         try {
             new MessageSequence().wrap(frame, 0, frame.capacity()).next(); // checks the lengths
             LineageReplyDecoder reply = new LineageReplyDecoder().wrapAndApplyHeader(frame, 0, header);

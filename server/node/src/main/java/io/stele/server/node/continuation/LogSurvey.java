@@ -114,10 +114,7 @@ public final class LogSurvey {
 
     /** A member that this one has heard of, but has no link to; 0 if there is none. */
     private long strangerId() {
-        return peers.unlistedIds()
-                .filter(id -> peers.version(id) == null && !wasRemoved(id))
-                .min()
-                .orElse(0);
+        return peers.unlistedIds().filter(id -> peers.version(id) == null).min().orElse(0);
     }
 
     /** The answers so far, and this member's own as of now. */
@@ -137,15 +134,18 @@ public final class LogSurvey {
         return query.claimedTerm() == NO_CLAIM || (query.equals(granted) && log.isSettledIn(query.claimedTerm()));
     }
 
-    /** Until the origin is settled, the log has no writes, and its terms may be those of another bootstrap. */
+    /**
+     * Until the origin is settled, the log has no writes, and its terms may be those of another bootstrap. The terms of
+     * a forked log were won by no election of the cluster. Both count as empty.
+     */
     private MemberReport ownReport() {
-        boolean isSettled = !log.awaitsOrigin();
+        boolean counts = !log.awaitsOrigin() && !log.isForked();
         return new MemberReport(
                 raft.memberId(),
                 raft.term(),
-                isSettled ? log.durableEnd() : LogEnd.EMPTY,
+                counts ? log.durableEnd() : LogEnd.EMPTY,
                 log.voteFloor(),
-                isSettled && !state.isFenced() && raft.membership().isVoter(raft.memberId()),
+                counts && !state.isFenced() && raft.membership().isVoter(raft.memberId()),
                 hasLeader());
     }
 

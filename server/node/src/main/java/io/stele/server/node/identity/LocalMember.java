@@ -34,6 +34,15 @@ public interface LocalMember {
     /** Whether a quorum has saved this process's incarnation. */
     boolean isAcknowledged();
 
+    /** Whether any peer has told this process which incarnation it remembers. */
+    boolean isAnswered();
+
+    /** 0 without a vote floor. */
+    long voteFloorTerm();
+
+    /** Whether the member is a sole voter that was rolled back, and so has committed entries that its cluster lacks. */
+    boolean isForked();
+
     /** Whether the member runs at an address that the member list does not have, as a copy of it would. */
     boolean isUnlisted();
 

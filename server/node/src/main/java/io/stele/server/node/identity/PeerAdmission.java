@@ -23,7 +23,9 @@ public final class PeerAdmission {
         /** Exchange only handshakes with the sender for the rest of its term, and alert the operator. */
         REFUSE_PEER,
         /** Tell the sender that its removal is committed. */
-        NOTIFY_REMOVED
+        NOTIFY_REMOVED,
+        /** Set the whole log and state aside, and start again without them. */
+        SET_ASIDE
     }
 
     enum Rule {
@@ -31,6 +33,10 @@ public final class PeerAdmission {
         FOREIGN_PEER(Verdict.DROP),
         /** A settled member leads provisional peers, but neither follows them nor votes for them. */
         FOREIGN_LEADER(Verdict.DROP),
+        /** The member may be on an old disk, and may lead a term that has another leader. */
+        UNANSWERED(Verdict.DROP),
+        /** Raft never replaces committed entries, so the leader cannot repair this log. */
+        FORKED_LOG(Verdict.SET_ASIDE),
         /** The peers could not tell that the member has forgotten this vote. */
         UNRECORDED_VOTE(Verdict.DROP),
         /** The member may be a copy, whose original completes another quorum. */
@@ -84,6 +90,9 @@ public final class PeerAdmission {
             boolean applies = switch (rule) {
                 case FOREIGN_PEER -> !relation.isAdmitted() || (acknowledges && !isSame);
                 case FOREIGN_LEADER -> !isProvisional && !isSame && (isFromLeader || asksForVote);
+                case UNANSWERED -> !self.isAnswered();
+                case FORKED_LOG ->
+                    self.isForked() && Incarnation.showsLeader(message, self.term(), self.voteFloorTerm());
                 case UNRECORDED_VOTE -> asksForVote && !self.isAcknowledged();
                 case POSSIBLE_COPY -> !self.isAcknowledged() && self.isUnlisted();
                 case REMOVED_CANDIDATE -> asksForVote && self.hasLeft(message.from());
@@ -105,7 +114,10 @@ public final class PeerAdmission {
 
     /** Whether the peer's state may replace this member's. A state can hold writes, so it needs a settled origin. */
     public static boolean admitsSnapshot(LocalMember self, PeerOrigin peer) {
-        return !self.origin().isProvisional() && Relation.of(self.origin(), peer) == Relation.SAME;
+        return self.isAnswered()
+                && !self.isForked()
+                && !self.origin().isProvisional()
+                && Relation.of(self.origin(), peer) == Relation.SAME;
     }
 
     static boolean isFromLeader(MessageType type) {

@@ -3,8 +3,8 @@ package io.stele.server.node.lineage;
 import java.util.stream.Stream;
 
 /**
- * Decides what follows from the answer to a member's own query of an address in its own member list. No other message
- * can stop a member, so a process that merely reaches a cluster cannot.
+ * Decides what follows from a lineage query, and from its answer. Only the answer to a member's own query of an address
+ * in its own member list can declare it lost, so a process that merely reaches a cluster cannot.
  */
 public final class LineageRule {
     private LineageRule() {}
@@ -42,6 +42,21 @@ public final class LineageRule {
     /** Whether the queried member itself has answered from the same timeline, so that its lineage is this member's. */
     public static boolean sharesTimeline(MemberTimeline own, long queriedId, MemberTimeline other) {
         return other.clusterId() == own.clusterId() && other.memberId() == queriedId && !originsDiffer(own, other);
+    }
+
+    /** Whether the sender of a query belongs to this member's timeline, listed or not. */
+    public static boolean isSameTimeline(MemberTimeline own, MemberTimeline sender) {
+        return sender.clusterId() == own.clusterId() && sender.origin().matches(own.origin());
+    }
+
+    /**
+     * The URL at which to connect to the unlisted sender of a query; null if there is none. It is the listed one, so a
+     * copy can only introduce its original. A member with an https URL takes no other, which would need no certificate.
+     */
+    public static String linkUrl(MemberTimeline own, MemberTimeline sender) {
+        String url = sender.listedUrl();
+        boolean needsTls = own.peerUrls().stream().anyMatch(MemberTimeline::isSecure);
+        return url == null || (needsTls && !MemberTimeline.isSecure(url)) ? null : url;
     }
 
     private static boolean originsDiffer(MemberTimeline own, MemberTimeline other) {

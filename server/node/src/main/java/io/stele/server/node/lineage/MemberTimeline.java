@@ -3,6 +3,7 @@ package io.stele.server.node.lineage;
 import io.stele.machine.record.MemberRecord;
 import io.stele.storage.wal.ClusterOrigin;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -42,6 +43,19 @@ public record MemberTimeline(
     /** Whether it runs elsewhere than its own member list says. */
     public boolean isCopy() {
         return !members.isEmpty() && !listsAt(memberId, peerUrls);
+    }
+
+    /** Its peer URL in its own member list, and of several an https one; null if that list lacks it. */
+    String listedUrl() {
+        return members.stream()
+                .filter(member -> member.memberId() == memberId)
+                .flatMap(member -> member.peerUrls().stream())
+                .min(Comparator.comparing(url -> !isSecure(url)))
+                .orElse(null);
+    }
+
+    static boolean isSecure(String url) {
+        return url.startsWith("https:");
     }
 
     boolean lists(long id) {

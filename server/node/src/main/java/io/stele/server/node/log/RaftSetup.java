@@ -58,6 +58,9 @@ public final class RaftSetup {
                 new HardState(metadata.term(), metadata.vote(), appliedIndex, Math.max(appliedIndex, savedCommit));
         Raft raft = new Raft(raftConfig, new WalLogReader(wal), new WalStagingArea(wal), hardState, membership, trace);
         raft.raiseVoteFloor(metadata.voteFloorIndex(), metadata.voteFloorTerm());
+        if (raft.hasVoteFloor()) {
+            raft.forgetLeader(); // a sole voter has begun to campaign
+        }
         if (metadata.isFenced()) {
             raft.electionPriority(ElectionPriority.INELIGIBLE);
         }

@@ -43,6 +43,10 @@ public final class ReplicatedLog {
     /** Approximate WAL bytes per entry beyond its payload. */
     public static final int ENTRY_OVERHEAD_BYTES = 64;
 
+    /** The empty file of {@link #markForked}. */
+    public static final String FORKED = "forked";
+
+    private final FileStore files;
     private final Raft raft;
     private final Wal wal;
     private final MemberMetadata metadata;
@@ -69,6 +73,7 @@ public final class ReplicatedLog {
             Wakeable segmentRecycler,
             MemberLevel level,
             FileStore files) {
+        this.files = files;
         this.level = level;
         this.raft = raft;
         this.wal = wal;
@@ -217,6 +222,24 @@ public final class ReplicatedLog {
         raft.abstainThrough(term);
         raft.raiseVoteFloor(WalSalvage.UNKNOWN, term);
         authFloor.moveTo(WalSalvage.UNKNOWN, term);
+    }
+
+    /**
+     * Whether this member is a sole voter that was rolled back. It has elected itself on its old disk, and has
+     * committed entries that its cluster lacks. A follower that only replays a time in which it was alone has not.
+     */
+    public boolean isForked() {
+        return metadata.hasUnboundedVoteFloor()
+                && raft.hasVoteFloor()
+                && raft.leaderId() == 0
+                && raft.membership().isSoleVoter(raft.memberId());
+    }
+
+    /** Makes the next start set the log and the state aside. */
+    public void markForked() {
+        if (!files.exists(FORKED)) {
+            files.create(FORKED, 0).close();
+        }
     }
 
     /** The vote floor that is in force; {@link LogEnd#EMPTY}, which every log reaches, if there is none. */

@@ -28,17 +28,11 @@ final class HandshakeCodec {
     private final IntroductionDecoder decoder = new IntroductionDecoder();
     private final IntroductionEncoder encoder = new IntroductionEncoder();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
-    private final boolean knowsOrigins;
-
-    /** {@code knowsOrigins} is false only where the simulator runs this code as an older release. */
-    HandshakeCodec(boolean knowsOrigins) {
-        this.knowsOrigins = knowsOrigins;
-    }
 
     /** Begins a handshake in {@link #buffer}. */
     IntroductionEncoder write(long incarnation, long bootId, int diskLevel) {
         encoder.wrapAndApplyHeader(buffer, 0, headerEncoder);
-        headerEncoder.blockLength(length() - MessageHeaderEncoder.ENCODED_LENGTH);
+
         // Releases without origins log incarnation 0 as a rollback, unless the boot ID is 0 too.
         boolean hidesBootId = incarnation == 0 && diskLevel < FeatureLevel.CLUSTER_ORIGIN;
         return encoder.incarnation(incarnation).bootId(hidesBootId ? 0 : bootId).diskLevel(diskLevel);
@@ -49,11 +43,10 @@ final class HandshakeCodec {
     }
 
     int length() {
-        return MessageHeaderEncoder.ENCODED_LENGTH
-                + (knowsOrigins ? IntroductionEncoder.BLOCK_LENGTH : BLOCK_LENGTH_WITH_LEVELS);
+        return MessageHeaderEncoder.ENCODED_LENGTH + IntroductionEncoder.BLOCK_LENGTH;
     }
 
-    /** The methods below are about the handshake that was read last. */
+    /** Reads a handshake. The methods below describe the one that was read last. */
     IntroductionDecoder read(DirectBuffer source, int offset, int length) {
         header.wrap(source, offset);
         if (header.blockLength() < BLOCK_LENGTH_MIN
@@ -73,7 +66,7 @@ final class HandshakeCodec {
     }
 
     long lostTerm() {
-        return header.blockLength() < BLOCK_LENGTH_WITH_LOST_TERM || !knowsOrigins ? 0 : decoder.lostTerm();
+        return header.blockLength() < BLOCK_LENGTH_WITH_LOST_TERM ? 0 : decoder.lostTerm();
     }
 
     int clusterLevel() {
@@ -87,7 +80,7 @@ final class HandshakeCodec {
     }
 
     PeerOrigin origin() {
-        if (header.blockLength() < BLOCK_LENGTH_WITH_ORIGIN || !knowsOrigins) {
+        if (header.blockLength() < BLOCK_LENGTH_WITH_ORIGIN) {
             boolean isBlank = hasState()
                     && decoder.appliedIndex() == 0
                     && decoder.incarnation() < Superblock.FIRST_VOTING_INCARNATION;

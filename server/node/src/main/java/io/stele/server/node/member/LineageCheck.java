@@ -23,8 +23,9 @@ import org.agrona.collections.LongHashSet;
 /**
  * Sends this member's queries, and acts on what the {@link LineageRule} makes of the answers.
  *
- * <p>A member queries each peer once, for its lineage, and then whenever that peer is silent. A lost member of an older
- * release sends no queries, so the new cluster looks for it at its old address.
+ * <p>A member queries each peer once, for its lineage, and then whenever that peer is silent. A peer that is silent
+ * because its member list is old learns of the member from that query. A lost member of an older release sends no
+ * queries, so the new cluster looks for it at its old address.
  */
 public final class LineageCheck {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
@@ -78,15 +79,13 @@ public final class LineageCheck {
         return published;
     }
 
-    /** Any process may have sent the query, so it can only raise the alert or make a command refuse. */
+    /** Any process may have sent the query, so nothing durable follows from it. The handshake checks its sender. */
     public LineageReport answer(MemberTimeline sender, long nowNs) {
         LineageReport report = report();
         if (lineage.hasGivenUp(sender) && !peers.knows(sender.memberId())) {
             peers.foreign().onLostMember(sender, nowNs);
-        } else if (sender.clusterId() == report.member().clusterId()
-                && sender.origin().matches(report.member().origin())
-                && !peers.knows(sender.memberId())) {
-            peers.unlisted().onHeard(sender.memberId());
+        } else if (LineageRule.isSameTimeline(report.member(), sender) && peers.isUnknown(sender.memberId())) {
+            peers.unlisted().onHeard(sender.memberId(), LineageRule.linkUrl(report.member(), sender));
         }
         return report;
     }
@@ -146,7 +145,7 @@ public final class LineageCheck {
         boolean isListed = own.listsAt(target.memberId(), target.peerUrls());
         MemberTimeline lostTo = isListed ? LineageRule.lostTo(own, target.memberId(), answer) : null;
         if (lineage.lostTo() != null) {
-            return; // its queries only keep the new cluster's alert raised
+            return; // a lost member sends queries only so that the new cluster keeps its alert raised
         }
         if (lostTo != null) {
             change(lineage.withLostTo(lostTo));

@@ -69,6 +69,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private long changesSeen;
     private boolean encryptsDatagrams;
     private boolean isIsolated;
+    private boolean hasAnyAnswered;
 
     /** Connects to the members. {@code seedMembers} stand in for them until a joining member has a state. */
     public PeerRegistry(long selfId, PeerLink link, StateView state, List<MemberRecord> seedMembers, long nowNs) {
@@ -200,7 +201,29 @@ public final class PeerRegistry implements Peers, AutoCloseable {
 
     /** See {@link UnlistedMembers}. */
     public LongStream unlistedIds() {
-        return unlisted.ids();
+        return unlisted.ids().filter(this::isUnknown);
+    }
+
+    boolean hasUnlisted() {
+        return !unlisted.isEmpty() && unlistedIds().findAny().isPresent();
+    }
+
+    /** Whether the applied state has no record of the member, so that an entry which it lacks has added that member. */
+    boolean isUnknown(long memberId) {
+        return memberId != 0
+                && memberId != selfId
+                && !knows(memberId)
+                && !isInRemovalGrace(memberId)
+                && (state.isFenced() || !state.machine().members().wasRemoved(memberId));
+    }
+
+    /** A peer has told this process which incarnation it remembers. */
+    void onAnswer() {
+        hasAnyAnswered = true;
+    }
+
+    boolean hasAnyAnswered() {
+        return hasAnyAnswered;
     }
 
     RequestedMoves requestedMoves() {
@@ -325,7 +348,9 @@ public final class PeerRegistry implements Peers, AutoCloseable {
 
     @Override
     public boolean maySend(long memberId, MessageType type) {
-        return versions.containsKey(memberId) && relations.get(memberId).maySend(type);
+        return hasAnyAnswered
+                && versions.containsKey(memberId)
+                && relations.get(memberId).maySend(type);
     }
 
     @Override
@@ -376,7 +401,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return seedIds.clone();
     }
 
-    /** Maintained by the {@link IncarnationHandshake}. */
+    /** Maintained by the {@link Witnesses}. */
     LongHashSet acknowledgedBy() {
         return acknowledgedBy;
     }

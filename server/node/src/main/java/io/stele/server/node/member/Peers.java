@@ -42,7 +42,7 @@ public interface Peers {
     /** Whether the member is one of those. */
     boolean isRefused(long memberId);
 
-    /** Whether the member's origin is known, and allows it to be sent this type of message. */
+    /** Whether any peer has answered this process, and the member's origin allows it to be sent this message. */
     boolean maySend(long memberId, MessageType type);
 
     /** The member's last report; null if its current process has sent none, or is refused. */

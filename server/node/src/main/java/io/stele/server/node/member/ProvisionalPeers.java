@@ -5,6 +5,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ConfigException;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MalformedMessageException;
+import io.stele.transport.PrintableText;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
@@ -24,12 +25,12 @@ import org.slf4j.LoggerFactory;
  * to accept their messages in order to catch up.
  *
  * <ol>
- *   <li>The incarnation handshake carries the applied index and a digest of the membership. A peer that has applied
- *       more and has another membership sends its member list.
- *   <li>Only known members are trusted, and only about unapplied entries. This member connects to the peers they name;
- *       configuration and quorums still come from the log alone.
- *   <li>Changed peer URLs are learned in the same way.
- *   <li>A provisional peer is dropped once the entry that it was reported for has been applied.
+ *   <li>A member to which this one is silent sends a lineage query with its peer URL ({@link LineageCheck}).
+ *   <li>Older releases give no URL. But the handshake carries the applied index and a digest of the membership, and a
+ *       peer that has applied more and has another membership sends its member list. That also reveals changed URLs.
+ *   <li>This member connects to such peers. Its configuration and quorums still come from its log alone.
+ *   <li>A provisional peer is dropped once its addition or removal is applied. Otherwise it is dropped when it is
+ *       silent, and no unapplied entry is known to add it.
  * </ol>
  */
 public final class ProvisionalPeers {
@@ -70,6 +71,9 @@ public final class ProvisionalPeers {
     /** Sends the member list to a peer that has applied less and has another membership. */
     void onState(long memberId, long appliedIndex, long memberDigest) {
         peers.onApplied(memberId, appliedIndex);
+        if (peers.isUnknown(memberId)) {
+            peers.unlisted().onHeard(memberId, null);
+        }
         if (appliedIndex >= state.machine().appliedIndex()
                 || memberDigest == state.machine().members().digestLow()
                 || state.isFenced()) {
@@ -111,7 +115,7 @@ public final class ProvisionalPeers {
         peers.send(to, StreamKind.URGENT, buffer, 0, encoder.limit());
     }
 
-    /** Handles a known member's report of another member, or of its own new address. */
+    /** Handles a peer's report of another member, or of its own new address. */
     public void onAnnouncement(long from, DirectBuffer source, int offset, int length) {
         ProvisionalPeer peer = decode(source, offset, length);
         long memberId = peer.memberId;
@@ -123,22 +127,26 @@ public final class ProvisionalPeers {
             peers.followMove(memberId, List.of(peer.peerUrl.split(",", -1)));
             return;
         }
-        if (!peers.knows(from)
-                || memberId == raft.memberId()
-                || peer.asOfIndex <= state.machine().appliedIndex()
-                || peers.isInRemovalGrace(memberId)
-                || (!state.isFenced() && state.machine().members().wasRemoved(memberId))) {
+        boolean isPeer = peers.knows(from) || (peers.isUnknown(from) && peers.version(from) != null);
+        if (!isPeer || peer.asOfIndex <= state.machine().appliedIndex()) {
             return;
         }
         if (peers.knows(memberId)) {
             peers.onMoved(memberId, peer.peerUrl, peer.asOfIndex);
-            return;
+        } else if (peers.isUnknown(memberId)) {
+            peers.unlisted().onHeard(memberId, null);
+            connect(peer, from);
         }
-        peers.unlisted().onHeard(memberId);
-        int place = place(memberId);
+    }
+
+    /** Of two reports of a member's URL, that of the later index counts. A member's own report has index 0. */
+    private void connect(ProvisionalPeer peer, long from) {
+        int place = place(peer.memberId);
         if (place < 0 && provisionalPeers.size() < PROVISIONAL_PEERS_MAX) {
             if (addProvisional(peer, from)) {
                 provisionalPeers.add(peer);
+            } else {
+                peers.disconnect(peer.memberId);
             }
         } else if (place >= 0 && peer.asOfIndex > provisionalPeers.get(place).asOfIndex) {
             boolean moved = !peer.peerUrl.equals(provisionalPeers.get(place).peerUrl);
@@ -180,24 +188,34 @@ public final class ProvisionalPeers {
     private boolean addProvisional(ProvisionalPeer peer, long from) {
         try {
             peers.addPeer(peer.memberId, List.of(peer.peerUrl));
-        } catch (ConfigException | IllegalStateException e) {
-            LOG.warn("cannot connect to member {}: {}", peers.describe(peer.memberId), e.getMessage());
+        } catch (ConfigException | IllegalStateException | IllegalArgumentException e) {
+            LOG.warn(
+                    "cannot connect to member {}: {}", peers.describe(peer.memberId), PrintableText.of(e.getMessage()));
             return false;
         }
         LOG.info(
-                "connecting to new member {}, reported by member {} at index {}",
+                "connecting to new member {}, reported by member {}",
                 peers.describe(peer.memberId),
-                peers.describe(from),
-                peer.asOfIndex);
+                peers.describe(from));
         return true;
     }
 
-    /** Drops the peers whose addition, or removal, has been applied by now. */
+    /** Connects to the members that have given their own URL, and drops the peers that are provisional no longer. */
     public int doWork() {
         int workCount = 0;
+        for (var next = peers.unlisted().takeAddress();
+                next != null;
+                next = peers.unlisted().takeAddress()) {
+            if (peers.isUnknown(next.getKey())) {
+                connect(new ProvisionalPeer(next.getKey(), next.getValue(), 0), next.getKey());
+                workCount++;
+            }
+        }
         for (int i = provisionalPeers.size() - 1; i >= 0; i--) {
             ProvisionalPeer peer = provisionalPeers.get(i);
-            if (peer.asOfIndex <= state.machine().appliedIndex()) {
+            boolean isRunning =
+                    peers.isUnknown(peer.memberId) && peers.unlisted().contains(peer.memberId);
+            if (peer.asOfIndex <= state.machine().appliedIndex() && !isRunning) {
                 provisionalPeers.remove(i);
                 workCount++;
                 if (!peers.knows(peer.memberId) && !peers.isInRemovalGrace(peer.memberId)) {

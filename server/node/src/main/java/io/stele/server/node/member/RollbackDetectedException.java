@@ -1,8 +1,8 @@
 package io.stele.server.node.member;
 
 /**
- * A rollback of the running process was detected, as after restoring a VM image: its state is older than its peers
- * remember. Nothing is damaged, and a restart recovers.
+ * A rollback that the running process cannot repair: the process itself is older than its peers remember, as in a
+ * restored VM, or it has committed entries alone on an old disk. A restart recovers.
  */
 public final class RollbackDetectedException extends IllegalStateException {
     private static final long serialVersionUID = 1L;

@@ -6,7 +6,6 @@ import io.stele.server.node.identity.LocalMember;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.wal.ClusterOrigin;
-import java.util.function.BooleanSupplier;
 
 /** The {@link LocalMember} of a running node, read from the owners of its state. */
 final class RunningMember implements LocalMember {
@@ -15,20 +14,20 @@ final class RunningMember implements LocalMember {
     private final RaftStatus raft;
     private final PeerRegistry peers;
     private final AddressChange address;
-    private final BooleanSupplier isAcknowledged;
+    private final Witnesses witnesses;
 
     RunningMember(
             MemberMetadata metadata,
             ReplicatedLog log,
             PeerRegistry peers,
             AddressChange address,
-            BooleanSupplier isAcknowledged) {
+            Witnesses witnesses) {
         this.metadata = metadata;
         this.log = log;
         raft = log.status();
         this.peers = peers;
         this.address = address;
-        this.isAcknowledged = isAcknowledged;
+        this.witnesses = witnesses;
     }
 
     @Override
@@ -89,7 +88,22 @@ final class RunningMember implements LocalMember {
 
     @Override
     public boolean isAcknowledged() {
-        return isAcknowledged.getAsBoolean();
+        return witnesses.isAcknowledged();
+    }
+
+    @Override
+    public boolean isAnswered() {
+        return peers.hasAnyAnswered();
+    }
+
+    @Override
+    public long voteFloorTerm() {
+        return metadata.voteFloorTerm();
+    }
+
+    @Override
+    public boolean isForked() {
+        return log.isForked();
     }
 
     @Override

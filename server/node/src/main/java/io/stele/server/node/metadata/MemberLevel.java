@@ -35,10 +35,6 @@ public final class MemberLevel {
         return Math.max(onDisk(), Math.min(supported, configuredMax));
     }
 
-    public boolean supports(int level) {
-        return level <= supported;
-    }
-
     public int onDisk() {
         return metadata.featureLevel();
     }

@@ -64,6 +64,13 @@ public final class SetAsideStates {
         }
     }
 
+    /** Keeps the closed page file as a diverged state, if it exists, and leaves none in its place. */
+    public void keepDiverged() {
+        if (files.exists(PAGES)) {
+            keepDiverged(PAGES);
+        }
+    }
+
     private void keepOutgoing(boolean isDiverged) {
         if (!isDiverged) {
             files.rename(OUTGOING, REPLACED);
@@ -72,8 +79,12 @@ public final class SetAsideStates {
             LOG.info("kept the previous state as '{}', until the next snapshot or until the disk fills", REPLACED);
             return;
         }
+        keepDiverged(OUTGOING);
+    }
+
+    private void keepDiverged(String pageFile) {
         String name = files.exists(FIRST_DIVERGED) ? LAST_DIVERGED : FIRST_DIVERGED;
-        files.rename(OUTGOING, name);
+        files.rename(pageFile, name);
         hasDiverged = true;
         LOG.error(
                 "kept the state that differed from the majority's as '{}' in the data directory. It may hold writes"

@@ -142,6 +142,21 @@ final class Host implements LocalMember {
     }
 
     @Override
+    public boolean isAnswered() {
+        return true;
+    }
+
+    @Override
+    public long voteFloorTerm() {
+        return disk.floorTerm;
+    }
+
+    @Override
+    public boolean isForked() {
+        return false;
+    }
+
+    @Override
     public boolean isUnlisted() {
         return isUnlisted;
     }

@@ -37,7 +37,7 @@ final class IdentityModelTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"REMOVED_CANDIDATE", "REMOVED_PEER", "NO_SPACE", "NEW_ORIGIN"})
+            names = {"REMOVED_CANDIDATE", "REMOVED_PEER", "NO_SPACE", "NEW_ORIGIN", "UNANSWERED", "FORKED_LOG"})
     void shouldFindEachMissingRuleOfAdmission(Rule rule) {
         Scenario scenario = switch (rule) {
             case FOREIGN_PEER, UNRECORDED_VOTE, OUTDATED_HANDSHAKE -> Scenario.LATE_MESSAGES;
