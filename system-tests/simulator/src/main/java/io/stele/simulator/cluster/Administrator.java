@@ -74,10 +74,12 @@ final class Administrator {
         world.scheduler.set(slot, nowNs + LOOK_NS);
         reconcile();
         listen(nowNs);
-        if (asked == null && nowNs >= nextActionNs) {
+        boolean isAnyDamaged = world.members.stream().anyMatch(each -> each.rot.isDamaged());
+        if (asked == null && nowNs >= nextActionNs && !isAnyDamaged) {
             nextActionNs = nowNs + ClusterOptions.around(random, world.options.membershipChangeIntervalNs);
             act();
         }
+        world.run.isChangeRequested = asked != null;
     }
 
     /** The member table of the member with the highest applied index. */

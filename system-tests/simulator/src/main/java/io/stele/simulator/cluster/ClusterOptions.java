@@ -162,7 +162,8 @@ final class ClusterOptions {
         }
         faultWeights.merge(ClusterFault.CALM, 1, Integer::sum);
         boolean damagesDisks = injects(ClusterFault.ROT) || injects(ClusterFault.OLD_IMAGE);
-        rotMax = damagesDisks ? (memberCount - 1) / 2 : 0;
+        int minority = membershipChangeIntervalNs == 0 ? (memberCount - 1) / 2 : 1;
+        rotMax = damagesDisks ? minority : 0;
         heartbeatMs = (int) Prng.logUniform(random, heartbeatMsMin(), HEARTBEAT_MS_MAX);
         electionMs = heartbeatMs * (5 + random.nextInt(6));
     }
@@ -196,11 +197,14 @@ final class ClusterOptions {
         boolean isFull = kind == ClusterKind.FULL;
         // Damage needs a fixed membership, so that the simulator knows which copies are intact.
         boolean mayDamage = memberCount > 1 && membershipChangeIntervalNs == 0;
+        // A sole voter serves on an old image until it is reached, and older releases reach no member that lacks them.
+        boolean mayRevert = mayDamage
+                || (membershipChangeIntervalNs != 0 && !has(Feature.SOLE_VOTER) && !has(Feature.ROLLING_UPGRADE));
         return switch (fault) {
             case ROT -> mayDamage && chance < 60;
             case LOST_DISK -> isDrawn(ClusterFault.ROT) && chance < 85;
             // Corruption often uses up the minority that may be damaged, so some seeds have old images alone.
-            case OLD_IMAGE -> isFull && mayDamage && chance < (isDrawn(ClusterFault.ROT) ? 85 : 67);
+            case OLD_IMAGE -> isFull && mayRevert && chance < (isDrawn(ClusterFault.ROT) ? 85 : 67);
             case FAILED_STARTS -> isFull && chance < 67;
             case LEADER_THREAD_STALL -> isFull && chance < 90;
             case SLOW_DISK, FULL_DISK_LEADER -> isFull && chance < 50;

@@ -23,6 +23,9 @@ final class ClusterRun {
 
     boolean isFaultPhaseOver;
 
+    /** Whether the administrator waits for an answer. */
+    boolean isChangeRequested;
+
     ClusterRun(Prng prng, ClusterOptions options, ClusterPorts ports, Consumer<String> listener) {
         this.prng = prng;
         this.options = options;

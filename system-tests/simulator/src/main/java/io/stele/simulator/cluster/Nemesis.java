@@ -197,7 +197,7 @@ final class Nemesis {
     }
 
     private void restoreImage(SimMember member) {
-        if (mayReplaceDisk(member)) {
+        if (mayReplaceDisk(member) && !member.isGone && isMembershipSteady()) {
             world.imagesOf(member).anyDetectable().ifPresent(image -> {
                 crash(member);
                 world.coverage.note(ClusterFault.OLD_IMAGE);
@@ -206,6 +206,25 @@ final class Nemesis {
                 hinderDetection(member);
             });
         }
+    }
+
+    /** Whether a majority stays intact if one member is damaged now. The administrator then waits for the repair. */
+    private boolean isMembershipSteady() {
+        return world.options.membershipChangeIntervalNs == 0
+                || (!world.run.isChangeRequested
+                        && world.members.stream()
+                                .allMatch(each -> each.isGone
+                                        || (each.isUp()
+                                                && each.node()
+                                                                .raft()
+                                                                .membership()
+                                                                .voterCount()
+                                                        >= 3
+                                                && each.node()
+                                                        .raft()
+                                                        .membership()
+                                                        .contains(each.memberId())
+                                                && !each.node().raft().isMembershipChangePending())));
     }
 
     /** The peers of a member on an old image must remember it until they have met it. */

@@ -71,7 +71,7 @@ final class OldImages {
         if (member.rot.isDamaged()) {
             return;
         }
-        if (recent == null && random.nextInt(POLLS_PER_IMAGE) == 0) {
+        if (recent == null && random.nextInt(POLLS_PER_IMAGE) == 0 && hasOtherVoter()) {
             world.log(member + ": an image is taken");
             recent = member.host.image();
             recentBootNumber = member.bootNumber();
@@ -87,6 +87,12 @@ final class OldImages {
                 keepIfRemembered(Sometimes.IMAGE_OVER_A_MINUTE_OLD);
             }
         }
+    }
+
+    /** An image of a sole voter would serve until it is reached, which no check of the clients' results allows. */
+    private boolean hasOtherVoter() {
+        return world.options.memberCount > 1
+                || (member.isUp() && member.node().raft().membership().voterCount() > 1);
     }
 
     private void keepIfRemembered(Sometimes reason) {
@@ -106,11 +112,13 @@ final class OldImages {
 
     private boolean isStartAcknowledged() {
         return world.members.stream()
-                .allMatch(peer -> peer == member || peer.rot.bootIdOf(member.memberId()) == member.bootId());
+                .allMatch(peer ->
+                        peer == member || peer.isGone || peer.rot.bootIdOf(member.memberId()) == member.bootId());
     }
 
     private boolean isRemembered(long incarnation) {
         return world.members.stream()
-                .allMatch(peer -> peer == member || peer.rot.incarnationOf(member.memberId()) >= incarnation);
+                .allMatch(peer ->
+                        peer == member || peer.isGone || peer.rot.incarnationOf(member.memberId()) >= incarnation);
     }
 }
