@@ -314,7 +314,7 @@ final class DiskStoredFile implements StoredFile {
         try {
             channel.force(false);
         } catch (IOException e) {
-            throw DiskFileStore.failure("cannot fsync " + path, e);
+            throw DiskFileStore.failure("cannot fsync " + path, e).ofSync();
         }
     }
 

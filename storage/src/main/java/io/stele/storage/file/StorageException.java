@@ -17,6 +17,7 @@ public final class StorageException extends RuntimeException {
     }
 
     private final Kind kind;
+    private boolean isOfSync;
 
     public StorageException(Kind kind, String message) {
         super(message);
@@ -30,5 +31,16 @@ public final class StorageException extends RuntimeException {
 
     public Kind kind() {
         return kind;
+    }
+
+    /** Marks this failure as that of a sync. */
+    public StorageException ofSync() {
+        isOfSync = true;
+        return this;
+    }
+
+    /** After a failed sync, even on a full disk, the page cache may show data that the disk does not have. */
+    public boolean isOfSync() {
+        return isOfSync;
     }
 }

@@ -68,7 +68,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "4:The member was removed, or another process has its member ID.",
             "5:The data or the cluster needs a newer release.",
             "70:Storage or internal failure; read the log before restarting.",
-            "71:Out of file descriptors, threads or memory; the data is intact."
+            "71:Out of disk space, file descriptors, threads or memory; the data is intact."
         },
         versionProvider = VersionText.class,
         sortOptions = false)
@@ -84,7 +84,10 @@ public final class Main implements Callable<Integer> {
     /** The data or the cluster is newer than this release. Restarting does not help: run a newer release. */
     static final int UNSUPPORTED_VERSION = 5;
 
-    /** The host ran out of file descriptors, threads or memory. The data is intact, so a restart is safe. */
+    /**
+     * The host ran out of disk space, file descriptors, threads or memory. The data is intact and the cause can pass, so
+     * the units of all releases restart the member.
+     */
     static final int OUT_OF_RESOURCES = 71;
 
     /** The log line for a node that is ready. Scripts and tests wait for it. */
@@ -244,11 +247,11 @@ public final class Main implements Callable<Integer> {
         if (e instanceof SnapshotException) {
             return FAILED;
         }
-        if (e instanceof ConfigException || e instanceof TlsException) {
-            return USAGE;
-        }
         if (isOutOfResources(e)) {
             return OUT_OF_RESOURCES;
+        }
+        if (e instanceof ConfigException || e instanceof TlsException) {
+            return USAGE;
         }
         if (e instanceof MemberRejectedException) {
             return REMOVED_OR_DUPLICATE;
@@ -274,6 +277,9 @@ public final class Main implements Callable<Integer> {
      */
     private static boolean isOutOfResources(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof StorageException storage && storage.kind() == StorageException.Kind.NO_SPACE) {
+                return !storage.isOfSync();
+            }
             if (cause instanceof OutOfMemoryError
                     || (cause instanceof InternalError && Server.isSharedMemoryFull())
                     || (cause instanceof IOException
@@ -520,8 +526,8 @@ public final class Main implements Callable<Integer> {
             log.error("stopping: {}", unsupported.getMessage());
         } else if (isOutOfResources(cause)) {
             log.error(
-                    "stopping: {} ran out of file descriptors, threads or memory; the data is intact: raise the limit"
-                            + " and restart: {}",
+                    "stopping: {} ran out of disk space, file descriptors, threads or memory; the data is intact: free"
+                            + " some or raise the limit, and restart: {}",
                     agent,
                     cause.toString(),
                     cause);

@@ -25,6 +25,14 @@ class ExitCodeTest {
     }
 
     @Test
+    void shouldAllowARestartAfterAFullDiskUnlessASyncHasFailed() {
+        StorageException full = new StorageException(StorageException.Kind.NO_SPACE, "cannot extend");
+        assertEquals(71, Main.exitCode(full));
+        assertEquals(71, Main.exitCode(new IllegalStateException(full)));
+        assertEquals(70, Main.exitCode(new StorageException(StorageException.Kind.NO_SPACE, "cannot fsync").ofSync()));
+    }
+
+    @Test
     void shouldAcceptAMemberNamedLikeACommand() {
         assertEquals(0, Main.run(new String[] {"--name", "local", "--version"}));
     }
