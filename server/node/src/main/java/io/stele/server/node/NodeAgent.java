@@ -110,6 +110,7 @@ public final class NodeAgent implements Agent {
     private final Runnable acknowledgeFsync = this::acknowledgeFsync;
     private Wakeable waker = Wakeable.NEVER_ASLEEP;
     private long lastCycleNs;
+    private long lastAwakeNs;
     private boolean areTimersDue;
 
     /** Whether Raft has sent more than a commit index since the last flush. */
@@ -155,7 +156,7 @@ public final class NodeAgent implements Agent {
                 handshake,
                 provisionalPeers,
                 owners);
-        disk = new DiskHealth(log, state, config.heartbeatNs(), nowNs);
+        disk = new DiskHealth(log, state, nowNs);
         health = new LeaderHealth(log.leadership(), disk, state, cpuClock, config, nowNs);
         transfer =
                 new LeadershipTransfer(log.leadership(), state, peers, health, diagnostics.leadership(), config, nowNs);
@@ -172,6 +173,7 @@ public final class NodeAgent implements Agent {
     @Override
     public void onStart() {
         lastCycleNs = time.advance();
+        lastAwakeNs = time.awakeNs();
         ticks.start(lastCycleNs);
     }
 
@@ -187,6 +189,7 @@ public final class NodeAgent implements Agent {
                 workCount += stepCount;
             }
             sleepNs = workCount > 0 ? 0 : untilEarliestDeadlineNs(time.nanoTime());
+            time.planSleep(sleepNs);
             waker.sleepAtMost(sleepNs);
             return workCount;
         } catch (StorageException e) {
@@ -214,8 +217,9 @@ public final class NodeAgent implements Agent {
 
     private int receive(long nowNs) {
         time.quota().onCycle(nowNs);
-        diagnostics.onCycle(nowNs - lastCycleNs, nowNs);
+        diagnostics.onCycle(nowNs - lastCycleNs, time.awakeNs() - lastAwakeNs, nowNs);
         lastCycleNs = nowNs;
+        lastAwakeNs = time.awakeNs();
         state.updateSpacePolicy();
         state.pollDiskReads(nowNs, time.activeNs());
         return tick(nowNs) + traffic.doWork(nowNs) + pipeline.poll(nowNs) + advanceDurableIndex(nowNs);
@@ -251,7 +255,7 @@ public final class NodeAgent implements Agent {
 
     private void reportHealth(long nowNs) {
         log.leadership().mayCampaign(handshake.mayCampaign());
-        health.report(nowNs, time.activeNs());
+        health.report(nowNs, time.awakeNs(), time.activeNs());
     }
 
     private int apply(boolean isBusy) {
@@ -266,7 +270,7 @@ public final class NodeAgent implements Agent {
     }
 
     private int supervise(long nowNs) {
-        disk.onCycle(applier.waitingFor(), nowNs);
+        disk.onCycle(applier.waitingFor(), time.nanoTime(), time.awakeNs());
         return alarms.doWork(nowNs)
                 + indexBuilder.doWork(nowNs)
                 + peers.doWork(nowNs)

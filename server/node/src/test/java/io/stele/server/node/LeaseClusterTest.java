@@ -62,6 +62,18 @@ class LeaseClusterTest {
     }
 
     @Test
+    void shouldExpireALeaseOnTimeWhileTheLeaderSleepsBetweenHeartbeats() {
+        start(1);
+        Member node = cluster.leader();
+        grant(node, 7, 2);
+        node.sleepsAsPlanned = true;
+        cluster.rounds(1950);
+        assertEquals(1, node.machine().leases().count());
+        cluster.rounds(200);
+        assertEquals(0, node.machine().leases().count());
+    }
+
+    @Test
     void shouldKeepALeaseAliveThroughAnyMember() {
         start(3);
         Member follower = cluster.follower();

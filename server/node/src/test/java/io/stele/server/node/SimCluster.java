@@ -124,6 +124,11 @@ public final class SimCluster implements AutoCloseable {
         /** The host of its advertised peer URL, from its next start. */
         public String peerHost;
 
+        /** Whether the node runs only at its own deadlines, as an idle one does. No input wakes it. */
+        public boolean sleepsAsPlanned;
+
+        private long wakeNs;
+
         Member(SimHost host) {
             this.host = host;
             name = host.name();
@@ -183,7 +188,10 @@ public final class SimCluster implements AutoCloseable {
 
         void round() {
             if (node != null && nowNs >= pausedUntilNs) {
-                host.step(SimThread.NODE);
+                if (!sleepsAsPlanned || nowNs >= wakeNs) {
+                    host.step(SimThread.NODE);
+                    wakeNs = nowNs + node.nodeAgent().sleepNs();
+                }
                 if (nowNs >= nextFsyncNs && host.step(SimThread.SYNC) > 0) {
                     nextFsyncNs = nowNs + fsyncNs;
                 }

@@ -6,7 +6,8 @@ import org.agrona.concurrent.NanoClock;
  * The time of the current duty cycle, for callbacks that cannot take it as an argument. It advances at the beginning of
  * a cycle and during a long apply.
  *
- * <p>Timeouts are checked once per Raft tick.
+ * <p>Timeouts are checked once per Raft tick. A long gap between two cycles shows no pause of the process, because the
+ * node may have planned to sleep that long: measure pauses with {@link #awakeNs}.
  */
 public final class CycleTime implements NanoClock {
     private final NanoClock source;
@@ -14,6 +15,8 @@ public final class CycleTime implements NanoClock {
     private long nowNs;
     private long endedNs;
     private long idleNs;
+    private long sleptNs;
+    private long plannedSleepNs;
 
     public CycleTime(NanoClock source, CycleQuota quota) {
         this.quota = quota;
@@ -32,6 +35,19 @@ public final class CycleTime implements NanoClock {
         return nowNs - idleNs;
     }
 
+    /**
+     * Like {@link #nanoTime}, on a clock that stands still while the node sleeps as planned. It counts work, and the time
+     * by which a cycle begins too late.
+     */
+    public long awakeNs() {
+        return nowNs - sleptNs;
+    }
+
+    /** The cycle has ended, and the node will sleep for at most this time. */
+    public void planSleep(long sleepNs) {
+        plannedSleepNs = sleepNs;
+    }
+
     /** The underlying clock, for measuring work within a cycle. */
     public NanoClock source() {
         return source;
@@ -43,7 +59,10 @@ public final class CycleTime implements NanoClock {
 
     /** Like {@link #advance}, at the beginning of a cycle. */
     public long beginCycle() {
-        idleNs += advance() - endedNs;
+        long betweenCyclesNs = advance() - endedNs;
+        idleNs += betweenCyclesNs;
+        sleptNs += Math.min(betweenCyclesNs, plannedSleepNs);
+        plannedSleepNs = 0;
         endedNs = nowNs;
         return nowNs;
     }

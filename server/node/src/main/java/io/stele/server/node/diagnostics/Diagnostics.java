@@ -142,12 +142,12 @@ public final class Diagnostics {
         return new Reports(config, log, state, responder, quorum, metrics, this::statusPageJson);
     }
 
-    /** A duty cycle begins, {@code gapNs} after the previous one. */
-    public void onCycle(long gapNs, long nowNs) {
+    /** A duty cycle begins, {@code gapNs} after the previous one, or {@code awakeGapNs} without planned sleep. */
+    public void onCycle(long gapNs, long awakeGapNs, long nowNs) {
         counters.onCycle(gapNs);
-        if (stalls.onCycle(gapNs, nowNs)) {
-            peerMonitor.onPause(gapNs);
-            quorum.onPause(gapNs);
+        if (stalls.onCycle(awakeGapNs, nowNs)) {
+            peerMonitor.onPause(awakeGapNs);
+            quorum.onPause(awakeGapNs);
         }
         phases.onCycle(nowNs);
     }

@@ -41,13 +41,13 @@ final class StallLog {
     }
 
     /** Returns whether the cycle is so late that the silence of peers says nothing about them. */
-    boolean onCycle(long gapNs, long nowNs) {
-        long pauseNs = gapNs - explainedNs;
+    boolean onCycle(long awakeGapNs, long nowNs) {
+        long pauseNs = awakeGapNs - explainedNs;
         explainedNs = 0;
-        if (gapNs < tickNs + SLOW_NS) {
+        if (awakeGapNs < SLOW_NS) {
             return false;
         }
-        if (pauseNs >= tickNs + SLOW_NS) {
+        if (pauseNs >= SLOW_NS) {
             pauseCount++;
             if (pauseLines.allows(nowNs)) {
                 LOG.warn(

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Time in which the node's thread worked or was paused does not count against the disk.
  */
 public final class DiskHealth {
-    /** A longer gap between two duty cycles is a pause of the process, or a long apply. */
+    /** A longer gap between two duty cycles, not counting planned sleep, is a pause of the process or a long apply. */
     private static final long GAP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A vote takes two fsyncs, and may wait for another save of the superblock. */
@@ -35,13 +35,13 @@ public final class DiskHealth {
     private final ReplicatedLog log;
     private final RaftStatus raft;
     private final StateStore state;
-    private final long gapNsMax;
     private final DiskWait append = new DiskWait();
     private final DiskWait fsync = new DiskWait();
     private final DiskWait apply = new DiskWait();
 
     private final DiskWait vote = new DiskWait();
     private long lastNs;
+    private long lastAwakeNs;
     private double checkpointProgress;
     private long fsyncMark;
     private long appliedIndex;
@@ -50,19 +50,20 @@ public final class DiskHealth {
     /** The commit index when the apply's current round began. */
     private long roundIndex;
 
-    public DiskHealth(ReplicatedLog log, StateStore state, long heartbeatNs, long nowNs) {
+    public DiskHealth(ReplicatedLog log, StateStore state, long nowNs) {
         this.log = log;
         raft = log.status();
         this.state = state;
-        gapNsMax = Math.max(GAP_NS_MAX, heartbeatNs);
         lastNs = nowNs;
+        lastAwakeNs = nowNs;
         fsyncMark = log.fsyncMark();
     }
 
     /** Call after the apply of each duty cycle, so that the time until the next one counts in the right state. */
-    public void onCycle(ApplyWait wait, long nowNs) {
+    public void onCycle(ApplyWait wait, long nowNs, long awakeNs) {
         applyWait = wait;
-        long elapsedNs = nowNs - lastNs < gapNsMax ? nowNs - lastNs : 0;
+        long elapsedNs = awakeNs - lastAwakeNs < GAP_NS_MAX ? nowNs - lastNs : 0;
+        lastAwakeNs = awakeNs;
         lastNs = nowNs;
         watchAppend(elapsedNs);
         watchFsync(elapsedNs);

@@ -32,6 +32,7 @@ public final class LeaderHealth {
     private long pausesCountFromNs;
     private int pauseCount;
     private long lastNs;
+    private long lastAwakeNs;
     private long ledNs;
     private volatile boolean isStopping;
     private boolean isWarmingUp;
@@ -47,15 +48,17 @@ public final class LeaderHealth {
         leaderlessMaxNs = 3 * config.electionTimeoutNs();
         pausesCountFromNs = nowNs + GRACE_NS;
         lastNs = nowNs;
+        lastAwakeNs = nowNs;
         ledNs = nowNs;
     }
 
     /** Called in every duty cycle, and whenever a long apply yields to heartbeats. */
-    public void report(long nowNs, long activeNs) {
-        if (detector.wasPaused(nowNs - lastNs, nowNs, activeNs) && nowNs - pausesCountFromNs >= 0) {
+    public void report(long nowNs, long awakeNs, long activeNs) {
+        if (detector.wasPaused(awakeNs - lastAwakeNs, nowNs, activeNs) && nowNs - pausesCountFromNs >= 0) {
             pauses[pauseCount++ % PAUSES_MAX] = nowNs;
         }
         lastNs = nowNs;
+        lastAwakeNs = awakeNs;
         long delayTicks = delayTicks();
         raft.writeDelay(disk.fsyncNs() / tickNs, delayTicks);
         raft.electionPriority(electionPriority(delayTicks, nowNs));

@@ -31,8 +31,9 @@ final class PauseDetector {
     }
 
     /**
-     * Whether the thread was paused in the {@code gapNs} since the last call.
+     * Whether the thread was paused since the last call.
      *
+     * @param gapNs the time since then, without the sleep that the node had planned
      * @param activeNs the time on a clock that stands still between duty cycles
      */
     boolean wasPaused(long gapNs, long nowNs, long activeNs) {

@@ -97,6 +97,7 @@ final class LongReplies {
     private final Responder responder;
     private final Rests rests;
     private final NanoClock clock;
+    private final CycleTime time;
     private final CycleQuota quota;
     private final MemoryAccount sortedRows;
     private final MemoryAccount unreadResponses;
@@ -111,12 +112,14 @@ final class LongReplies {
     private final ArrayDeque<Turn> resting = new ArrayDeque<>();
     private int openCount;
     private long checkedNs;
+    private long checkedAwakeNs;
 
     LongReplies(StateView state, PeerConnections connections, Responder responder, CycleTime time, Rests rests) {
         this.state = state;
         this.connections = connections;
         this.responder = responder;
         this.rests = rests;
+        this.time = time;
         clock = time.source();
         quota = time.quota();
         sortedRows = connections.memory().account(MemoryBudget.Use.SORTED_ROWS);
@@ -124,6 +127,7 @@ final class LongReplies {
         waiting = new WaitingReads(responder);
         forwardedBudget = new ForwardedReplyBudget(time.nanoTime());
         checkedNs = time.nanoTime();
+        checkedAwakeNs = time.awakeNs();
     }
 
     WaitingReads waiting() {
@@ -305,7 +309,9 @@ final class LongReplies {
 
     /** Ends the replies that have kept others from what they need for too long. Call it at every tick. */
     void giveWay(SpaceClaims claims, long nowNs) {
-        long elapsedNs = Math.min(nowNs - checkedNs, CHECK_GAP_NS_MAX);
+        long pauseNs = Math.max(0, time.awakeNs() - checkedAwakeNs - CHECK_GAP_NS_MAX);
+        long elapsedNs = Math.max(0, nowNs - checkedNs - pauseNs);
+        checkedAwakeNs = time.awakeNs();
         checkedNs = nowNs;
         if (openCount == 0 || (waiting.isEmpty() && !heap.isFull() && !claims.isAnyOpen())) {
             return;

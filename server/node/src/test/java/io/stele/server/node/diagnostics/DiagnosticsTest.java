@@ -221,7 +221,7 @@ final class DiagnosticsTest {
     void shouldLogAPause() {
         follower.pausedUntilNs = cluster.nowNs + DELAY_NS;
         cluster.rounds(900);
-        find(Level.WARN, "process pause: the node thread was stalled for 800 ms between duty cycles: .*");
+        find(Level.WARN, "process pause: the node thread was stalled for (78\\d|79\\d|800) ms between duty cycles: .*");
     }
 
     @Test

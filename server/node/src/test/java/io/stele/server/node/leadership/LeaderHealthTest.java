@@ -75,11 +75,31 @@ final class LeaderHealthTest {
         }
         for (int i = 0; i < LeaderHealth.PAUSES_MAX; i++) {
             assertSame(leader, cluster.leader());
-            leader.pausedUntilNs = cluster.nowNs + TimeUnit.MILLISECONDS.toNanos(30);
+            pauseAfterSleep(leader, 25);
             cluster.rounds(100);
         }
         assertEquals(1, leader.node.nodeAgent().transferCount());
         assertNotSame(leader, cluster.leader());
+    }
+
+    @Test
+    void shouldNotAddItsOwnSleepToAPause() {
+        Member leader = cluster.leader();
+        while (cluster.nowNs < LeaderHealth.GRACE_NS) {
+            cluster.round();
+        }
+        for (int i = 0; i < 2 * LeaderHealth.PAUSES_MAX; i++) {
+            pauseAfterSleep(leader, 24);
+            cluster.rounds(100);
+        }
+        assertEquals(0, leader.node.nodeAgent().transferCount());
+    }
+
+    /** Makes the member's next cycle this late. From half an election timeout on, that is a pause. */
+    private void pauseAfterSleep(Member member, long lateMs) {
+        cluster.until("a sleep", () -> member.node.nodeAgent().sleepNs() > 0);
+        member.pausedUntilNs =
+                cluster.nowNs + member.node.nodeAgent().sleepNs() + TimeUnit.MILLISECONDS.toNanos(lateMs);
     }
 
     @Test
@@ -89,7 +109,7 @@ final class LeaderHealthTest {
             cluster.round();
         }
         for (int i = 0; i < 2 * LeaderHealth.PAUSES_MAX; i++) {
-            leader.pausedUntilNs = cluster.nowNs + TimeUnit.MILLISECONDS.toNanos(30);
+            pauseAfterSleep(leader, 30);
             leader.cpuNs += TimeUnit.MILLISECONDS.toNanos(25);
             cluster.rounds(100);
         }
