@@ -62,6 +62,10 @@ final class TimedCluster {
                 .orElseThrow();
     }
 
+    long nowUs() {
+        return nowUs;
+    }
+
     Cluster cluster() {
         return cluster;
     }
