@@ -303,7 +303,7 @@ final class LeaderRole {
         return member.isIncomingVoter()
                 && member.isEligible()
                 && member.memberId() != config.memberId()
-                && member.silentTicks() <= config.electionTicks();
+                && !pace.isSilent(member);
     }
 
     private void leaveJointIfDue() {

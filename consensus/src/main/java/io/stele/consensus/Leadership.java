@@ -15,7 +15,7 @@ public interface Leadership extends RaftStatus {
 
     /**
      * On the leader: the {@link WriteDelay} if this voter led, which is at least an fsync of the fastest quorum that
-     * answers. Unbounded for a peer that would not campaign, or has been silent for an election timeout.
+     * answers. Unbounded for a peer that would not campaign, or {@linkplain #isSilent is silent}.
      */
     long writeTicksUnder(long memberId);
 

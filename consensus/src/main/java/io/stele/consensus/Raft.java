@@ -520,8 +520,29 @@ public final class Raft implements Leadership, Proposer {
 
     @Override
     public boolean isOutOfSpace(long peerId) {
-        Progress member = isLeader() ? leader.progress().get(peerId) : null;
+        Progress member = unlessSilent(peerId);
         return member != null && WriteDelay.isOutOfSpace(member.delayTicks());
+    }
+
+    @Override
+    public boolean isSilent(long peerId) {
+        return isLeader() && unlessSilent(peerId) == null;
+    }
+
+    /** The progress of a member; null if it is silent or unknown, or if this member does not lead. */
+    private Progress unlessSilent(long memberId) {
+        Progress member = isLeader() ? leader.progress().get(memberId) : null;
+        return member == null || leader.pace().isSilent(member) ? null : member;
+    }
+
+    @Override
+    public boolean awaitsReports() {
+        return isLeader() && leader.pace().awaitsReports();
+    }
+
+    @Override
+    public boolean needsFullFollower() {
+        return isLeader() && leader.pace().needsFullFollower();
     }
 
     @Override
@@ -543,7 +564,7 @@ public final class Raft implements Leadership, Proposer {
 
     @Override
     public boolean hasNormalPriority(long peerId) {
-        Progress member = isLeader() ? leader.progress().get(peerId) : null;
+        Progress member = unlessSilent(peerId);
         return member != null && member.hasNormalPriority();
     }
 

@@ -57,7 +57,16 @@ public interface RaftStatus {
     /** The last index known to be durable on a peer; -1 if the peer is unknown or this member is not the leader. */
     long matchIndex(long peerId);
 
-    /** Whether a peer last reported normal election priority; true until this leader has heard from it. */
+    /**
+     * Whether a peer has not answered this leader for an election timeout and two round trips. A silent peer is unfit for
+     * every purpose, whatever it has reported before. False unless this member leads.
+     */
+    boolean isSilent(long peerId);
+
+    /** Whether this leader still expects the first report of a voter, which is not silent yet. */
+    boolean awaitsReports();
+
+    /** Whether a peer is not silent, and has not reported a low election priority. */
     boolean hasNormalPriority(long peerId);
 
     /**
@@ -66,11 +75,14 @@ public interface RaftStatus {
      */
     long replyTimeoutTicks(long peerId);
 
-    /** Whether a peer last told this leader that its disk is full. */
+    /** Whether a peer is not silent, and has reported that its disk is full. */
     boolean isOutOfSpace(long peerId);
 
-    /** False if this member leads, and every quorum includes a voter whose disk was full at its last report. */
+    /** Whether a quorum answers this leader and has disk space. True unless this member leads. */
     boolean hasQuorumWithSpace(boolean hasOwnSpace);
+
+    /** Whether a quorum answers this leader, but only with a follower whose disk is full. */
+    boolean needsFullFollower();
 
     /**
      * Whether this member's term and commit index may confirm a read. This process must know the term's leader, because

@@ -14,6 +14,7 @@ import io.stele.storage.file.sim.DiskOperation;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.sim.SimPeerFaults;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -77,7 +78,7 @@ final class FullMemberTest {
     }
 
     @Test
-    void shouldLeadOnlyUntilAnotherHasItsEntries() {
+    void shouldLeadOnlyUntilAQuorumWithSpaceHasItsEntries() {
         Member leader = start(3);
         Member full = cluster.follower();
         Member behind = cluster.beside(leader, full);
@@ -87,8 +88,11 @@ final class FullMemberTest {
         leader.kill();
         behind.start();
         assertSame(full, cluster.leader());
+        assertEquals(ApiError.NO_SPACE.text(), full.putNow("b", "1"));
+        leader.start();
+        cluster.until("a quorum with space", () -> full.node.raft().hasQuorumWithSpace(false));
         assertEquals("ok", full.putNow("b", "1"));
-        assertSame(behind, cluster.leader());
+        assertNotSame(full, cluster.leader());
         assertEquals("1", behind.getNow("a", false));
     }
 
@@ -187,6 +191,86 @@ final class FullMemberTest {
             assertEquals(hasSpace ? "ok" : ApiError.NO_SPACE.text(), answer, "step " + step);
             assertEquals(term + (hasSpace && before.node.isOutOfSpace() ? 1 : 0), term(), "step " + step);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"off,true", "off,false", "paused,true", "paused,false"})
+    void shouldNotCountOnTheSpaceOfASilentMember(String silence, boolean isLeaderFull) {
+        Member leader = start(3);
+        Member silent = cluster.follower();
+        Member other = cluster.beside(leader, silent);
+        Member full = isLeaderFull ? leader : other;
+        long term = term();
+        if (silence.equals("off")) {
+            silent.kill();
+        } else {
+            silent.pausedUntilNs = Long.MAX_VALUE;
+        }
+        cluster.rounds(100);
+        fill(full);
+        cluster.rounds(100);
+        for (Member member : cluster.others(silent)) {
+            assertEquals(ApiError.NO_SPACE.text(), member.putNow("a", "1"));
+            assertEquals("0", member.getNow("a", false));
+        }
+        assertEquals(term, term());
+
+        // A new leader has no report of the silent member at all.
+        leader.killAndStart();
+        cluster.leader();
+        cluster.rounds(15);
+        assertEquals(ApiError.NO_SPACE.text(), cluster.leader().putNow("a", "1"));
+
+        free(full);
+        cluster.rounds(100);
+        assertEquals("ok", other.putNow("a", "1"));
+    }
+
+    @Test
+    void shouldHoldWritesUntilANewLeaderKnowsWhichVotersHaveSpace() {
+        Member leader = start(3);
+        Member full = cluster.follower();
+        Member next = cluster.beside(leader, full);
+        fill(full);
+        cluster.rounds(100);
+        leader.node.transferLeadership();
+        cluster.until("the transfer", next::isLeader);
+        leader.killAndStart();
+        leader.pausedUntilNs = cluster.nowNs + 25_000_000;
+        cluster.until("the full member's report", () -> next.node.raft().isOutOfSpace(full.id()));
+        assertEquals("ok", next.putNow("a", "1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void shouldTakeWritesExactlyWhileAQuorumAnswersAndHasSpace(int seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        int count = 3 + 2 * (seed % 2);
+        start(count);
+        for (int step = 0; step < 40; step++) {
+            Member changed = cluster.members.get(random.nextInt(count));
+            if (changed.node == null) {
+                changed.start();
+            } else if (random.nextInt(3) == 0 && running().size() - 1 > count / 2) {
+                changed.kill();
+            } else if (changed.node.isOutOfSpace()) {
+                free(changed);
+            } else {
+                fill(changed);
+            }
+            cluster.rounds(500);
+            long term = term();
+            List<Member> running = running();
+            boolean hasSpace =
+                    running.stream().filter(member -> !member.node.isOutOfSpace()).count() > count / 2;
+            String answer = running.get(random.nextInt(running.size())).putNow("a", "1");
+            assertEquals(hasSpace ? "ok" : ApiError.NO_SPACE.text(), answer, "step " + step);
+            assertEquals(term, term(), "step " + step);
+        }
+    }
+
+    private List<Member> running() {
+        return cluster.members.stream().filter(member -> member.node != null).toList();
     }
 
     private Member start(int count) {

@@ -80,6 +80,48 @@ final class MembershipTest {
         assertTrue(fourth.node.raft().membership().isVoter(id));
     }
 
+    /** A paused member stays connected. */
+    @Test
+    void shouldNotCountOnASilentVoter() {
+        cluster = new SimCluster(3);
+        untilKnown();
+        Member leader = cluster.leader();
+        Member silent = cluster.follower();
+        Member other = cluster.beside(leader, silent);
+        silent.pausedUntilNs = Long.MAX_VALUE;
+        cluster.rounds(100);
+        assertEquals("etcdserver: bad leader transferee", leader.moveLeader(silent.id()));
+        assertEquals("etcdserver: unhealthy cluster", leader.change(MemberOperation.ADD, 0, "http://m4:2380"));
+        assertEquals("etcdserver: unhealthy cluster", leader.change(MemberOperation.REMOVE, other.id(), ""));
+        assertEquals("etcdserver: unhealthy cluster", leader.change(MemberOperation.REMOVE, leader.id(), ""));
+        assertEquals("ok", leader.change(MemberOperation.REMOVE, silent.id(), ""));
+    }
+
+    @Test
+    void shouldChangeTheMembersOnceAShortPauseOfAVoterHasEnded() {
+        cluster = new SimCluster(3);
+        untilKnown();
+        Member leader = cluster.leader();
+        cluster.follower().pausedUntilNs = cluster.nowNs + 1_000_000_000;
+        cluster.rounds(100);
+        assertEquals("ok", leader.change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
+    }
+
+    @Test
+    void shouldNotPromoteASilentLearner() {
+        cluster = new SimCluster(1);
+        Member leader = cluster.leader();
+        assertEquals("ok", leader.change(MemberOperation.ADD_LEARNER, 0, "http://m2:2380"));
+        Member learner = cluster.join("m2", leader.idOf("m2"));
+        untilKnown();
+        cluster.untilCaughtUp(learner, leader);
+        learner.pausedUntilNs = Long.MAX_VALUE;
+        cluster.rounds(100);
+        assertEquals(
+                "etcdserver: can only promote a learner member which is in sync with leader",
+                leader.change(MemberOperation.PROMOTE, learner.id(), ""));
+    }
+
     @Test
     void shouldHonourTheFlagsForMoreLearnersAndNoStrictCheck() {
         cluster = new SimCluster(3);

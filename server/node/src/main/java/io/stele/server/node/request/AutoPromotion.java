@@ -3,7 +3,6 @@ package io.stele.server.node.request;
 import io.stele.consensus.Proposer;
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.MembershipChange;
-import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
@@ -52,7 +51,8 @@ final class AutoPromotion {
         }
         for (MemberRecord learner : learners) {
             long memberId = learner.memberId();
-            if (endsShortRound(memberId, nowNs) && isRunning(learner, nowNs) && promote(memberId)) {
+            // A learner publishes its name once it has applied its own addition.
+            if (endsShortRound(memberId, nowNs) && !learner.name().isEmpty() && promote(memberId)) {
                 return 1;
             }
         }
@@ -70,15 +70,6 @@ final class AutoPromotion {
         }
         rounds.put(memberId, new Round(raft.commitIndex(), nowNs));
         return round != null && nowNs - round.startNs() <= raft.replyTimeoutTicks(memberId) * config.tickNs();
-    }
-
-    /**
-     * A learner publishes its name once it has applied its own addition. In an idle cluster one that has since stopped
-     * still has every entry, so it must also have reported recently.
-     */
-    private boolean isRunning(MemberRecord learner, long nowNs) {
-        PeerVersion report = peers.version(learner.memberId());
-        return !learner.name().isEmpty() && report != null && nowNs - report.reportedNs() <= config.electionTimeoutNs();
     }
 
     private boolean promote(long memberId) {

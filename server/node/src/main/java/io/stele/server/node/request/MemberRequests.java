@@ -145,6 +145,11 @@ public final class MemberRequests {
         if (error == ApiError.LEARNER_NOT_READY && awaitsLearner(envelope, memberId, nowNs)) {
             return false;
         }
+        if (error == ApiError.UNHEALTHY
+                && check().mayHavePausedVoter()
+                && hasWaitedLess(envelope, REPORT_WAIT_NS, nowNs)) {
+            return false;
+        }
         if (error == null && operation == MemberOperation.REPLACE && !check().isQuorumHeard(memberId, envelope)) {
             if (hasWaitedLess(envelope, REPORT_WAIT_NS, nowNs)) {
                 return false;
@@ -325,6 +330,7 @@ public final class MemberRequests {
         if (!raft.isLeader()) {
             error = ApiError.NOT_LEADER;
         } else if (!raft.membership().isVoter(target)
+                || raft.isSilent(target)
                 || (raft.isOutOfSpace(target) && raft.hasQuorumWithSpace(!state.isDiskFull()))) {
             error = ApiError.BAD_LEADER_TRANSFEREE;
         } else if (transferTarget != 0) {

@@ -93,13 +93,13 @@ final class Proposals {
         }
         // Forwarded requests bypass the back pressure on clients, so the ring can be full.
         ApiError refusal = pending.isFull() ? ApiError.TOO_MANY_REQUESTS : refusal(request);
-        boolean awaitsSuccessor = refusal == ApiError.NO_SPACE && expectsSuccessor(request, nowNs);
-        if (refusal != null && !awaitsSuccessor) {
+        boolean awaitsSpace = refusal == ApiError.NO_SPACE && mayFindSpace(request, nowNs);
+        if (refusal != null && !awaitsSpace) {
             responder.fail(request, refusal);
             return;
         }
         boolean mustWait = mustWait(request);
-        isLogBehind = awaitsSuccessor
+        isLogBehind = awaitsSpace
                 || (isLogBehind && held.isBackPressured())
                 || log.isAheadOfCheckpoint()
                 || log.awaitsSegment()
@@ -120,6 +120,15 @@ final class Proposals {
         } else {
             responder.fail(request, error(result));
         }
+    }
+
+    /** A new leader does not know at once which voters have space. */
+    private boolean mayFindSpace(Envelope request, long nowNs) {
+        return lacksDiskSpace() && (raft.awaitsReports() || expectsSuccessor(request, nowNs));
+    }
+
+    private boolean lacksDiskSpace() {
+        return state.isDiskFull() || raft.needsFullFollower();
     }
 
     /** A full leader is about to hand over to a member with space. It needs one reply from that member first. */
@@ -168,8 +177,7 @@ final class Proposals {
         if (alarm != null) {
             return alarm;
         }
-        boolean hasSpace = !state.isDiskFull() && raft.hasQuorumWithSpace(true);
-        boolean fitsOnDisk = hasSpace || diskFull.allows(buffer, offset, length);
+        boolean fitsOnDisk = !lacksDiskSpace() || diskFull.allows(buffer, offset, length);
         return fitsOnDisk && !quota.refuses(buffer, offset, length) ? null : ApiError.NO_SPACE;
     }
 

@@ -10,11 +10,12 @@ import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
+import java.util.Arrays;
 import java.util.List;
 
 /**
  * Checks that the cluster keeps its quorum after a change, like etcd's strict reconfiguration check. A null result
- * allows the change.
+ * allows the change. A member counts towards a quorum only while it {@linkplain #answers answers}.
  */
 final class ReconfigurationCheck {
     private static final int READY_PERCENT = 90;
@@ -70,7 +71,7 @@ final class ReconfigurationCheck {
 
     /** As in etcd, a new member, even a learner, counts as a voter that is down. A single member may always grow. */
     private boolean wouldKeepQuorum() {
-        return membership.voterCount() == 1 || connectedVoters(0) >= (membership.voterCount() + 1) / 2 + 1;
+        return membership.voterCount() == 1 || answeringVoters(0) >= (membership.voterCount() + 1) / 2 + 1;
     }
 
     ApiError promote(long memberId) {
@@ -79,7 +80,7 @@ final class ReconfigurationCheck {
         }
         long match = raft.matchIndex(memberId);
         // An unreachable learner would count towards the quorum once promoted.
-        if (match < raft.commitIndex() * READY_PERCENT / 100 || !peers.isConnected(memberId)) {
+        if (match < raft.commitIndex() * READY_PERCENT / 100 || !answers(memberId)) {
             return ApiError.LEARNER_NOT_READY;
         }
         if (!config.memberRules().isStrict()) {
@@ -103,19 +104,20 @@ final class ReconfigurationCheck {
         if (remaining == 0 || startedVoters(memberId) < remaining / 2 + 1) {
             return ApiError.MEMBERS_NOT_STARTED;
         }
+        // A member that is merely silent may be back soon, and others may have been allowed to stop because of it.
         boolean isDown = memberId != raft.memberId() && !peers.isConnected(memberId);
-        return isDown || connectedVoters(memberId) - stoppingBefore(memberId) >= remaining / 2 + 1
+        return isDown || answeringVoters(memberId) - stoppingBefore(memberId) >= remaining / 2 + 1
                 ? null
                 : ApiError.UNHEALTHY;
     }
 
-    /** The connected voters that may have got permission to stop because they count on this member. */
+    /** The answering voters that may have got permission to stop because they count on this member. */
     private long stoppingBefore(long memberId) {
         return stopQueue.stream()
                 .mapToLong(StopQueue.Entry::memberId)
                 .takeWhile(id -> id != memberId)
                 .distinct()
-                .filter(id -> membership.isVoter(id) && (id == raft.memberId() || peers.isConnected(id)))
+                .filter(id -> membership.isVoter(id) && answers(id))
                 .count();
     }
 
@@ -129,8 +131,7 @@ final class ReconfigurationCheck {
     }
 
     /**
-     * Whether a majority of the voters other than {@code removedId} has reported since the request arrived. A
-     * connection does not show that: it outlasts a paused or unreachable member by some seconds.
+     * Whether a majority of the voters other than {@code removedId} has reported since the request arrived.
      */
     boolean isQuorumHeard(long removedId, Envelope request) {
         int heard = 0;
@@ -168,15 +169,24 @@ final class ReconfigurationCheck {
         return started;
     }
 
-    private int connectedVoters(long but) {
-        int connected = 0;
+    private int answeringVoters(long but) {
+        int answering = 0;
         for (MemberRecord member : members) {
             long id = member.memberId();
-            boolean isThere = id == raft.memberId() || peers.isConnected(id);
-            if (id != but && membership.isVoter(id) && isThere) {
-                connected++;
+            if (id != but && membership.isVoter(id) && answers(id)) {
+                answering++;
             }
         }
-        return connected;
+        return answering;
+    }
+
+    /** A connection alone does not show that, because it outlasts a paused or unreachable member by some seconds. */
+    private boolean answers(long memberId) {
+        return memberId == raft.memberId() || (peers.isConnected(memberId) && !raft.isSilent(memberId));
+    }
+
+    /** Whether a voter is silent although it is connected, so that a refusal may be due to a short pause. */
+    boolean mayHavePausedVoter() {
+        return Arrays.stream(membership.voters()).anyMatch(id -> raft.isSilent(id) && peers.isConnected(id));
     }
 }
