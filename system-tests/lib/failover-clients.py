@@ -1,4 +1,6 @@
-"""failover-clients.py CLIENTS SECONDS HOST=PID...: whether a cluster serves before and after its leader is killed.
+"""failover-clients.py CLIENTS SECONDS kill|fill HOST=PID...: whether a cluster serves before and after a fault.
+
+"kill" kills the leader. "fill" fills its disk, which is mounted at ./HOST, sends large puts, and frees the disk again.
 
 In each of the two rounds, every client puts a key and reads it back within SECONDS, over its own connection to etcd's
 JSON API. After a failure it tries the next member. Prints one line, which begins with "served" if all clients were.
@@ -6,6 +8,7 @@ JSON API. After a failure it tries the next member. Prints one line, which begin
 import asyncio
 import base64
 import collections
+import errno
 import json
 import os
 import signal
@@ -13,8 +16,9 @@ import sys
 import time
 
 CALL_SECONDS = 15
-count, seconds = int(sys.argv[1]), int(sys.argv[2])
-pids = dict(member.split("=") for member in sys.argv[3:])
+LARGE_PUTS_MAX = 200  # of 1 MB; more than the space that either server has reserved
+count, seconds, fault = int(sys.argv[1]), int(sys.argv[2]), sys.argv[3]
+pids = dict(member.split("=") for member in sys.argv[4:])
 hosts = list(pids)
 failures = collections.Counter()
 
@@ -25,6 +29,9 @@ class Refused(Exception):
 
 class NotServed(Exception):
     pass
+
+
+FAILURES = (Refused, OSError, EOFError, asyncio.TimeoutError)
 
 
 def text(value):
@@ -73,7 +80,7 @@ class Client:
         while True:
             try:
                 return await asyncio.wait_for(self.post(path, request), CALL_SECONDS)
-            except (Refused, OSError, EOFError, asyncio.TimeoutError) as failure:
+            except FAILURES as failure:
                 failures[str(failure) if isinstance(failure, Refused) else type(failure).__name__] += 1
                 self.move_on()
                 await asyncio.sleep(0.5)
@@ -95,21 +102,50 @@ async def finish(work, what):
     return time.monotonic() - began
 
 
-async def kill_leader():
-    client = Client(0)
+async def find_leader(client):
     while (status := await client.call("maintenance/status")).get("leader") != status["header"]["member_id"]:
         client.move_on()
         await asyncio.sleep(0.1)
-    os.kill(int(pids[client.host()]), signal.SIGKILL)
+
+
+async def fill_disk(client):
+    """Fills the disk of the client's member, and puts through the next member until three puts in a row have failed."""
+    path = f"{client.host()}/filler"
+    with open(path, "wb", buffering=0) as filler:
+        try:
+            while True:
+                filler.write(bytes(1 << 20))
+        except OSError as failure:
+            if failure.errno != errno.ENOSPC:
+                raise
+    turn, failed = client.turn + 1, 0
+    writer = Client(turn)
+    for _ in range(LARGE_PUTS_MAX):
+        try:
+            await asyncio.wait_for(writer.post("kv/put", {"key": writer.key, "value": text("x" * 10**6)}), CALL_SECONDS)
+            failed = 0
+        except FAILURES:
+            writer.move_on()
+            writer.turn = turn
+            failed += 1
+            if failed == 3:
+                break
+            await asyncio.sleep(1)
+    os.remove(path)
 
 
 async def main():
     clients = [Client(number) for number in range(count)]
     try:
-        before = await finish([each.put_and_read("before") for each in clients], "clients waited before the crash")
-        await finish([kill_leader()], "client found no leader")
-        after = await finish([each.put_and_read("after") for each in clients], "clients waited after the crash")
-        print(f"served in {before:.1f} s before the crash, and in {after:.1f} s after it", flush=True)
+        before = await finish([each.put_and_read("before") for each in clients], "clients waited before the fault")
+        at_leader = Client(0)
+        await finish([find_leader(at_leader)], "client found no leader")
+        if fault == "fill":
+            await fill_disk(at_leader)
+        else:
+            os.kill(int(pids[at_leader.host()]), signal.SIGKILL)
+        after = await finish([each.put_and_read("after") for each in clients], "clients waited after the fault")
+        print(f"served in {before:.1f} s before the fault, and in {after:.1f} s after it", flush=True)
     except NotServed as reason:
         print(f"not served: {reason}", flush=True)
     os._exit(0)  # without waiting for the clients that still try
