@@ -47,6 +47,8 @@ enum ClusterFault implements Goal {
     RING(2),
     /** Frames on some links are delayed and then arrive together. */
     CLOG(3),
+    /** All links, those of one member or a single one lose every frame for a fixed part of a fixed period. */
+    FLAP(3),
     /** Heavy packet loss for a while. */
     STORM(2),
     /** All links work again. */

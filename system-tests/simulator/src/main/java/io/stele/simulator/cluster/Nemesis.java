@@ -282,6 +282,7 @@ final class Nemesis {
             case BRIDGE -> bridge(members);
             case RING -> ring(members);
             case CLOG -> clog(members);
+            case FLAP -> flap(members);
             case STORM -> world.networkFaults.storm(200_000 + random.nextInt(600_000));
             default -> {
                 if (world.networkFaults.isCut()) {
@@ -339,6 +340,30 @@ final class Nemesis {
             for (int k = i + 2; k < size; k++) {
                 if (i > 0 || k < size - 1) {
                     world.networkFaults.cutBothWays(members.get(i), members.get(k));
+                }
+            }
+        }
+    }
+
+    /** The links share a period, which is often a multiple of the heartbeat interval, and often their phase too. */
+    private void flap(List<SimMember> members) {
+        long heartbeatNs = world.options.heartbeatMs * MS_NS;
+        long periodNs = Prng.logUniform(random, 1, 40) * heartbeatNs
+                + (random.nextBoolean() ? 0 : random.nextLong(heartbeatNs));
+        long upNs = periodNs * random.nextInt(1, 10) / 10;
+        boolean isInPhase = random.nextBoolean();
+        int reach = random.nextInt(3);
+        for (int from = 0; from < members.size(); from++) {
+            for (int to = 0; to < members.size(); to++) {
+                boolean flaps = switch (reach) {
+                    case 0 -> from + to == 1;
+                    case 1 -> from == 0 || to == 0;
+                    default -> true;
+                };
+                if (from != to && flaps) {
+                    long phaseNs = isInPhase ? 0 : random.nextLong(periodNs);
+                    world.networkFaults.flap(
+                            members.get(from), members.get(to), new NetworkFaults.Flap(periodNs, upNs, phaseNs));
                 }
             }
         }

@@ -10,17 +10,25 @@ import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.SplittableRandom;
 
 /**
- * The network fault model. Each direction of each link can be cut or clogged. A frame's fate depends only on the seed,
- * the link and the frame's number on it.
+ * The network fault model. Each direction of each link can be cut or clogged, or can flap. Otherwise a frame's fate
+ * depends only on the seed, the link and the frame's number on it.
  */
 final class NetworkFaults implements SimPeerFaults {
     private static final int MEMBERS_MAX = 64;
     private static final int FALSE_REPORTS_PER_MILLION = 200;
 
+    /** A link that is up for the first {@code upNs} of each period. */
+    record Flap(long periodNs, long upNs, long phaseNs) {
+        boolean isDown(long nowNs) {
+            return Math.floorMod(nowNs + phaseNs, periodNs) >= upNs;
+        }
+    }
+
     private final ClusterWorld world;
     private final NetworkFaultOptions options;
     private final boolean[] cut = new boolean[MEMBERS_MAX * MEMBERS_MAX];
     private final long[] clogUntilNs = new long[MEMBERS_MAX * MEMBERS_MAX];
+    private final Flap[] flaps = new Flap[MEMBERS_MAX * MEMBERS_MAX];
     private final long[] frameCounts = new long[MEMBERS_MAX * MEMBERS_MAX];
     private int stormLost;
     private boolean isFair;
@@ -48,6 +56,7 @@ final class NetworkFaults implements SimPeerFaults {
         for (int link = 0; link < cut.length; link++) {
             cut[link] = false;
             clogUntilNs[link] = 0;
+            flaps[link] = null;
         }
         stormLost = 0;
     }
@@ -77,6 +86,10 @@ final class NetworkFaults implements SimPeerFaults {
         clogUntilNs[link(from, to)] = untilNs;
     }
 
+    void flap(SimMember from, SimMember to, Flap flap) {
+        flaps[link(from, to)] = flap;
+    }
+
     boolean isCut() {
         for (boolean each : cut) {
             if (each) {
@@ -101,7 +114,7 @@ final class NetworkFaults implements SimPeerFaults {
         boolean isLater = isRepeat;
         isRepeat = false;
         int link = link(from, to);
-        if (link < 0 || cut[link]) {
+        if (link < 0 || cut[link] || (flaps[link] != null && flaps[link].isDown(world.time.nanoTime()))) {
             return -1;
         }
         SplittableRandom random =

@@ -3,6 +3,7 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.SimTime.SECOND_NS;
 
+import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.workload.Call;
@@ -19,6 +20,9 @@ import java.util.function.Supplier;
  *
  * <p>It also makes the leader and a largest minority {@linkplain Unfitness unfit}. The other voters must serve then,
  * and again after their own restart, which gives the unfit members a chance to be elected.
+ *
+ * <p>Then a largest minority is off while one more voter is unfit. The cluster must not take writes that would exhaust
+ * that voter's disk, and must serve as soon as the voter is fit again.
  */
 final class ProgressCheck {
     /** A start takes up to 4 syncs for the handshake, 4 for an election, and 3 until a write is committed. */
@@ -62,6 +66,8 @@ final class ProgressCheck {
             serve("after the former leader's return", voters);
             if (unfitness != null) {
                 serveBesideUnfit(unfitness, voters);
+                serve("after the unfit members' return", voters);
+                resumeBesideOff(unfitness, voters);
             }
         }
         voters.forEach(SimMember::close);
@@ -92,6 +98,65 @@ final class ProgressCheck {
             world.coverage.note(Sometimes.SERVED_BESIDE_FULL_DISK);
         }
         unfit.forEach(member -> Unfitness.end(world, member));
+    }
+
+    private void resumeBesideOff(Unfitness unfitness, List<SimMember> voters) {
+        world.runUntil("a leader", withinNs, () -> world.leader() != null);
+        SimMember leader = world.leader();
+        List<SimMember> followers =
+                voters.stream().filter(member -> member != leader).toList();
+        List<SimMember> off = followers.subList(0, (voters.size() - 1) / 2);
+        boolean isLeaderUnfit =
+                world.prng.stream(Decision.FAULT, "unfit beside off").nextBoolean();
+        SimMember unfit = isLeaderUnfit ? leader : followers.get(off.size());
+        String beside = unfitness + " " + unfit + " while " + off + " is off";
+        world.log("progress is checked after " + beside);
+        off.forEach(SimMember::powerCut);
+        serve("while " + off + " is off", voters);
+        unfitness.impose(world, unfit);
+        long noticedNs = 4 * (world.options.electionMs * MS_NS + environment.syncNs() + environment.roundTripNs());
+        if (unfitness == Unfitness.FULL_DISK) {
+            refuseWrites(unfit, noticedNs, beside);
+        } else {
+            world.runTo(world.time.nanoTime() + noticedNs);
+        }
+        Unfitness.end(world, unfit);
+        serve("after " + beside, voters);
+        off.forEach(SimMember::boot);
+        serve("after the return of " + off, voters);
+    }
+
+    /** Once a member has been full for {@code noticedNs} under one leader, that leader must acknowledge no put. */
+    private void refuseWrites(SimMember full, long noticedNs, String beside) {
+        long stepNs = world.options.heartbeatMs * MS_NS;
+        long endNs = world.time.nanoTime() + 3 * noticedNs;
+        long sinceNs = world.time.nanoTime();
+        long term = 0;
+        VoterClient writer = null;
+        for (; world.time.nanoTime() < endNs && full.isUp(); world.runTo(world.time.nanoTime() + stepNs)) {
+            Unfitness.FULL_DISK.impose(world, full);
+            SimMember leader = world.leader();
+            if (leader == null
+                    || leader.node().raft().term() != term
+                    || !full.node().isOutOfSpace()) {
+                if (writer != null) {
+                    break;
+                }
+                term = leader == null ? 0 : leader.node().raft().term();
+                sinceNs = world.time.nanoTime();
+            } else if (writer == null && world.time.nanoTime() - sinceNs >= noticedNs) {
+                writer = new VoterClient(leader);
+                writer.advance();
+            } else if (writer != null && writer.client.isQuiet()) {
+                if (VoterClient.hasSucceeded(writer.write)) {
+                    throw new Violation("progress", "a put is acknowledged beside " + beside + world.describe());
+                }
+                break;
+            }
+        }
+        if (writer != null) {
+            writer.client.cut();
+        }
     }
 
     private void serve(String when, List<SimMember> voters) {
