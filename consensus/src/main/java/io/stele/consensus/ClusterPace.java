@@ -4,8 +4,8 @@ import io.stele.consensus.progress.Progress;
 import io.stele.consensus.progress.ProgressTable;
 
 /**
- * What the leader concludes from the round trips that it measures, and from what members report of their disks. A report
- * counts only while its member {@linkplain #answers answers}. A member without one ranks behind all others.
+ * What the leader concludes from the round trips that it measures, and from what members report of their disks. A
+ * report counts only while its member {@linkplain #answers answers}. A member without one ranks behind all others.
  */
 final class ClusterPace {
     /** Saving a vote takes two fsyncs, and may wait for an earlier save. An entry needs two at most. */

@@ -58,8 +58,8 @@ public interface RaftStatus {
     long matchIndex(long peerId);
 
     /**
-     * Whether a peer has not answered this leader for an election timeout and two round trips. A silent peer is unfit for
-     * every purpose, whatever it has reported before. False unless this member leads.
+     * Whether a peer has not answered this leader for an election timeout and two round trips. A silent peer is unfit
+     * for every purpose, whatever it has reported before. False unless this member leads.
      */
     boolean isSilent(long peerId);
 

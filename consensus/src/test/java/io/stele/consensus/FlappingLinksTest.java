@@ -32,7 +32,8 @@ final class FlappingLinksTest {
         int voters = random.nextBoolean() ? 3 : 5;
         long syncMs = random.nextBoolean() ? 0 : random.nextLong(300);
         long roundTripMs = random.nextBoolean() ? 0 : random.nextLong(100);
-        // Pre-vote, vote and append each take a round trip. Candidate and voter save with two fsyncs, the entry with one.
+        // Pre-vote, vote and append each take a round trip. Candidate and voter save with two fsyncs, the entry with
+        // one.
         long upMs = 2 * HEARTBEAT_MS + 3 * (roundTripMs + 2 * MESSAGE_MS) + 5 * (syncMs + FSYNC_MS);
         upMs += random.nextBoolean() ? 0 : random.nextLong(1000);
         long anyPeriodMs = upMs + 1 + random.nextLong(random.nextBoolean() ? 300 : 3000);
@@ -40,7 +41,8 @@ final class FlappingLinksTest {
         long periodMs = random.nextBoolean() ? anyPeriodMs : (anyPeriodMs / HEARTBEAT_MS + 1) * HEARTBEAT_MS;
         int lateUs = random.nextBoolean() ? 0 : 1000;
 
-        TimedCluster timed = new TimedCluster(voters, seed, new Pace((int) MESSAGE_MS * 1000, (int) FSYNC_MS * 1000, lateUs));
+        TimedCluster timed =
+                new TimedCluster(voters, seed, new Pace((int) MESSAGE_MS * 1000, (int) FSYNC_MS * 1000, lateUs));
         timed.awaitLeader(5000);
         timed.slowDown(id -> syncMs * 1000, id -> roundTripMs * 500);
         if (random.nextBoolean()) {
@@ -55,18 +57,21 @@ final class FlappingLinksTest {
             timed.run(random.nextLong(2 * periodMs));
             assertTrue(
                     commitsWithin(timed, PERIODS_MAX * Math.max(periodMs, 1000)),
-                    () -> "up for " + upUs / 1000 + " of " + periodMs + " ms:" + timed.cluster().describe());
+                    () -> "up for " + upUs / 1000 + " of " + periodMs + " ms:"
+                            + timed.cluster().describe());
         }
     }
 
     private static Predicate<Packet> links(SplittableRandom random, int voters) {
-        long one = 1 + random.nextInt(voters);
+        long one = 1L + random.nextInt(voters);
         long other = one % voters + 1;
         return switch (random.nextInt(6)) {
             case 0 -> packet -> packet.from() == one;
             case 1 -> packet -> packet.to() == one;
             case 2 -> packet -> packet.from() == one || packet.to() == one;
-            case 3 -> packet -> (packet.from() == one && packet.to() == other) || (packet.from() == other && packet.to() == one);
+            case 3 ->
+                packet -> (packet.from() == one && packet.to() == other)
+                        || (packet.from() == other && packet.to() == one);
             default -> packet -> true;
         };
     }

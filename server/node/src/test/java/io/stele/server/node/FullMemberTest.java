@@ -261,8 +261,10 @@ final class FullMemberTest {
             cluster.rounds(500);
             long term = term();
             List<Member> running = running();
-            boolean hasSpace =
-                    running.stream().filter(member -> !member.node.isOutOfSpace()).count() > count / 2;
+            boolean hasSpace = running.stream()
+                            .filter(member -> !member.node.isOutOfSpace())
+                            .count()
+                    > count / 2;
             String answer = running.get(random.nextInt(running.size())).putNow("a", "1");
             assertEquals(hasSpace ? "ok" : ApiError.NO_SPACE.text(), answer, "step " + step);
             assertEquals(term, term(), "step " + step);

@@ -47,7 +47,7 @@ final class SleepTest {
         hangTheDisk(heartbeatMs);
         long beganNs = cluster.nowNs;
         cluster.until("a warning", () -> !lines("has not returned").isEmpty());
-        assertEquals(millisSince(beganNs), loggedWaitMs(), 2);
+        assertEquals(millisSince(beganNs), loggedWaitMs(), 2.0);
         assertEquals(List.of(), lines("process pause"));
     }
 
@@ -59,7 +59,7 @@ final class SleepTest {
         cluster.rounds(5000);
         long beganNs = cluster.nowNs;
         cluster.until("a warning", () -> !lines("has not returned").isEmpty());
-        assertEquals(millisSince(beganNs), loggedWaitMs(), 2);
+        assertEquals(millisSince(beganNs), loggedWaitMs(), 2.0);
         assertEquals(1, lines("process pause").size());
     }
 
@@ -73,14 +73,14 @@ final class SleepTest {
         member.sleepsAsPlanned = true;
     }
 
-    private long millisSince(long beganNs) {
-        return TimeUnit.NANOSECONDS.toMillis(cluster.nowNs - beganNs);
+    private double millisSince(long beganNs) {
+        return (cluster.nowNs - beganNs) / 1e6;
     }
 
-    private long loggedWaitMs() {
+    private double loggedWaitMs() {
         Matcher wait = FSYNC_WAIT.matcher(lines("has not returned").get(0));
         assertTrue(wait.find());
-        return Long.parseLong(wait.group(1));
+        return Double.parseDouble(wait.group(1));
     }
 
     private List<String> lines(String text) {

@@ -85,8 +85,8 @@ public final class Main implements Callable<Integer> {
     static final int UNSUPPORTED_VERSION = 5;
 
     /**
-     * The host ran out of disk space, file descriptors, threads or memory. The data is intact and the cause can pass, so
-     * the units of all releases restart the member.
+     * The host ran out of disk space, file descriptors, threads or memory. The data is intact and the cause can pass,
+     * so the units of all releases restart the member.
      */
     static final int OUT_OF_RESOURCES = 71;
 

@@ -36,8 +36,8 @@ public final class CycleTime implements NanoClock {
     }
 
     /**
-     * Like {@link #nanoTime}, on a clock that stands still while the node sleeps as planned. It counts work, and the time
-     * by which a cycle begins too late.
+     * Like {@link #nanoTime}, on a clock that stands still while the node sleeps as planned. It counts work, and the
+     * time by which a cycle begins too late.
      */
     public long awakeNs() {
         return nowNs - sleptNs;

@@ -136,7 +136,8 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
 
     private void begin(long polledNs) {
         timers = new LeaseTimers();
-        // A leader sleeps for a fifth of the election timeout at most. That sleep is not taken off a gap, because a pause
+        // A leader sleeps for a fifth of the election timeout at most. That sleep is not taken off a gap, because a
+        // pause
         // may have begun with it, and no lease may age during a pause.
         clock = new LeaseClock(config.electionTimeoutNs() / 2, polledNs);
         term = raft.term();
