@@ -13,6 +13,9 @@ final class KnownFailure {
         return version.equals("0.6.0")
                 && exitCode == 70
                 && logged.stream()
-                        .anyMatch(line -> line.contains("RejectedExecutionException: event executor terminated"));
+                        .filter(line -> line.contains("stopping: ") && line.contains(" failed: "))
+                        .findFirst()
+                        .filter(cause -> cause.contains("RejectedExecutionException: event executor terminated"))
+                        .isPresent();
     }
 }

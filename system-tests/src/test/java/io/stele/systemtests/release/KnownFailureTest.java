@@ -15,7 +15,11 @@ class KnownFailureTest {
         "0.6.0, 1,  RejectedExecutionException: event executor terminated, false",
         "0.6.0, 70, AssertionError: the log has a gap,                     false"
     })
-    void shouldTolerateOnlyThatCrashOfThatRelease(String version, int exitCode, String line, boolean isKnown) {
-        assertEquals(isKnown, KnownFailure.isCrashOnStop(version, exitCode, List.of(line)));
+    void shouldTolerateOnlyThatCrashOfThatRelease(String version, int exitCode, String cause, boolean isKnown) {
+        // Netty can log the same exception during any stop, whatever has ended the process.
+        List<String> logged = List.of(
+                "java.util.concurrent.RejectedExecutionException: event executor terminated",
+                "ERROR stopping: node failed: " + cause);
+        assertEquals(isKnown, KnownFailure.isCrashOnStop(version, exitCode, logged));
     }
 }
