@@ -212,7 +212,7 @@ public final class Replay implements RestoreSource {
         return new UnusableFileException(
                 entry.file(),
                 reading.describe(entry.file()) + " does not continue the files before it: the digest"
-                        + " differs at log index " + machine.appliedIndex() + "; one of them is from another history",
+                        + " differs at log index " + machine.appliedIndex() + "; one of them is from another timeline",
                 null);
     }
 }

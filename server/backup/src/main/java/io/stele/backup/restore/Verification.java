@@ -85,7 +85,7 @@ public final class Verification {
         try (SegmentReader reader = new SegmentReader(series.store(), series.clusterId(), file)) {
             do {
                 if (previous != null && reader.contradicts(previous)) {
-                    return name + " does not continue the files before it; one of them is from another history";
+                    return name + " does not continue the files before it; one of them is from another timeline";
                 }
             } while (reader.next());
             return null;

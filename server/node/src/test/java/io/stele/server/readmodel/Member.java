@@ -9,7 +9,7 @@ final class Member {
         WITHOUT_LEADER,
         /** It has started from an old image, and has met no peer yet. */
         ROLLED_BACK,
-        /** Its host now follows the first leader of another history, under the same member ID. */
+        /** Its host now follows the first leader of another timeline, under the same member ID. */
         FOREIGN,
         /** It hears a leader, on a disk whose committed writes {@code stele continue} has given up. */
         GIVEN_UP

@@ -74,7 +74,7 @@ final class World {
             if (member.meetsPeers() && faults < scenario.faultCount) {
                 next.add(new World(this, member, "restarts").restart());
                 next.add(new World(this, member, "starts from an old image").replace(Status.ROLLED_BACK));
-                next.add(new World(this, member, "joins another history").replace(Status.FOREIGN));
+                next.add(new World(this, member, "joins another timeline").replace(Status.FOREIGN));
             }
         }
         return next;

@@ -161,7 +161,7 @@ final class BackupKeyCommand implements Callable<Integer> {
         }
         return "must stay: it is " + neededBy(file)
                 + "; retention deletes them --backup-retention after the next snapshot, and 'stele backup prune' those"
-                + " of an old history";
+                + " of an old timeline";
     }
 
     private static String neededBy(KeyUse.Need newest) {

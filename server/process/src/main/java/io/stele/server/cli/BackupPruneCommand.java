@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
         name = "prune",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Delete the series of old histories, chosen by --older-than, --history or both. The newest"
+        description = "Delete the series of old timelines, chosen by --older-than, --history or both. The newest"
                 + " restorable series is kept, and its snapshot is verified first. Without --yes, only print the plan.")
 final class BackupPruneCommand implements Callable<Integer> {
     /** Members may still be writing to a series that is younger. */

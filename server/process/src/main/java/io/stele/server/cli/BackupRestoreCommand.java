@@ -98,7 +98,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         public void load(PageStore store) {
             replay.load(store);
             if (expected != null && replay.result().digest() != expected.digest()) {
-                throw new BackupException("this backup has another history at log index " + expected.index()
+                throw new BackupException("this backup has another timeline at log index " + expected.index()
                         + "; copy the first member's backup directory into it");
             }
         }

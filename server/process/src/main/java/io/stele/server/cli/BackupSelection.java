@@ -39,7 +39,7 @@ final class BackupSelection {
     @Option(
             names = "--history",
             paramLabel = "NAME",
-            description = "Which history to use if the directory holds several: a name from 'stele backup list', or"
+            description = "Which timeline to use if the directory holds several: a name from 'stele backup list', or"
                     + " its beginning.")
     private String timeline;
 
