@@ -9,7 +9,12 @@ import java.util.List;
 /** A model member's data directory. */
 final class Disk {
     /** {@code timeline} tells apart entries of the same index and term, which no real member can. */
-    record Logged(int index, long term, boolean isWrite, int timeline) {}
+    record Logged(int index, long term, boolean isWrite, int timeline, Members change) {
+        /** An entry that changes no membership. */
+        Logged(int index, long term, boolean isWrite, int timeline) {
+            this(index, term, isWrite, timeline, null);
+        }
+    }
 
     static final int NO_VOTE = -1;
 
@@ -20,12 +25,15 @@ final class Disk {
     /** All entries, with those that only the state has. */
     List<Logged> log = List.of();
 
+    /** The configuration before the first entry. */
+    Members initial = Members.THREE;
+
     int firstIndex = 1;
     int checkpoint;
     long floorIndex;
     long floorTerm;
     long incarnation;
-    final long[] remembered = new long[World.SIZE];
+    final long[] remembered = new long[World.SIZE_MAX];
 
     /** A bit for each peer whose remembered incarnation is of its current process. */
     int rememberedProcesses;
@@ -36,7 +44,7 @@ final class Disk {
     /** For the checks: the last period of service on this disk, and that of each peer. */
     int period;
 
-    final int[] rememberedPeriod = new int[World.SIZE];
+    final int[] rememberedPeriod = new int[World.SIZE_MAX];
     Lineage lineage = Lineage.NONE;
 
     Disk(ClusterOrigin origin) {
@@ -48,6 +56,7 @@ final class Disk {
         copy.term = term;
         copy.vote = vote;
         copy.log = log;
+        copy.initial = initial;
         copy.firstIndex = firstIndex;
         copy.checkpoint = checkpoint;
         copy.floorIndex = floorIndex;
@@ -57,8 +66,8 @@ final class Disk {
         copy.rememberedProvisional = rememberedProvisional;
         copy.period = period;
         copy.lineage = lineage;
-        System.arraycopy(remembered, 0, copy.remembered, 0, World.SIZE);
-        System.arraycopy(rememberedPeriod, 0, copy.rememberedPeriod, 0, World.SIZE);
+        System.arraycopy(remembered, 0, copy.remembered, 0, World.SIZE_MAX);
+        System.arraycopy(rememberedPeriod, 0, copy.rememberedPeriod, 0, World.SIZE_MAX);
         return copy;
     }
 

@@ -1,5 +1,7 @@
 package io.stele.server.node.identity;
 
+import java.util.EnumSet;
+
 /** The kinds of steps that a scenario limits. */
 enum Fault {
     /** A restart, with or without a checkpoint. One that no handshake follows is a failed start. */
@@ -17,5 +19,14 @@ enum Fault {
     /** A copy of a member runs at another address. */
     COPY,
     /** {@code stele recover} or {@code stele restore}. */
-    RECOVERY
+    RECOVERY,
+    /** A member returns to the image that it has from the scenario's start. */
+    REVERT,
+    /** A leader's messages overtake the first answer to a new process. */
+    OVERTAKEN_ANSWER;
+
+    /** All but those that need a start of their own. */
+    static Fault[] general() {
+        return EnumSet.range(CRASH, RECOVERY).toArray(Fault[]::new);
+    }
 }

@@ -17,8 +17,8 @@ record Fingerprint(World world, boolean mayFail) {
         for (World.Election election : world.elections) {
             shared += mix(election.timeline(), election.term());
         }
-        long[] own = new long[World.SIZE];
-        long[][] about = new long[World.SIZE][World.SIZE];
+        long[] own = new long[world.hosts.length];
+        long[][] about = new long[own.length][own.length];
         for (Host host : world.hosts) {
             boolean withIncarnation = incarnationMatters(host);
             own[host.id] = mix(member(host, withIncarnation), withIncarnation ? incarnation(host) : 0);
@@ -26,6 +26,17 @@ record Fingerprint(World world, boolean mayFail) {
                 long ofImage = mayFail && peer.image != null ? memory(peer.image, host, true) : 0;
                 about[peer.id][host.id] = mix(memory(peer.disk, host, withIncarnation), ofImage);
             }
+        }
+        if (world.scenario.changesMembers()) { // the configurations name the members
+            for (Host host : world.hosts) {
+                shared = mix(mix(shared, own[host.id]), host.hasState() ? 1 : 0);
+                shared = mix(mix(shared, host.isStray), host.isAnswered);
+                shared = mix(shared, incarnationMatters(host) ? host.answeredBy << 8 | host.acknowledgedBy : 0);
+                for (long memory : about[host.id]) {
+                    shared = mix(shared, memory);
+                }
+            }
+            return shared;
         }
         long sum = 0;
         for (int[] order : ORDERS) {
@@ -79,7 +90,7 @@ record Fingerprint(World world, boolean mayFail) {
     private static long incarnation(Host host) {
         long hash = mix(mix(host.disk.incarnation, host.usedIncarnation), host.periodCount << 8 | host.disk.period);
         hash = mix(mix(mix(hash, host.isRiseDue), host.isAcknowledged), host.hasPeriod);
-        return mix(mix(hash, host.forgot), host.isUnwitnessed);
+        return mix(mix(mix(hash, host.forgot), host.isUnwitnessed), host.hasContinued);
     }
 
     private long disk(Disk disk) {
@@ -103,7 +114,8 @@ record Fingerprint(World world, boolean mayFail) {
     }
 
     private static long entry(Disk.Logged entry) {
-        return mix(mix(entry.term(), entry.index() << 16 | entry.timeline()), entry.isWrite());
+        long hash = mix(mix(entry.term(), entry.index() << 16 | entry.timeline()), entry.isWrite());
+        return entry.change() == null ? hash : mix(hash, entry.change().code());
     }
 
     private static long mix(long hash, boolean value) {

@@ -2,6 +2,7 @@ package io.stele.server.node.identity;
 
 import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.WalSalvage;
+import java.util.Arrays;
 
 /** Carries out the real rules' decisions, as {@code IncarnationHandshake} and {@code OriginCheck} do. */
 final class Handshakes {
@@ -19,7 +20,10 @@ final class Handshakes {
         host.commit = host.disk.checkpoint;
         host.usedIncarnation = host.disk.incarnation;
         host.isRiseDue = true;
-        host.isAcknowledged = false;
+        host.isAcknowledged = host.isSoleVoter();
+        host.isAnswered = !world.scenario.has(Fault.OVERTAKEN_ANSWER);
+        host.answeredBy = 0;
+        host.acknowledgedBy = 0;
         host.hasPeriod = false;
         host.formerOrigin = null;
         for (Host peer : world.hosts) {
@@ -31,18 +35,79 @@ final class Handshakes {
         rise(host, flaw == Flaw.START_RAISES_INCARNATION, false);
     }
 
+    /** The two try to connect, and finish their handshakes if they can. */
     void meet(World world, Host one, Host other) {
-        for (int round = 0; round < ROUNDS; round++) {
+        boolean mustStopOne = canTell(other, one);
+        boolean mustStopOther = canTell(one, other);
+        for (int round = 0; round < ROUNDS && areLinked(world, one, other); round++) {
             exchange(world, one, other);
         }
+        world.require(
+                !(mustStopOne && one.leads) && !(mustStopOther && other.leads), Property.REACHED_MEMBER_STOPS_SERVING);
+    }
+
+    /** Whether the witness tries to reach a stray member, and has seen it in service since its image was taken. */
+    private static boolean canTell(Host witness, Host member) {
+        return member.isStray
+                && witness.lists(member)
+                && witness.origin().matches(member.origin())
+                && witness.disk.rememberedPeriod[member.id] > member.disk.period
+                && Incarnation.countsAnswer(member.lastTerm(), lostTerm(member, witness));
+    }
+
+    /** The transport passes frames only between members that have each connected to the other. */
+    boolean areLinked(World world, Host one, Host other) {
+        return !world.scenario.changesMembers()
+                || (world.isRunning(one) && world.isRunning(other) && hears(one, other) && hears(other, one));
+    }
+
+    private boolean hears(Host self, Host peer) {
+        boolean isQueried = peer.lists(self) && peer.origin().matches(self.origin());
+        return self.lists(peer) || (flaw != Flaw.IGNORES_UNLISTED_MEMBERS && isQueried && self.lacks(peer));
+    }
+
+    /** Applies committed entries. A change of membership makes the member's number due to rise. */
+    void apply(World world, Host host, int index) {
+        Members before = host.members();
+        world.apply(host, index);
+        if (!host.isRiseDue && !host.members().equals(before) && flaw != Flaw.NO_RISE_AFTER_A_CHANGE) {
+            host.isRiseDue = true;
+            host.answeredBy = 0;
+        }
+    }
+
+    /** As {@code Witnesses} counts: in the member's own configuration, or in a newer one of these peers. */
+    private boolean areQuorum(World world, Host self, int peers) {
+        Members own = self.members();
+        boolean isQuorum = peers != 0 && Integer.bitCount(peers & own.voters()) >= own.voterCount() / 2;
+        for (Host peer : world.hosts) {
+            if (!isQuorum && (peers & peer.bit()) != 0 && peer.commit > self.commit) {
+                Members newer = peer.members();
+                long count = Arrays.stream(world.hosts)
+                        .filter(each -> (peers & newer.voters() & each.bit()) != 0
+                                && each.members().equals(newer))
+                        .count();
+                isQuorum = flaw != Flaw.COUNTS_ONLY_LISTED_WITNESSES
+                        && newer.isVoter(peer)
+                        && count >= newer.voterCount() / 2;
+            }
+        }
+        return isQuorum;
+    }
+
+    private void onAnswer(World world, Host self, Host peer, boolean isAdmitted) {
+        self.isAnswered |= isAdmitted;
+        int answeredBy = self.answeredBy | (isAdmitted && counts(self, peer) ? peer.bit() : 0);
+        self.answeredBy = world.scenario.changesMembers() && self.isRiseDue ? answeredBy : 0;
+        rise(self, areQuorum(world, self, answeredBy), false);
     }
 
     /** One question and its answer in each direction. */
     void exchange(World world, Host one, Host other) {
         boolean hasOneAnswered = receive(world, other, one);
         boolean hasOtherAnswered = receive(world, one, other);
-        rise(other, hasOneAnswered && counts(other, one), false);
-        rise(one, hasOtherAnswered && counts(one, other), false);
+        onAnswer(world, other, one, hasOneAnswered);
+        onAnswer(world, one, other, hasOtherAnswered);
     }
 
     private boolean counts(Host self, Host peer) {
@@ -59,6 +124,7 @@ final class Handshakes {
         if (host.isRiseDue && Incarnation.mayRise(hasQuorumAnswered, knowsLeader, isUnbounded)) {
             host.disk.incarnation = host.incarnation().next();
             host.isRiseDue = false;
+            host.answeredBy = 0;
             host.hasPeriod = false;
         }
     }
@@ -76,10 +142,15 @@ final class Handshakes {
         if (self.forgot != 0 && Incarnation.countsAnswer(self.lastTerm(), lostTerm(self, peer))) {
             self.isUnwitnessed |= !tells || peer.disk.rememberedPeriod[self.id] <= self.disk.period;
             self.forgot = self.isUnwitnessed ? self.forgot : 0;
+            world.assume(!(self.isStray && self.isUnwitnessed));
         }
         if (tells) {
             compare(world, self, peer);
             record(self, peer);
+        }
+        boolean isKnownProcess = (self.disk.rememberedProcesses & peer.bit()) != 0;
+        if (flaw == Flaw.NO_RISE_AFTER_A_CHANGE && isKnownProcess && peer.forgot == 0) {
+            witness(self, peer); // the promise to detect an image stays, although no new number backs it
         }
         return true;
     }
@@ -87,23 +158,27 @@ final class Handshakes {
     private void compare(World world, Host self, Host peer) {
         long remembered = recalled(peer, self);
         switch (self.incarnation().compare(remembered, (peer.disk.rememberedProcesses & 1 << self.id) != 0)) {
-            case ACKNOWLEDGED -> self.isAcknowledged = true;
+            case ACKNOWLEDGED -> {
+                self.acknowledgedBy |= peer.bit();
+                self.isAcknowledged |= areQuorum(world, self, self.acknowledgedBy);
+                self.acknowledgedBy = self.isAcknowledged ? 0 : self.acknowledgedBy;
+            }
             case DISK_ROLLED_BACK -> onRollback(world, self, peer);
             case PROCESS_ROLLED_BACK -> throw new AssertionError("no process was rolled back:" + world.trace);
             case EARLIER -> {}
         }
     }
 
-    private static long recalled(Host witness, Host about) {
-        boolean isOfBootstrap =
-                (witness.disk.rememberedProvisional & ~witness.disk.rememberedProcesses & 1 << about.id) != 0;
+    private long recalled(Host witness, Host about) {
+        boolean isOfBootstrap = flaw != Flaw.PROVISIONAL_NUMBER_ALWAYS_COUNTS
+                && (witness.disk.rememberedProvisional & ~witness.disk.rememberedProcesses & 1 << about.id) != 0;
         return isOfBootstrap
                         && !Incarnation.isComparableWithProvisional(about.reportTo(witness), lostTerm(witness, about))
                 ? 0
                 : witness.disk.remembered[about.id];
     }
 
-    private static void record(Host self, Host peer) {
+    private void record(Host self, Host peer) {
         if (peer.incarnation().own() > recalled(self, peer)) {
             self.disk.rememberedProvisional &= ~(1 << peer.id);
             self.disk.rememberedProvisional |= peer.reportTo(self).origin().isProvisional() ? 1 << peer.id : 0;
@@ -123,7 +198,19 @@ final class Handshakes {
         self.disk.rememberedPeriod[peer.id] = peer.disk.period;
     }
 
+    /** Whether the peer knows the member only from a bootstrap that has committed nothing. */
+    private static boolean isKnownFromAnAbandonedBootstrap(World world, Host self, Host peer) {
+        return world.scenario == Scenario.BOOTSTRAPS
+                && peer.origin().isProvisional()
+                && !self.origin().isProvisional()
+                && self.hasData()
+                && !self.disk.hasFloor()
+                && world.commitsOf(self).size() == world.commits.size();
+    }
+
     private void onRollback(World world, Host self, Host peer) {
+        world.require(
+                !self.hasContinued && !isKnownFromAnAbandonedBootstrap(world, self, peer), Property.NO_FALSE_ROLLBACK);
         self.follow(flaw == Flaw.NO_ABSTENTION ? peer.term() : Incarnation.abstentionTerm(self.term(), peer.term()));
         self.disk.vote = self.id;
         if (flaw != Flaw.NO_FLOOR_AFTER_ROLLBACK) {
@@ -137,6 +224,8 @@ final class Handshakes {
         self.disk.incarnation = 1;
         self.usedIncarnation = peer.disk.remembered[self.id];
         self.isAcknowledged = false;
+        self.answeredBy = 0;
+        self.acknowledgedBy = 0;
         self.isRiseDue = true;
         self.forgot = 0;
         self.isUnwitnessed = false;

@@ -2,6 +2,7 @@ package io.stele.server.node.identity;
 
 import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.WalSalvage;
 
 /** A model member: its disk and its process. A member that is down is one that takes no step. */
 final class Host implements LocalMember {
@@ -17,6 +18,12 @@ final class Host implements LocalMember {
     boolean isRiseDue;
     boolean isAcknowledged;
     boolean isUnlisted;
+    boolean isAnswered = true;
+
+    /** A bit for each peer. They are kept only where one peer may be too few. */
+    int answeredBy;
+
+    int acknowledgedBy;
 
     /** Not null only within a step. */
     ClusterOrigin stagedOrigin;
@@ -35,6 +42,12 @@ final class Host implements LocalMember {
 
     /** Whether it has, since it forgot, met a peer that could not tell. */
     boolean isUnwitnessed;
+
+    /** Whether it has elected itself as the sole voter of an old disk. No rule can prevent that. */
+    boolean isStray;
+
+    /** Whether it still has the disk with which it took part in {@code stele continue}. */
+    boolean hasContinued;
 
     Host(int id, boolean isOlderRelease, boolean allowsOlderReleases) {
         this.id = id;
@@ -57,7 +70,48 @@ final class Host implements LocalMember {
         copy.tookPartIn = tookPartIn;
         copy.forgot = forgot;
         copy.isUnwitnessed = isUnwitnessed;
+        copy.isAnswered = isAnswered;
+        copy.answeredBy = answeredBy;
+        copy.acknowledgedBy = acknowledgedBy;
+        copy.isStray = isStray;
+        copy.hasContinued = hasContinued;
         return copy;
+    }
+
+    int bit() {
+        return 1 << id;
+    }
+
+    /** The last configuration that the member knows to be committed. */
+    Members members() {
+        for (int index = commit; index > 0; index--) {
+            Members change = disk.log.get(index - 1).change();
+            if (change != null) {
+                return change;
+            }
+        }
+        return disk.initial;
+    }
+
+    boolean hasState() {
+        return disk.initial.voters() != 0;
+    }
+
+    boolean isSoleVoter() {
+        return members().voters() == bit();
+    }
+
+    /** A member without a state has seed members instead of a list. */
+    boolean lists(Host peer) {
+        return !hasState() || members().contains(peer);
+    }
+
+    /** Whether its state has no record of the peer, as a member or as a removed one. */
+    boolean lacks(Host peer) {
+        return !disk.initial.contains(peer)
+                && disk.log.subList(0, commit).stream()
+                        .noneMatch(entry ->
+                                entry.change() != null && entry.change().contains(peer));
     }
 
     Incarnation incarnation() {
@@ -143,7 +197,7 @@ final class Host implements LocalMember {
 
     @Override
     public boolean isAnswered() {
-        return true;
+        return isAnswered;
     }
 
     @Override
@@ -153,7 +207,7 @@ final class Host implements LocalMember {
 
     @Override
     public boolean isForked() {
-        return false;
+        return disk.floorIndex == WalSalvage.UNKNOWN && isSoleVoter();
     }
 
     @Override

@@ -8,7 +8,10 @@ enum Property {
     FLOOR_HOLDS_UNTIL_REPAIRED,
     RECOVERY_KEEPS_WHAT_SURVIVED,
     ONLY_LOST_MEMBERS_STOP,
-    TERMS_RISE_ON_DISK;
+    TERMS_RISE_ON_DISK,
+    REACHED_MEMBER_STOPS_SERVING,
+    NO_FALSE_ROLLBACK,
+    INTACT_MAJORITY_SERVES;
 
     /** Whether the property depends on the assumptions about failures. */
     boolean needsAssumptions() {

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 /** The operator's commands on model members, with the real rules that they follow. */
 final class Recoveries {
-    private static final List<MemberRecord> MEMBERS = IntStream.range(0, World.SIZE)
+    private static final List<MemberRecord> MEMBERS = IntStream.range(0, Members.THREE.voterCount())
             .mapToObj(id -> new MemberRecord(id + 1L, "", List.of("http://m" + id), List.of()))
             .toList();
 
@@ -48,7 +48,8 @@ final class Recoveries {
         host.commit = 0;
         host.disk.checkpoint = 0;
         Replication.lead(world, host, host.term() + 1);
-        world.commit(host, host, host.disk.log.size());
+        world.commit(host, host.bit(), host.disk.log.size());
+        world.apply(host, host.disk.log.size());
         host.leads = false;
     }
 
@@ -78,15 +79,23 @@ final class Recoveries {
     }
 
     /** {@code stele continue}, which gives up the entries that no member has any more. */
-    void continueFrom(World world, Host chosen) {
-        List<Host> all = List.of(world.hosts);
+    void continueFrom(World world, Host chosen, List<Host> running) {
+        List<Host> all = running.stream()
+                .filter(host -> chosen.lists(host) || flaw != Flaw.CONTINUES_WITHOUT_UNLISTED_MEMBERS)
+                .toList();
         ContinueRule rule = new ContinueRule(
-                Membership.ofVoters(1, 2, 3),
-                List.of(),
-                all.stream().map(Recoveries::report).toList());
+                Membership.ofVoters(running.stream()
+                        .filter(host -> !chosen.hasState() || chosen.members().isVoter(host))
+                        .mapToLong(host -> host.id + 1L)
+                        .toArray()),
+                all.stream()
+                        .filter(host -> chosen.hasState() && !chosen.members().isVoter(host))
+                        .map(host -> host.id + 1L)
+                        .toList(),
+                all.stream().map(this::report).toList());
         if (flaw == Flaw.CONTINUES_FROM_ANY_MEMBER ? rule.awaitsLostWrites() : rule.permits(chosen.id + 1L)) {
             all.forEach(host -> world.takePart(host, chosen.origin()));
-            requireAllThatSurvived(world, chosen, all);
+            requireAllThatSurvived(world, chosen, running);
             List<World.Commit> own = world.commitsOf(chosen);
             world.commits = world.commits.stream()
                     .filter(commit -> !own.contains(commit) || chosen.disk.holds(commit.entry()))
@@ -94,7 +103,10 @@ final class Recoveries {
             for (Host host : all) {
                 host.follow(rule.freeTerm());
                 host.disk.vote = host.id;
-                host.disk.incarnation = host.incarnation().pastGivenUpDisks();
+                host.hasContinued = true;
+                if (flaw != Flaw.CONTINUE_KEEPS_INCARNATIONS) {
+                    host.disk.incarnation = host.incarnation().pastGivenUpDisks();
+                }
             }
             Replication.lead(world, chosen, rule.freeTerm());
             chosen.leads = false;
@@ -110,9 +122,12 @@ final class Recoveries {
         }
     }
 
-    private static MemberReport report(Host host) {
+    private MemberReport report(Host host) {
         LogEnd floor = host.disk.hasFloor() ? new LogEnd(host.disk.floorTerm, host.disk.floorIndex) : LogEnd.EMPTY;
-        return new MemberReport(host.id + 1L, host.term(), host.disk.end(), floor, true, host.leads);
+        boolean counts = !host.isForked() || flaw == Flaw.FORKED_LOG_COUNTS_AS_NEWEST;
+        boolean mayLead = counts && host.members().isVoter(host);
+        return new MemberReport(
+                host.id + 1L, host.term(), counts ? host.disk.end() : LogEnd.EMPTY, floor, mayLead, host.leads);
     }
 
     private static MemberTimeline timeline(Host host) {

@@ -11,8 +11,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Raft between two model members, which are a quorum. A request and its reply are one step. Each message passes the
- * real admission rules.
+ * Raft among model members. A request and its reply are one step. Each message passes the real admission rules.
  */
 final class Replication {
     private static final DirectBuffer NO_PAYLOAD = new UnsafeBuffer(new byte[0]);
@@ -29,35 +28,81 @@ final class Replication {
         this.handshakes = handshakes;
     }
 
-    /** As with a pre-vote, a candidate that would lose keeps its term, or learns the voter's. */
-    void campaign(World world, Host candidate, Host voter) {
-        if (!candidate.isAcknowledged || candidate.disk.hasFloor()) {
+    /** As with a pre-vote, a candidate that would lose keeps its term, or learns a voter's. */
+    void campaign(World world, Host candidate, List<Host> voters) {
+        if (!candidate.isAcknowledged
+                || candidate.disk.hasFloor()
+                || !candidate.members().isVoter(candidate)) {
             return;
         }
         long term = candidate.term() + 1;
+        if (candidate.isSoleVoter() && (candidate.isStray || candidate.forgot != 0)) {
+            leadAstray(world, candidate, term);
+            return;
+        }
+        int votes = candidate.bit();
+        for (Host voter : voters) {
+            boolean isAsked = voter.id != candidate.id && candidate.members().isVoter(voter);
+            votes |= isAsked && ask(world, candidate, voter, term) ? voter.bit() : 0;
+        }
+        if (candidate.term() >= term || !candidate.members().isMajority(votes)) {
+            return;
+        }
+        for (Host voter : voters) {
+            if (voter.id != candidate.id && (votes & voter.bit()) != 0) {
+                vote(world, voter, candidate, term);
+            }
+        }
+        lead(world, candidate, term);
+        commitAlone(world, candidate);
+    }
+
+    private static void leadAstray(World world, Host host, long term) {
+        world.assume(!host.isUnwitnessed);
+        host.follow(term);
+        host.leads = true;
+        host.isStray = true;
+        host.disk.append(new Disk.Logged(host.disk.log.size() + 1, term, false, World.STRAY));
+        host.commit = host.disk.log.size();
+    }
+
+    /** Returns whether the voter would grant its vote. */
+    private boolean ask(World world, Host candidate, Host voter, long term) {
         begin(MessageType.VOTE, candidate, voter, term).log(candidate.lastIndex(), candidate.lastTerm());
-        Verdict verdict = deliver(candidate, voter, candidate.reportTo(voter));
+        Verdict verdict = deliver(world, candidate, voter, candidate.reportTo(voter));
         if (!isStep(verdict)) {
-            return;
+            return false;
         }
-        if (verdict == Verdict.STEP && !voter.leads && voter.disk.termAt(candidate.commit) == candidate.commitTerm()) {
-            world.apply(voter, candidate.commit);
-        }
+        learnCommit(world, voter, candidate, verdict);
         begin(MessageType.VOTE_REPLY, voter, candidate, term);
-        if (!isStep(deliver(voter, candidate, voter.reportTo(candidate)))) {
-            return;
+        verdict = deliver(world, voter, candidate, voter.reportTo(candidate));
+        if (!isStep(verdict)) {
+            return false;
         }
-        if (!grants(voter, candidate, term)) {
+        if (world.scenario.changesMembers()) {
+            learnCommit(world, candidate, voter, verdict);
+        }
+        boolean grants = grants(voter, candidate, term);
+        if (!grants) {
             candidate.follow(voter.term());
-            return;
         }
+        return grants;
+    }
+
+    private void learnCommit(World world, Host self, Host peer, Verdict verdict) {
+        boolean matches = self.disk.termAt(peer.commit) == peer.commitTerm();
+        if (verdict == Verdict.STEP && !self.leads && !self.isStray && !peer.isStray && matches) {
+            handshakes.apply(world, self, peer.commit);
+        }
+    }
+
+    private static void vote(World world, Host voter, Host candidate, long term) {
         if (!voter.isAcknowledged) {
             Handshakes.witness(candidate, voter);
         }
         voter.follow(term);
         voter.disk.vote = candidate.id;
         world.takePart(voter, candidate.origin());
-        lead(world, candidate, term);
     }
 
     private static boolean grants(Host voter, Host candidate, long term) {
@@ -88,6 +133,51 @@ final class Replication {
         if (!leader.origin().isProvisional() || flaw == Flaw.WRITES_WHILE_PROVISIONAL) {
             world.writeCount++;
             append(world, leader, true);
+            commitAlone(world, leader);
+        }
+    }
+
+    /** The configuration that the leader may propose now; null if there is none. It does not remove itself. */
+    static Members nextChange(World world, Host leader) {
+        List<Members> all = world.scenario.configurations;
+        int next = all.indexOf(leader.members()) + 1;
+        boolean isPending = leader.disk.log.stream().skip(leader.commit).anyMatch(entry -> entry.change() != null);
+        boolean mayPropose = leader.leads && !leader.isStray && leader.commitTerm() == leader.term() && !isPending;
+        return mayPropose && next < all.size() && all.get(next).isVoter(leader) ? all.get(next) : null;
+    }
+
+    void change(World world, Host leader) {
+        int timeline = world.timeline(leader.origin());
+        Members next = nextChange(world, leader);
+        store(world, leader, new Disk.Logged(leader.disk.log.size() + 1, leader.term(), false, timeline, next));
+        commitAlone(world, leader);
+    }
+
+    private void commitAlone(World world, Host leader) {
+        if (leader.isSoleVoter()) {
+            commit(world, leader, leader.bit(), leader.disk.log.size());
+        }
+    }
+
+    /** Of more than three voters, the leader has already counted the other followers that hold the entry. */
+    private void commit(World world, Host leader, int acknowledgedBy, int index) {
+        int quorum = acknowledgedBy;
+        for (Host host : world.hosts) {
+            boolean counts = leader.members().voterCount() > 3 && host.term() == leader.term();
+            quorum |= counts && host.disk.holds(leader.disk.log.get(index - 1)) ? host.bit() : 0;
+        }
+        if (leader.members().isMajority(quorum)) {
+            world.commit(leader, quorum, index);
+            handshakes.apply(world, leader, index);
+        }
+    }
+
+    /** A heartbeat names no entry, so it cannot contradict a log. */
+    void heartbeat(World world, Host leader, Host follower) {
+        begin(MessageType.HEARTBEAT, leader, follower, leader.term());
+        if (isStep(deliver(world, leader, follower, leader.reportTo(follower)))) {
+            world.require(!follower.leads || follower.term() != leader.term(), Property.ONE_LEADER_PER_TERM);
+            follower.follow(leader.term());
         }
     }
 
@@ -107,24 +197,30 @@ final class Replication {
 
     /**
      * One append, after the leader has found where the logs agree. A follower that first has to save the origin or the
-     * term takes the entries from a later one. A follower with a vote floor gets one entry at a time.
+     * term takes the entries from a later one. A follower with a vote floor gets one entry at a time, and one
+     * without a state gets them all, as from a snapshot.
      */
     void replicate(World world, Host leader, Host follower, PeerOrigin report) {
         int previous = leader.disk.log.size();
         while (previous > follower.commit && follower.disk.termAt(previous) != leader.disk.termAt(previous)) {
             previous--;
         }
-        int last = follower.disk.hasFloor() ? Math.min(previous + 1, leader.disk.log.size()) : leader.disk.log.size();
+        int last = follower.disk.hasFloor() && follower.hasState()
+                ? Math.min(previous + 1, leader.disk.log.size())
+                : leader.disk.log.size();
         List<Disk.Logged> entries = leader.disk.log.subList(previous, last);
         begin(MessageType.APPEND, leader, follower, leader.term()).log(previous, leader.disk.termAt(previous));
         entries.forEach(
                 entry -> message.addEntry(entry.term(), entry.isWrite() ? WRITE : Entry.NOOP, NO_PAYLOAD, 0, 0));
-        Verdict verdict = deliver(leader, follower, report);
+        Verdict verdict = deliver(world, leader, follower, report);
         if (isStep(verdict) && leader.term() >= follower.term()) {
             world.takePart(follower, leader.origin());
             int matched = verdict == Verdict.STEP ? last : previous;
             accept(world, leader, follower, entries.subList(0, matched - previous));
-            world.apply(follower, Math.min(leader.commit, matched));
+            if (matched > 0) {
+                follower.disk.initial = leader.disk.initial;
+            }
+            handshakes.apply(world, follower, Math.min(leader.commit, matched));
             liftFloor(world, leader, follower);
             acknowledge(world, leader, follower, matched);
         } else if (isStep(verdict)) {
@@ -166,7 +262,7 @@ final class Replication {
             boolean counts = leader.leads && leader.term() == follower.term();
             world.require(!counts || leader.origin().matches(follower.origin()), Property.ORIGINS_STAY_APART);
             if (counts && index > leader.commit && leader.disk.termAt(index) == leader.term()) {
-                world.commit(leader, follower, index);
+                commit(world, leader, leader.bit() | follower.bit(), index);
             }
         }
     }
@@ -175,7 +271,10 @@ final class Replication {
         return message.reset(type, from.id + 1L, to.id + 1L, term);
     }
 
-    private Verdict deliver(Host from, Host to, PeerOrigin report) {
+    private Verdict deliver(World world, Host from, Host to, PeerOrigin report) {
+        if (!handshakes.areLinked(world, from, to) || (!from.isAnswered && flaw != Flaw.SENDS_BEFORE_AN_ANSWER)) {
+            return Verdict.DROP;
+        }
         Relation outward = Relation.of(from.origin(), to.reportTo(from));
         if (flaw == Flaw.LEADS_OLDER_RELEASE_WHILE_PROVISIONAL
                 ? !outward.isAdmitted()
@@ -186,12 +285,24 @@ final class Replication {
             handshakes.rise(to, false, Incarnation.showsLeader(message, to.term(), to.disk.floorTerm));
         }
         Verdict verdict = admission.decide(to, report, message, true);
+        if (verdict == Verdict.SET_ASIDE) {
+            setAside(world, to);
+        }
         if (verdict != Verdict.ADOPT_ORIGIN) {
             return verdict;
         }
         handshakes.leaveFor(to, report.origin());
         to.stagedOrigin = report.origin();
-        return deliver(from, to, report);
+        return deliver(world, from, to, report);
+    }
+
+    /** As {@code StorageRecovery} does, after the process has ended. */
+    private void setAside(World world, Host host) {
+        host.disk.keep(0);
+        host.disk.checkpoint = 0;
+        host.disk.initial = Members.NONE;
+        host.isStray = false;
+        handshakes.start(world, host);
     }
 
     private static boolean isStep(Verdict verdict) {

@@ -1,5 +1,6 @@
 package io.stele.server.node.identity;
 
+import java.util.List;
 import java.util.Set;
 
 /** Where a search begins, and its bounds. The numbers are those of faults, elections and writes after that start. */
@@ -17,9 +18,16 @@ enum Scenario {
     OLD_IMAGES(Start.IMAGED, 2, 1, 1, Fault.CRASH, Fault.IMAGE),
     DISKS_OF_TWO_AGES(Start.IMAGED, 2, 1, 1, Fault.CRASH, Fault.TWO_AGES),
     RECOVERIES(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.RECOVERY, Fault.COPY),
-    ANY_FAULT(Start.IMAGED, 1, 2, 2, Fault.values()),
-    ANY_TWO_FAULTS(Start.SERVING, 2, 1, 1, Fault.values()),
-    ANY_TWO_FAULTS_IN_A_BOOTSTRAP(Start.EMPTY, 2, 2, 0, Fault.values()),
+    ANY_FAULT(Start.IMAGED, 1, 2, 2, Fault.general()),
+    ANY_TWO_FAULTS(Start.SERVING, 2, 1, 1, Fault.general()),
+    ANY_TWO_FAULTS_IN_A_BOOTSTRAP(Start.EMPTY, 2, 2, 0, Fault.general()),
+    GIVEN_UP_DISKS(Start.TWO_REVERTED, 1, 2, 0, Fault.REVERT),
+    /** Its election comes after the fault. {@link #PROMOTION} has those between the changes. */
+    GROWTH(Start.ALONE_AND_IMAGED, 1, 1, 1, Fault.REVERT),
+    /** Only the check of progress holds elections. */
+    IMAGES_BETWEEN_CHANGES(Start.ALONE, 2, 0, 0, Fault.IMAGE),
+    PROMOTION(Start.WITH_LEARNER_AND_IMAGED, 2, 1, 0, Fault.REVERT, Fault.OVERTAKEN_ANSWER),
+    REPLACEMENT(Start.BEFORE_A_REPLACEMENT, 0, 1, 0),
     /** No peer notices a lost disk. Writes are lost then, but origins stay apart and each log stays readable. */
     BROKEN_ASSUMPTIONS(Start.SERVING_WITH_OLDER_RELEASE, 1, 2, 1, Fault.BOOTSTRAP_AGAIN);
 
@@ -36,7 +44,17 @@ enum Scenario {
         SERVING(true, false),
         SERVING_WITH_OLDER_RELEASE(true, true),
         /** Each member of a serving cluster has an image of a minute ago. */
-        IMAGED(true, false);
+        IMAGED(true, false),
+        /** Two members have returned to such images, and can get their current disks back. */
+        TWO_REVERTED(true, false),
+        /** A sole voter, which then adds two more. */
+        ALONE(true, false),
+        /** It has an image of this moment. */
+        ALONE_AND_IMAGED(true, false),
+        /** A sole voter has a learner, and an image of this moment. It then promotes the learner, and adds a voter. */
+        WITH_LEARNER_AND_IMAGED(true, false),
+        /** A serving cluster, which then adds a fourth voter and removes another. */
+        BEFORE_A_REPLACEMENT(true, false);
 
         final boolean isServing;
         final boolean hasOlderRelease;
@@ -48,6 +66,10 @@ enum Scenario {
     }
 
     final Start start;
+    /** The first configuration, and those that leaders may propose, in order. */
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+    final List<Members> configurations;
+
     final int faultCount;
     final int electionCount;
     final int writeCount;
@@ -57,6 +79,13 @@ enum Scenario {
 
     Scenario(Start start, int faultCount, int electionCount, int writeCount, Fault... faults) {
         this.start = start;
+        configurations = switch (start) {
+            case ALONE, ALONE_AND_IMAGED -> List.of(Members.of(0), Members.of(0, 1), Members.THREE);
+            case WITH_LEARNER_AND_IMAGED ->
+                List.of(Members.of(0), Members.of(0).withLearner(1), Members.of(0, 1), Members.THREE);
+            case BEFORE_A_REPLACEMENT -> List.of(Members.THREE, Members.of(0, 1, 2, 3), Members.of(0, 2, 3));
+            default -> List.of(Members.THREE);
+        };
         this.faultCount = faultCount;
         this.electionCount = electionCount + (start.isServing ? 1 : 0);
         this.writeCount = writeCount;
@@ -67,8 +96,20 @@ enum Scenario {
         return faults.contains(fault);
     }
 
+    boolean changesMembers() {
+        return configurations.size() > 1;
+    }
+
+    int hostCount() {
+        return start == Start.BEFORE_A_REPLACEMENT ? 4 : 3;
+    }
+
     boolean losesDisks() {
-        return has(Fault.EMPTY_DISK) || has(Fault.BOOTSTRAP_AGAIN) || has(Fault.IMAGE) || has(Fault.TWO_AGES);
+        return has(Fault.REVERT)
+                || has(Fault.EMPTY_DISK)
+                || has(Fault.BOOTSTRAP_AGAIN)
+                || has(Fault.IMAGE)
+                || has(Fault.TWO_AGES);
     }
 
     boolean keepsAssumptions() {

@@ -13,19 +13,29 @@ final class Search {
     static final class Violation extends AssertionError {
         private static final long serialVersionUID = 1L;
 
+        final Property property;
+
         Violation(World world) {
             super(world.violated + " is violated after:" + world.trace);
+            property = world.violated;
         }
     }
 
     private final Steps steps;
+    private final boolean checksProgress;
     private final LongHashSet seen = new LongHashSet();
     private final Deque<World> pending = new ArrayDeque<>();
     private boolean hasServed;
     private boolean mayFail = true;
 
-    Search(Scenario scenario, Flaw flaw, PeerAdmission admission) {
-        steps = new Steps(scenario, flaw, admission);
+    /** {@code flaw} is null for none. */
+    Search(Scenario scenario, Flaw flaw) {
+        this(scenario, flaw, flaw == null || flaw.blocksProgress());
+    }
+
+    Search(Scenario scenario, Flaw flaw, boolean checksProgress) {
+        this.checksProgress = checksProgress && scenario.changesMembers();
+        steps = new Steps(scenario, flaw);
     }
 
     /** Returns whether some leader commits after the last fault. Rules that refuse everything would be safe too. */
@@ -61,6 +71,10 @@ final class Search {
         while (!pending.isEmpty()) {
             World world = pending.poll();
             visitor.accept(world);
+            World deadEnd = checksProgress ? steps.progress.counterExample(world) : null;
+            if (deadEnd != null) {
+                throw new Violation(deadEnd);
+            }
             follow(world, steps.ordinary);
         }
     }

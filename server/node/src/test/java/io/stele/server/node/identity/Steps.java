@@ -21,6 +21,7 @@ final class Steps {
 
     final List<Step> ordinary = new ArrayList<>();
     final List<Step> faults = new ArrayList<>();
+    final Progress progress;
     private final Scenario scenario;
     private final Flaw flaw;
     private final Handshakes handshakes;
@@ -28,13 +29,17 @@ final class Steps {
     private final Recoveries recoveries;
 
     /** {@code flaw} is null for none. */
-    Steps(Scenario scenario, Flaw flaw, PeerAdmission admission) {
+    Steps(Scenario scenario, Flaw flaw) {
         this.scenario = scenario;
         this.flaw = flaw;
         handshakes = new Handshakes(flaw);
-        raft = new Replication(flaw, admission, handshakes);
+        raft = new Replication(flaw, Flaw.admissionWith(flaw), handshakes);
+        progress = new Progress(this, handshakes);
         recoveries = new Recoveries(flaw);
         addOrdinarySteps();
+        if (scenario.changesMembers()) {
+            addChanges();
+        }
         addDiskFaults();
         addNetworkFaults();
         addRecoveries();
@@ -43,32 +48,76 @@ final class Steps {
     World start() {
         World world = new World(scenario);
         boolean isMixed = scenario.start.hasOlderRelease;
-        for (int id = 0; id < World.SIZE; id++) {
+        for (int id = 0; id < scenario.hostCount(); id++) {
             world.hosts[id] = new Host(id, isMixed && id == 0, isMixed);
             world.hosts[id].disk = newDisk(world, world.hosts[id]);
         }
         Arrays.stream(world.hosts).forEach(host -> handshakes.start(world, host));
         if (scenario.start.isServing) {
-            Host leader = world.hosts[0];
-            meetAll(world);
-            leader.follow(1);
-            campaign(world, leader, world.hosts[1]);
-            leader.disk.origin = OriginRules.afterCommit(leader.origin());
-            while (world.hosts[1].commit == 0 || world.hosts[2].commit == 0) {
-                replicate(world, leader, world.hosts[1]);
-                replicate(world, leader, world.hosts[2]);
-            }
+            serve(world);
         }
-        if (scenario.start == Scenario.Start.IMAGED) {
-            Arrays.stream(world.hosts).forEach(Steps::takeImage);
-            meetAll(world);
+        Host first = world.hosts[0];
+        switch (scenario.start) {
+            case IMAGED -> imageAll(world);
+            case TWO_REVERTED -> revertTwo(world);
+            case ALONE_AND_IMAGED -> first.image = first.disk.copy();
+            case WITH_LEARNER_AND_IMAGED -> {
+                raft.change(world, first);
+                replicate(world, first, world.hosts[1]);
+                meetAll(world);
+                first.image = first.disk.copy();
+            }
+            default -> {} // the start is complete
         }
         return world;
     }
 
+    private void serve(World world) {
+        Host leader = world.hosts[0];
+        meetAll(world);
+        leader.follow(1);
+        campaign(world, leader, world.hosts[1]);
+        leader.disk.origin = OriginRules.afterCommit(leader.origin());
+        while (running(world).stream().anyMatch(host -> host.commit == 0)) {
+            replicate(world, leader, world.hosts[1]);
+            replicate(world, leader, world.hosts[2]);
+        }
+    }
+
+    private void imageAll(World world) {
+        Arrays.stream(world.hosts).forEach(Steps::takeImage);
+        meetAll(world);
+    }
+
+    /** The third member is away for some minutes before that, so it remembers lower numbers than the two have used. */
+    private void revertTwo(World world) {
+        imageAll(world);
+        List<Host> two = List.of(world.hosts[0], world.hosts[1]);
+        for (int minute = 0; minute < 3; minute++) {
+            two.forEach(host -> host.isRiseDue = true);
+            meetAll(world, two);
+        }
+        for (Host host : two) {
+            Disk current = host.disk;
+            replace(world, host, host.image);
+            host.image = current;
+        }
+        world.hosts[2].image = null;
+    }
+
+    private static List<Host> running(World world) {
+        return Arrays.stream(world.hosts).filter(world::isRunning).toList();
+    }
+
     private void meetAll(World world) {
-        for (Host host : world.hosts) {
-            handshakes.meet(world, host, world.hosts[(host.id + 1) % World.SIZE]);
+        meetAll(world, running(world));
+    }
+
+    void meetAll(World world, List<Host> hosts) {
+        int pairCount = hosts.size() * (hosts.size() - 1) / 2;
+        for (int pair = 0; pair < pairCount; pair++) {
+            int distance = 1 + pair / hosts.size();
+            handshakes.meet(world, hosts.get(pair % hosts.size()), hosts.get((pair + distance) % hosts.size()));
         }
     }
 
@@ -84,8 +133,35 @@ final class Steps {
         add(
                 null,
                 "A takes a write",
-                (world, a, b) -> a.leads && world.writeCount < scenario.writeCount,
+                (world, a, b) -> a.leads && !a.isStray && world.writeCount < scenario.writeCount,
                 (world, a, b) -> raft.write(world, a));
+    }
+
+    private void addChanges() {
+        add(
+                null,
+                "A proposes the next change",
+                (world, a, b) -> Replication.nextChange(world, a) != null,
+                (world, a, b) -> raft.change(world, a));
+        add(
+                null,
+                "A elects itself",
+                (world, a, b) -> a.isSoleVoter() && !a.leads && (a.forgot != 0 || mayCampaign(world, a, a)),
+                (world, a, b) -> raft.campaign(world, a, List.of()));
+        add(
+                null,
+                "A asks all but B for their votes",
+                (world, a, b) -> a.members().voterCount() > 3 && mayCampaign(world, a, b),
+                (world, a, b) -> campaign(
+                        world,
+                        a,
+                        running(world).stream().filter(host -> host.id != b.id).toList()));
+        add(Fault.OVERTAKEN_ANSWER, "A leads B before their handshake ends", Steps::leads, (world, a, b) -> {
+            if (!a.isAnswered || !b.isAnswered) {
+                raft.heartbeat(world, a, b);
+                raft.replicate(world, a, b, a.reportTo(b));
+            }
+        });
     }
 
     private void addDiskFaults() {
@@ -117,10 +193,10 @@ final class Steps {
         add(
                 Fault.IMAGE,
                 "A is imaged, and a minute passes",
-                (world, a, b) -> a.image == null,
+                (world, a, b) -> a.image == null && world.isRunning(a) && !a.isStray && isBeforeAChange(world),
                 (world, a, b) -> takeImage(a));
         add(
-                Fault.IMAGE,
+                scenario.has(Fault.REVERT) ? Fault.REVERT : Fault.IMAGE,
                 "A returns to its image",
                 (world, a, b) -> a.image != null,
                 (world, a, b) -> replace(world, a, a.image.copy()));
@@ -138,7 +214,7 @@ final class Steps {
         add(Fault.LATE_MESSAGE, "only the first append of A reaches B", Steps::leads, this::appendOnce);
         add(Fault.LATE_MESSAGE, "A asks B for its vote during their handshake", this::mayCampaign, (world, a, b) -> {
             handshakes.exchange(world, a, b);
-            raft.campaign(world, a, b);
+            raft.campaign(world, a, List.of(b));
         });
         add(
                 Fault.LATE_MESSAGE,
@@ -183,7 +259,9 @@ final class Steps {
         add(null, "A queries B", (world, a, b) -> areServing(a, a) && !areServing(b, b), recoveries::query);
         add(null, "the cluster continues from A", (world, a, b) -> mayContinue(world), (world, a, b) -> {
             meetAll(world);
-            recoveries.continueFrom(world, a);
+            if (world.isRunning(a)) {
+                recoveries.continueFrom(world, a, running(world));
+            }
         });
     }
 
@@ -196,8 +274,8 @@ final class Steps {
             settle(world);
             effect.apply(world, a, b);
         };
-        for (int a = 0; a < World.SIZE; a++) {
-            for (int b = 0; b < World.SIZE; b++) {
+        for (int a = 0; a < scenario.hostCount(); a++) {
+            for (int b = 0; b < scenario.hostCount(); b++) {
                 if (name.contains("B") == (a != b)) {
                     String named = name.replaceAll("\\bA\\b", "m" + a).replace("B", "m" + b);
                     (fault == null ? ordinary : faults)
@@ -205,6 +283,12 @@ final class Steps {
                 }
             }
         }
+    }
+
+    /** Where the members change, later images are left to the scenarios with fixed members. */
+    private boolean isBeforeAChange(World world) {
+        int last = scenario.configurations.size() - 1;
+        return last == 0 || scenario.configurations.indexOf(world.members()) < last;
     }
 
     private static boolean areServing(Host a, Host b) {
@@ -216,16 +300,20 @@ final class Steps {
     }
 
     private static boolean leads(World world, Host a, Host b) {
-        return a.leads && areServing(a, b);
+        return a.leads && a.members().contains(b) && areServing(a, b);
     }
 
     private boolean mayCampaign(World world, Host a, Host b) {
-        return world.elections.size() < scenario.electionCount && !a.disk.hasFloor() && areServing(a, b);
+        boolean isDue = scenario != Scenario.GROWTH || world.hasLostDisk;
+        return isDue && world.elections.size() < scenario.electionCount && !a.disk.hasFloor() && areServing(a, b);
     }
 
     private boolean mayContinue(World world) {
         boolean hasFloor = false;
         for (Host host : world.hosts) {
+            if (!world.isRunning(host)) {
+                continue;
+            }
             if (host.leads || host.isOlderRelease || !areOneCluster(host, world.hosts[0])) {
                 return false;
             }
@@ -236,7 +324,22 @@ final class Steps {
 
     private void campaign(World world, Host candidate, Host voter) {
         handshakes.meet(world, candidate, voter);
-        raft.campaign(world, candidate, voter);
+        if (!candidate.isSoleVoter() || !candidate.leads) {
+            raft.campaign(world, candidate, List.of(voter));
+        }
+    }
+
+    /** One peer's answer may be too few for a number to rise, so all meet twice. */
+    void campaign(World world, Host candidate, List<Host> connected) {
+        meetAll(world, connected);
+        meetAll(world, connected);
+        raft.campaign(world, candidate, connected);
+    }
+
+    void replicateIfListed(World world, Host leader, Host follower) {
+        if (leader.id != follower.id && leads(world, leader, follower)) {
+            replicate(world, leader, follower);
+        }
     }
 
     /** Repeats the append while the follower only saves the leader's origin or term. */
@@ -288,6 +391,11 @@ final class Steps {
 
     private Disk newDisk(World world, Host host) {
         Disk disk = new Disk(host.isOlderRelease ? ClusterOrigin.LEGACY : world.draw(Status.PROVISIONAL));
+        Members first = scenario.configurations.get(0);
+        disk.initial = first.contains(host) ? first : Members.NONE;
+        if (first.voters() == host.bit()) {
+            disk.origin = OriginRules.afterCommit(disk.origin); // a sole voter needs no agreement
+        }
         if (scenario.start == Scenario.Start.RESTORED) {
             disk.append(new Disk.Logged(1, 2, true, 0));
             disk.term = 2;
@@ -308,6 +416,8 @@ final class Steps {
         }
         host.forgot = host.tookPartIn;
         host.isUnwitnessed = false;
+        host.isStray = false;
+        host.hasContinued = false;
         handshakes.start(world, host);
     }
 }

@@ -5,9 +5,13 @@ import io.stele.storage.wal.ClusterOrigin.Status;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One state of the model: three members, and what the checks remember of the past. */
+/** One state of the model: the members, and what the checks remember of the past. */
 final class World {
-    static final int SIZE = 3;
+    static final int SIZE_MAX = 4;
+
+    /** Stands for the timeline in the entries of a {@linkplain Host#isStray stray} member, which belong to none. */
+    static final int STRAY = 1 << 15;
+
     private static final int LEGACY_BIT = 1;
 
     record Election(int timeline, long term, int leader) {}
@@ -23,7 +27,7 @@ final class World {
         }
     }
 
-    final Host[] hosts = new Host[SIZE];
+    final Host[] hosts;
     final Scenario scenario;
     List<Election> elections = List.of();
     List<Commit> commits = List.of();
@@ -46,6 +50,7 @@ final class World {
 
     World(Scenario scenario) {
         this.scenario = scenario;
+        hosts = new Host[scenario.hostCount()];
     }
 
     World copy() {
@@ -62,6 +67,20 @@ final class World {
         copy.legacy = legacy;
         copy.drawCount = drawCount;
         return copy;
+    }
+
+    /** The last configuration that any leader has committed. */
+    Members members() {
+        Members members = scenario.configurations.get(0);
+        for (Commit commit : commits) {
+            members = commit.entry().change() == null ? members : commit.entry().change();
+        }
+        return members;
+    }
+
+    /** A member starts once its addition is committed, and keeps running after its removal. */
+    boolean isRunning(Host host) {
+        return scenario.configurations.get(0).contains(host) || members().contains(host);
     }
 
     ClusterOrigin draw(Status status) {
@@ -121,20 +140,22 @@ final class World {
     }
 
     /** The leader commits its entries up to an index, and acknowledges the writes among them. */
-    void commit(Host leader, Host follower, int index) {
+    void commit(Host leader, int quorum, int index) {
         for (Disk.Logged entry : leader.disk.log.subList(0, index)) {
             if (commitsOf(leader).stream().noneMatch(commit -> commit.entry().index() == entry.index())) {
-                commits = plus(
-                        commits,
-                        new Commit(timeline(leader.origin()), entry, leader.term(), 1 << leader.id | 1 << follower.id));
+                commits = plus(commits, new Commit(timeline(leader.origin()), entry, leader.term(), quorum));
             }
         }
-        apply(leader, index);
     }
 
     /** A member's state consists of the entries that its timeline has committed, so it skips no write. */
     void apply(Host host, int index) {
-        host.commit = Math.max(host.commit, index);
+        for (; host.commit < index; host.commit++) {
+            if (host.disk.log.get(host.commit).change() != null) {
+                host.disk.checkpoint = host.commit + 1; // as the saved commit index does
+                host.hasPeriod = false;
+            }
+        }
         List<Commit> committed = host.commit == 0 ? List.of() : commitsOf(host);
         for (Disk.Logged entry : host.disk.log.subList(0, host.commit)) {
             require(

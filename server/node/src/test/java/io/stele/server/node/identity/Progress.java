@@ -1,0 +1,96 @@
+package io.stele.server.node.identity;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Checks that a state is no dead end. If the faults end, each intact majority of the current voters elects a leader by
+ * itself. If the other voters are connected too, that leader repairs them.
+ *
+ * <p>A change takes effect when a member learns of its commit. So the majority must also be one of the newest
+ * configuration that one of its members knows.
+ */
+final class Progress {
+    /** Enough for two rollbacks to be found, and for a repair at one entry in each round. */
+    private static final int ROUNDS_MAX = 16;
+
+    private final Steps steps;
+    private final Handshakes handshakes;
+
+    Progress(Steps steps, Handshakes handshakes) {
+        this.steps = steps;
+        this.handshakes = handshakes;
+    }
+
+    /** The state in which a property is broken, or null. */
+    World counterExample(World world) {
+        Members current = world.members();
+        int intact = 0;
+        for (Host host : world.hosts) {
+            intact |= host.forgot == 0 && !host.isStray && !host.disk.hasFloor() ? host.bit() : 0;
+        }
+        int majority = 0;
+        for (int set = 1; set <= current.voters(); set++) {
+            boolean isSmallest = Integer.bitCount(set) == current.voterCount() / 2 + 1;
+            if (isSmallest && (set & ~(intact & current.voters())) == 0 && isKnownMajority(world, set)) {
+                majority = set;
+                World end = run(world, set, set);
+                if (end.violated != null) {
+                    return end;
+                }
+            }
+        }
+        boolean needsRepair = majority != 0 && (current.voters() & ~intact) != 0;
+        World end = needsRepair ? run(world, majority, current.voters()) : world;
+        return end.violated == null ? null : end;
+    }
+
+    private static boolean isKnownMajority(World world, int set) {
+        Host newest = null;
+        for (Host host : hosts(world, set)) {
+            newest = newest == null || host.commit > newest.commit ? host : newest;
+        }
+        return newest.members().isMajority(set);
+    }
+
+    private World run(World from, int majority, int connected) {
+        World world = from.copy();
+        world.trace =
+                new World.Trace("the faults end for the members " + Integer.toBinaryString(connected), from.trace);
+        List<Host> hosts = hosts(world, connected);
+        if (!world.scenario.losesDisks()) {
+            hosts.forEach(host -> handshakes.start(world, host)); // the search does not tell such states apart
+        }
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            steps.meetAll(world, hosts);
+            hosts.forEach(leader -> hosts.forEach(follower -> steps.replicateIfListed(world, leader, follower)));
+            // A repaired member counts as rolled back again if it meets a peer that remembers an even higher number.
+            boolean isIntact = hosts(world, majority).stream().noneMatch(host -> host.disk.hasFloor());
+            if (!isIntact || hosts.stream().anyMatch(leader -> serves(leader, hosts))) {
+                return world;
+            }
+            for (Host candidate : hosts) {
+                if (hosts.stream().noneMatch(host -> host.leads && !host.isStray)) {
+                    steps.campaign(world, candidate, hosts);
+                }
+            }
+        }
+        world.require(false, Property.INTACT_MAJORITY_SERVES);
+        return world;
+    }
+
+    private static boolean serves(Host leader, List<Host> hosts) {
+        return leader.leads
+                && !leader.isStray
+                && leader.commitTerm() == leader.term()
+                && hosts.stream()
+                        .filter(leader.members()::contains)
+                        .allMatch(host -> host.disk.log.equals(leader.disk.log) && !host.disk.hasFloor());
+    }
+
+    private static List<Host> hosts(World world, int set) {
+        return Arrays.stream(world.hosts)
+                .filter(host -> (set & host.bit()) != 0)
+                .toList();
+    }
+}
