@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Stele's native client protocol, version 4. This file is its specification.
+  Stele's native client protocol, version 5. This file is its specification.
 
   BYTES. Over TCP, all integers little endian.
 
@@ -140,6 +140,9 @@
   the frame limit. The network layer removes it, so it is never replicated. Its block never grows.
         | PutRequest TraceContext{traceId, spanId}       ====> |
 
+  TEXTS are for people, and may change in any release. Only etcd's error texts are fixed, because they identify errors in
+  etcd's API. Version 5 adds the codes that were missing, to StatusReply, WatchCanceledReply and Goodbye.
+
   CHANGES. Fields are appended to blocks with sinceVersion; nothing is moved or removed. Receivers skip what they do
   not know at the end of a block. New messages are sent only to a peer whose hello has a high enough version.
   ServerHello.wireVersion is the lower of the two sides' versions. A message's semanticType says where it may appear; see
@@ -148,7 +151,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.stele.transport.codec"
                    id="7379"
-                   version="4"
+                   version="5"
                    semanticVersion="0.1"
                    description="Stele's native client protocol"
                    byteOrder="littleEndian">
@@ -205,6 +208,18 @@
             <validValue name="UNSUPPORTED_VERSION" description="No common wire version">10</validValue>
             <validValue name="OVERLOADED" description="The server has no memory left for unfinished frames">11</validValue>
             <validValue name="UNAUTHENTICATED" description="The credentials were refused">12</validValue>
+            <validValue name="TLS_REQUIRED" description="Plaintext reached a TLS port; before version 5 that was BAD_PREFACE">13</validValue>
+        </enum>
+        <enum name="MemberProblem" encodingType="uint8" description="Why writes through a member fail">
+            <validValue name="NONE">0</validValue>
+            <validValue name="CANNOT_COMMIT" description="Writes do not reach a quorum">1</validValue>
+            <validValue name="DISK_STALLED" description="The member has waited for its disk for seconds, without progress">2</validValue>
+            <validValue name="DISK_HUNG" description="It has waited so long that a restart may help">3</validValue>
+            <validValue name="DECLARED_LOST" description="A recovery or restore has left the member behind">4</validValue>
+        </enum>
+        <enum name="WatchCancelCause" encodingType="uint8" description="Why the server has ended a watch">
+            <validValue name="OTHER" description="See compactRevision, and etcd's error text in reason">0</validValue>
+            <validValue name="INDEX_DROPPED" description="The selector's index is gone, on every member">1</validValue>
         </enum>
         <enum name="SortOrder" encodingType="uint8" description="Direction; NULL_VAL and unknown values are refused">
             <validValue name="NONE">0</validValue>
@@ -825,6 +840,11 @@
         <field name="fenced" id="22" type="uint8" sinceVersion="4" description="1: the member's state is damaged or has diverged"/>
         <field name="originId" id="23" type="int64" sinceVersion="4" description="ID of the timeline to which that entry belongs"/>
         <field name="originStatus" id="24" type="uint8" sinceVersion="4" description="0: legacy; 1: provisional; 2: settled"/>
+        <field name="noSpace" id="25" type="uint8" sinceVersion="5" description="1: the NOSPACE alarm is raised, or the member's disk is nearly full"/>
+        <field name="corrupt" id="26" type="uint8" sinceVersion="5" description="1: the CORRUPT alarm is raised, the member is fenced, or no majority agrees"/>
+        <field name="problem" id="27" type="MemberProblem" sinceVersion="5" description="Why writes through this member fail"/>
+        <field name="problemLine" id="28" type="uint16" sinceVersion="5" description="The line of errors, from 1, that describes the problem; 0: none"/>
+        <field name="lostWritesLine" id="29" type="uint16" sinceVersion="5" description="The line that says why the cluster waits for lost writes; 0: it does not"/>
         <data name="serverVersion" id="13" type="varText" description="Version of the server"/>
         <data name="storageVersion" id="14" type="varText" description="Version of the data directory's layout"/>
         <data name="errors" id="15" type="varText" description="Alarms and other problems, one line each"/>
@@ -955,6 +975,7 @@
         <field name="flags" id="4" type="ReplyFlags" description="partial when pushed"/>
         <field name="watchId" id="5" type="int64" description="Watch; -1: it was refused"/>
         <field name="compactRevision" id="6" type="int64" description="Above 0: events before it are compacted; watch from it on"/>
+        <field name="cause" id="8" type="WatchCancelCause" sinceVersion="5" description="The code for a reason of Stele's own"/>
         <data name="reason" id="7" type="varText" description="One line, with etcd's text if it has one; empty: cancelled by the client, or compacted"/>
     </sbe:message>
     <sbe:message name="WatchProgressReply" id="142" semanticType="REPLY" description="Events up to this revision were delivered, or are not for these watches">

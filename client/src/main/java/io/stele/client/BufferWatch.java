@@ -51,7 +51,7 @@ public final class BufferWatch implements AutoCloseable {
         }
         if (count == 0 && limit > 0 && end != null && !isClosed) {
             buffer.close();
-            throw WatchClient.failure(end);
+            throw end.toException();
         }
         return count;
     }

@@ -13,7 +13,7 @@ final class IndexFrames {
     /** The first schema version with indexes and selectors. Older servers close the connection on these messages. */
     static final int SCHEMA_VERSION_MIN = 2;
 
-    static final String UNSUPPORTED = "stele: the server does not support label indexes and selectors";
+    private static final String UNSUPPORTED = "stele: the server does not support label indexes and selectors";
 
     private IndexFrames() {}
 

@@ -282,7 +282,7 @@ public final class Watch implements AutoCloseable {
         }
         state = State.ENDED;
         incomplete.clear();
-        created.completeExceptionally(WatchClient.failure(end));
+        created.completeExceptionally(end.toException());
         listener.onEnd(end);
     }
 }

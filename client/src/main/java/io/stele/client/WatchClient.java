@@ -1,9 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
-import io.stele.client.internal.EtcdTransport;
 import io.stele.client.internal.GuardedFuture;
-import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.dial.DialerContext;
 import java.util.ArrayList;
@@ -27,11 +25,6 @@ public final class WatchClient implements AutoCloseable {
     private static final WatchEnd CLOSED = new WatchEnd(WatchEnd.Cause.CLOSED, SteleClient.CLOSED, 0);
     private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final List<ApiError> CODED_REFUSALS = List.of(
-            ApiError.PERMISSION_DENIED,
-            ApiError.RANGE_NOT_INDEXED,
-            ApiError.INDEX_DROPPED,
-            ApiError.FEATURE_LEVEL_TOO_LOW);
     private static final System.Logger LOG = System.getLogger(WatchClient.class.getName());
 
     private final ClientContext context;
@@ -217,8 +210,8 @@ public final class WatchClient implements AutoCloseable {
             shutdown.start();
         }
         if (!pendingFutures.isEmpty()) {
-            context.scheduler.execute(
-                    () -> pendingFutures.values().forEach(future -> future.completeExceptionally(failure(CLOSED))));
+            context.scheduler.execute(() ->
+                    pendingFutures.values().forEach(future -> future.completeExceptionally(CLOSED.toException())));
         }
         if (nonBlocking != null) {
             nonBlocking.beginClose();
@@ -328,10 +321,10 @@ public final class WatchClient implements AutoCloseable {
     }
 
     /** Recreates the watch at its next revision after a new login, or ends it if a login cannot help. */
-    void onRefused(Watch watch, String text) {
-        if (!authenticator.canRecover(watch.authToken, text)
+    void onRefused(Watch watch, WatchEnd refusal) {
+        if (!authenticator.canRecover(watch.authToken, refusal.text())
                 || watch.tokenRefreshCount >= Authenticator.REFRESHES_MAX) {
-            end(watch, new WatchEnd(WatchEnd.Cause.REFUSED, text, 0));
+            end(watch, refusal);
             return;
         }
         watch.onLost();
@@ -347,7 +340,7 @@ public final class WatchClient implements AutoCloseable {
             return;
         }
         if (failure instanceof SteleException e && !e.isTransient()) {
-            end(watch, new WatchEnd(WatchEnd.Cause.REFUSED, e.getMessage(), 0));
+            end(watch, WatchEnd.refused(e.status(), e.getMessage()));
         } else if (connection != null && connection.isOpen()) {
             watch.tokenRefreshCount += failure == null ? 1 : 0;
             connection.create(watch);
@@ -470,26 +463,6 @@ public final class WatchClient implements AutoCloseable {
             forget(watch);
             end(watch, new WatchEnd(WatchEnd.Cause.CANCELED, "the listener threw " + e, 0));
         }
-    }
-
-    static SteleException failure(WatchEnd end) {
-        ErrorCode code = switch (end.cause()) {
-            case CANCELED, CLOSED -> ErrorCode.CANCELLED;
-            case COMPACTED -> ErrorCode.OUT_OF_RANGE;
-            case REFUSED -> refusalCode(end.text());
-        };
-        return new SteleException(code, Outcome.NOT_APPLIED, end.text());
-    }
-
-    private static ErrorCode refusalCode(String text) {
-        for (ApiError error : CODED_REFUSALS) {
-            if (text.startsWith(error.text())) {
-                return error.code();
-            }
-        }
-        return text.startsWith(IndexFrames.UNSUPPORTED) || text.equals(EtcdTransport.NO_INDEXES)
-                ? ErrorCode.UNIMPLEMENTED
-                : ErrorCode.INVALID_ARGUMENT;
     }
 
     static SteleException lost(String text) {

@@ -1,7 +1,9 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.client.SteleException.Status;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.ReplySplitter;
@@ -12,6 +14,7 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PingReplyDecoder;
 import io.stele.transport.codec.PingRequestEncoder;
+import io.stele.transport.codec.WatchCancelCause;
 import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
@@ -145,7 +148,7 @@ final class WatchConnection implements ServerHandler {
         while (isOpen() && inFlight.size() < IN_FLIGHT_MAX && !queued.isEmpty()) {
             Request next = queued.peek();
             byte[] request = encode(next);
-            String refusal =
+            WatchEnd refusal =
                     request != null && next instanceof Create create ? refusal(create.watch, request.length) : null;
             if (refusal != null) {
                 // Later, because the caller may be iterating over the watches.
@@ -172,16 +175,18 @@ final class WatchConnection implements ServerHandler {
     }
 
     /** The reason to refuse a watch locally, or null. The server would close the connection that all watches share. */
-    private String refusal(Watch watch, int length) {
+    private WatchEnd refusal(Watch watch, int length) {
         if (watch.options.selector() != null && connection.wireVersion() < IndexFrames.SCHEMA_VERSION_MIN) {
-            return IndexFrames.unsupported(server);
+            return WatchEnd.refused(Status.UNIMPLEMENTED, IndexFrames.unsupported(server));
         }
-        return length > server.frameLengthMax() ? ApiError.REQUEST_TOO_LARGE.text() : null;
+        return length > server.frameLengthMax()
+                ? WatchEnd.refused(Status.INVALID_ARGUMENT, ApiError.REQUEST_TOO_LARGE.text())
+                : null;
     }
 
-    private void refuse(Create create, String text) {
+    private void refuse(Create create, WatchEnd refusal) {
         if (create.isAwaited()) {
-            client.end(create.watch, new WatchEnd(WatchEnd.Cause.REFUSED, text, 0));
+            client.end(create.watch, refusal);
         }
     }
 
@@ -315,11 +320,15 @@ final class WatchConnection implements ServerHandler {
         }
         if (compactRevision > 0) {
             client.end(watch, new WatchEnd(WatchEnd.Cause.COMPACTED, WatchClient.COMPACTED, compactRevision));
-        } else if (isPushed && !Authenticator.isDenial(reason) && !reason.startsWith(ApiError.INDEX_DROPPED.text())) {
+        } else if (ErrorTexts.watchCancelCause(canceled.cause(), reason) == WatchCancelCause.INDEX_DROPPED) {
+            client.onRefused(watch, WatchEnd.refused(Status.FAILED_PRECONDITION, reason));
+        } else if (isPushed && !Authenticator.isDenial(reason)) {
             watch.onLost();
             client.leave(this, reason); // another member may be able to serve it
         } else {
-            client.onRefused(watch, reason);
+            boolean isDenied = ErrorTexts.etcdError(reason) == ApiError.PERMISSION_DENIED;
+            Status status = isDenied ? Status.PERMISSION_DENIED : Status.INVALID_ARGUMENT;
+            client.onRefused(watch, WatchEnd.refused(status, reason));
         }
     }
 
@@ -353,7 +362,7 @@ final class WatchConnection implements ServerHandler {
         String text = error.text();
         boolean needsOtherMember = switch (error.code()) {
             case UNAVAILABLE, DATA_LOSS -> true;
-            default -> client.hasOtherEndpoints() && text.equals(ApiError.NOT_FOR_LEARNER.text());
+            default -> client.hasOtherEndpoints() && ErrorTexts.etcdError(text) == ApiError.NOT_FOR_LEARNER;
         };
         Request request = takeInFlight(buffer, offset);
         if (request != null) {
@@ -362,7 +371,7 @@ final class WatchConnection implements ServerHandler {
         if (needsOtherMember) {
             client.leave(this, text);
         } else if (request instanceof Create create && create.isAwaited()) {
-            client.onRefused(create.watch, text);
+            client.onRefused(create.watch, WatchEnd.refused(Status.of(error.code()), text));
         }
     }
 

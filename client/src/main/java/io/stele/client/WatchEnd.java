@@ -1,13 +1,17 @@
 package io.stele.client;
 
+import io.stele.client.SteleException.Status;
+import io.stele.transport.ErrorTexts;
+
 /**
  * Why a watch ended.
  *
  * @param text a one-line description
  * @param compactRevision for {@link Cause#COMPACTED}, the oldest revision that can still be watched; 0 after a
  *     restore
+ * @param status the code of the cause, which tells refusals apart; since 0.8.0
  */
-public record WatchEnd(Cause cause, String text, long compactRevision) {
+public record WatchEnd(Cause cause, String text, long compactRevision, Status status) {
     /** The category of the reason. */
     public enum Cause {
         /** The watch was closed, or its listener threw an exception. */
@@ -23,13 +27,30 @@ public record WatchEnd(Cause cause, String text, long compactRevision) {
         CLOSED
     }
 
+    /** Derives the status from the cause, and for a refusal from the text as release 0.7.0 did. */
+    public WatchEnd(Cause cause, String text, long compactRevision) {
+        this(cause, text, compactRevision, status(cause, text));
+    }
+
+    private static Status status(Cause cause, String text) {
+        return switch (cause) {
+            case CANCELED, CLOSED -> Status.CANCELLED;
+            case COMPACTED -> Status.OUT_OF_RANGE;
+            case REFUSED -> Status.of(ErrorTexts.watchRefusalCode(text));
+        };
+    }
+
+    static WatchEnd refused(Status status, String text) {
+        return new WatchEnd(Cause.REFUSED, text, 0, status);
+    }
+
     /** Whether the cluster was restored or replaced, so that delivered events may have been undone. */
     public boolean isRestore() {
-        return cause == Cause.COMPACTED && text.equals(Timeline.RESTORED);
+        return cause == Cause.COMPACTED && compactRevision == 0;
     }
 
     /** Returns the reason as an exception with the matching error code. */
     public SteleException toException() {
-        return WatchClient.failure(this);
+        return SteleException.of(status, Outcome.NOT_APPLIED, text);
     }
 }

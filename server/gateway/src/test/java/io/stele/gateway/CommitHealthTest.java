@@ -12,6 +12,7 @@ import io.stele.transport.client.FaceSettings;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.client.PortUse;
 import io.stele.transport.codec.ErrorReplyEncoder;
+import io.stele.transport.codec.MemberProblem;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.StatusReplyEncoder;
 import io.stele.transport.frontend.FrontEndContext;
@@ -29,10 +30,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The test plays a member that has a leader, but reports that it cannot commit, or refuses requests. */
+/**
+ * The test plays a member that has a leader, but reports that it cannot commit, or refuses requests. Its texts
+ * are not those of a real member, so only the codes can decide.
+ */
 @Timeout(60)
 final class CommitHealthTest implements ClientHandler {
-    private static final String REASON = "stele: cannot commit: no follower acknowledges entries";
+    private static final String REASON = "any words for the problem";
+    private static final String FINDING = "any words for the finding";
 
     private final EtcdFrontEnd frontEnd = new EtcdFrontEnd();
     private final NettyClientLink link = new NettyClientLink(new ClientLinkContext()
@@ -42,7 +47,11 @@ final class CommitHealthTest implements ClientHandler {
                     frontEnd.protocols(PortUse.CLIENTS)));
     private final HttpClient client = HttpClient.newHttpClient();
     private ApiError refusal;
-    private String reason = REASON;
+    private String errors = "another line\n" + REASON + "\n" + FINDING;
+    private MemberProblem problem = MemberProblem.CANNOT_COMMIT;
+    private boolean hasNoSpace;
+    private boolean isCorrupt;
+    private boolean awaitsLostWrites;
 
     @BeforeEach
     void start() {
@@ -80,11 +89,52 @@ final class CommitHealthTest implements ClientHandler {
 
     @Test
     void shouldStayLiveUntilTheDiskHangs() throws Exception {
-        reason = "stele: cannot apply: entry 7 has waited 12 s for a WAL fsync";
+        problem = MemberProblem.DISK_STALLED;
         assertEquals(200, get("/livez").statusCode());
         assertEquals(503, get("/readyz").statusCode());
-        reason = "stele: cannot apply: the disk hangs: entry 7 has waited 60 s for a WAL fsync";
+        problem = MemberProblem.DISK_HUNG;
         assertEquals(503, get("/livez").statusCode());
+    }
+
+    @Test
+    void shouldFailEvenSerializableHealthOfALostMember() throws Exception {
+        problem = MemberProblem.DECLARED_LOST;
+        assertEquals(health(REASON), get("/health?serializable=true").body());
+    }
+
+    @Test
+    void shouldReportAlarmsUnlessTheyAreExcluded() throws Exception {
+        problem = MemberProblem.NONE;
+        hasNoSpace = true;
+        assertEquals(health("ALARM NOSPACE"), get("/health").body());
+        assertEquals(200, get("/health?exclude=NOSPACE").statusCode());
+        assertEquals(200, get("/readyz").statusCode());
+        isCorrupt = true;
+        assertEquals(health("ALARM CORRUPT"), get("/health?exclude=NOSPACE").body());
+        assertEquals(503, get("/readyz/data_corruption").statusCode());
+    }
+
+    @Test
+    void shouldSayWhyTheClusterWaitsForLostWrites() throws Exception {
+        awaitsLostWrites = true;
+        assertEquals(health(REASON + "; " + FINDING), get("/health").body());
+    }
+
+    /** A text can hold any words, because it names members. */
+    @Test
+    void shouldIgnoreWordsThatComeWithoutACode() throws Exception {
+        problem = MemberProblem.NONE;
+        errors = """
+                stele: cannot commit: waiting for member NOSPACE
+                stele: cannot apply: the disk hangs: CORRUPT
+                stele: cluster origin mismatch""";
+        for (String path : List.of("/health", "/readyz", "/livez")) {
+            assertEquals(200, get(path).statusCode(), path);
+        }
+    }
+
+    private static String health(String reason) {
+        return "{\"health\":\"false\",\"reason\":\"" + reason + "\"}\n";
     }
 
     private HttpResponse<String> get(String path) throws Exception {
@@ -113,7 +163,10 @@ final class CommitHealthTest implements ClientHandler {
         }
         StatusReplyEncoder reply = new StatusReplyEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         reply.correlationId(ReplySplitter.correlationId(request, offset)).leaderId(2);
-        reply.serverVersion("").storageVersion("").errors(reason);
+        reply.noSpace((short) (hasNoSpace ? 1 : 0)).corrupt((short) (isCorrupt ? 1 : 0));
+        reply.problem(problem).problemLine(problem == MemberProblem.NONE ? 0 : 2);
+        reply.lostWritesLine(awaitsLostWrites ? 3 : 0);
+        reply.serverVersion("").storageVersion("").errors(errors);
         assertEquals(SendResult.QUEUED, link.send(connectionId, buffer, 0, reply.limit()));
     }
 

@@ -1,6 +1,10 @@
 package io.stele.transport;
 
+import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.codec.WatchCancelCause;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -15,11 +19,53 @@ import java.util.Map;
 public final class ErrorTexts {
     private static final Map<String, ApiError> ETCD_ERRORS = etcdErrors();
 
+    // The texts of the releases up to 0.7.0 begin with these words. Never change them.
+    private static final String OLD_TLS_REQUIRED = "this port requires TLS";
+    private static final String OLD_INDEX_DROPPED = "stele: the index was dropped";
+    private static final List<String> OLD_FAILED_PRECONDITIONS = List.of(
+            OLD_INDEX_DROPPED,
+            "stele: no index covers the key range",
+            "stele: the cluster's feature level is too low for this request");
+    private static final List<String> OLD_UNIMPLEMENTED = List.of(
+            "stele: the server does not support label indexes and selectors",
+            "stele: etcd does not support label indexes and selectors");
+
     private ErrorTexts() {}
 
     /** The error of etcd that has exactly this text. Null for any other text, including Stele's own, and for null. */
     public static ApiError etcdError(String text) {
         return ETCD_ERRORS.get(text);
+    }
+
+    /** Why a server has ended a connection. An old one has no code of its own for a port that requires TLS. */
+    public static GoodbyeReason goodbyeReason(GoodbyeReason sent, String text) {
+        return sent == GoodbyeReason.BAD_PREFACE && text.startsWith(OLD_TLS_REQUIRED)
+                ? GoodbyeReason.TLS_REQUIRED
+                : sent;
+    }
+
+    /** Why a server has ended a watch: the cause in its reply, or the one in its text if it is too old to send one. */
+    public static WatchCancelCause watchCancelCause(WatchCancelCause sent, String reason) {
+        if (sent != WatchCancelCause.NULL_VAL) {
+            return sent;
+        }
+        return reason.startsWith(OLD_INDEX_DROPPED) ? WatchCancelCause.INDEX_DROPPED : WatchCancelCause.OTHER;
+    }
+
+    /** The code of a watch's refusal that has only a text, because a program written for 0.7.0 has made it. */
+    public static ErrorCode watchRefusalCode(String text) {
+        if (text == null) {
+            return ErrorCode.INVALID_ARGUMENT;
+        }
+        if (etcdError(text) == ApiError.PERMISSION_DENIED) {
+            return ErrorCode.PERMISSION_DENIED;
+        }
+        if (OLD_FAILED_PRECONDITIONS.stream().anyMatch(text::startsWith)) {
+            return ErrorCode.FAILED_PRECONDITION;
+        }
+        return OLD_UNIMPLEMENTED.stream().anyMatch(text::startsWith)
+                ? ErrorCode.UNIMPLEMENTED
+                : ErrorCode.INVALID_ARGUMENT;
     }
 
     private static Map<String, ApiError> etcdErrors() {

@@ -23,7 +23,7 @@ final class PlaintextRefusal {
         String start = received.toString(received.readerIndex(), Math.min(2, received.readableBytes()), US_ASCII);
         return switch (start) {
             case "ST" ->
-                new Handshakes(context).goodbye(allocator, GoodbyeReason.BAD_PREFACE, FrameDescriptor.TLS_REQUIRED);
+                new Handshakes(context).goodbye(allocator, GoodbyeReason.TLS_REQUIRED, FrameDescriptor.TLS_REQUIRED);
             case "PR" -> goAway(allocator.buffer());
             default -> allocator.buffer().writeBytes(HTTP.getBytes(US_ASCII));
         };

@@ -7,6 +7,7 @@ import static io.stele.transport.socket.FrameDescriptor.LENGTH_LENGTH;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
@@ -138,12 +139,10 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         int templateId = RequestFrame.templateId(view, 0);
         if (templateId == GoodbyeDecoder.TEMPLATE_ID) {
             GoodbyeDecoder goodbye = new GoodbyeDecoder().wrapAndApplyHeader(view, 0, headerDecoder);
-            GoodbyeReason reason = goodbye.reason();
-            ending = reason + ": " + goodbye.text();
-            isTlsFailure = !isOpen && ending.endsWith(FrameDescriptor.TLS_REQUIRED);
-            if (isTlsFailure) {
-                ending = FrameDescriptor.TLS_REQUIRED;
-            }
+            String text = goodbye.text();
+            GoodbyeReason reason = ErrorTexts.goodbyeReason(goodbye.reason(), text);
+            isTlsFailure = !isOpen && reason == GoodbyeReason.TLS_REQUIRED;
+            ending = isTlsFailure ? text : reason + ": " + text;
             if (isOpen && reason == GoodbyeReason.CLOSING && handler.onGoodbye(ending)) {
                 return true;
             }

@@ -25,7 +25,7 @@ import org.agrona.DirectBuffer;
  * </pre>
  */
 public final class FrameDescriptor {
-    /** The text of the Goodbye for plaintext on a TLS port. */
+    /** The text of the Goodbye for plaintext on a TLS port. Clients of 0.4.0 to 0.7.0 recognize these words. */
     public static final String TLS_REQUIRED = "this port requires TLS: use an https:// endpoint";
 
     public static final int WIRE_VERSION = 1;

@@ -5,14 +5,15 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.stele.gateway.etcdserverpb.RangeRequest;
-import io.stele.gateway.etcdserverpb.StatusResponse;
+import io.stele.gateway.node.MemberHealth;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.RequestWriter;
-import io.stele.gateway.node.StatusReader;
+import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
+import io.stele.transport.codec.MemberProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,20 +28,11 @@ final class HealthChecks {
             "/readyz",
             List.of("data_corruption", "serializable_read", "linearizable_read", "non_learner"));
 
-    private static final String LOST_WRITES = "stele: writes may be missing";
-    private static final String DISK_STALL = "stele: cannot apply";
-
-    private static final String DISK_HANGS = DISK_STALL + ": the disk hangs";
-
-    private static final String LOST = "stele: cluster origin mismatch";
-
     private final NodeCalls node;
-    private final String version;
     private final HealthCounts counts;
 
-    HealthChecks(NodeCalls node, String version, HealthCounts counts) {
+    HealthChecks(NodeCalls node, HealthCounts counts) {
         this.node = node;
-        this.version = version;
         this.counts = counts;
     }
 
@@ -53,11 +45,11 @@ final class HealthChecks {
         List<String> excluded = parameters.getOrDefault("exclude", List.of());
         status(status -> {
             String alarm = alarm(status, excluded);
-            if (error(status, LOST) != null) {
-                sendHealth(call, error(status, LOST));
+            if (status.problem() == MemberProblem.DECLARED_LOST) {
+                sendHealth(call, status.problemText());
             } else if (alarm != null) {
                 sendHealth(call, alarm + lostWrites(status));
-            } else if (status.getLeader() == 0 && !serializable) {
+            } else if (!status.hasLeader() && !serializable) {
                 sendHealth(call, "RAFT NO LEADER" + lostWrites(status));
             } else if (writeFailure(status) != null && !serializable) {
                 sendHealth(call, writeFailure(status) + lostWrites(status));
@@ -71,45 +63,23 @@ final class HealthChecks {
     }
 
     /** What follows the reason while the cluster waits for an operator; otherwise empty. */
-    private static String lostWrites(StatusResponse status) {
-        return status.getErrorsList().stream()
-                .filter(error -> error.startsWith(LOST_WRITES))
-                .map(error -> "; " + error)
-                .findFirst()
-                .orElse("");
+    private static String lostWrites(MemberHealth status) {
+        return status.lostWritesText().isEmpty() ? "" : "; " + status.lostWritesText();
     }
 
     /** Why a write through this member would fail, or null. Reads may still work, since they need only heartbeats. */
-    private String writeFailure(StatusResponse status) {
+    private String writeFailure(MemberHealth status) {
         if (!node.areClientPortsOpen()) { // or a rolling restart would move on to the next member
             return "stele: warming up";
         }
-        return status.getErrorsList().stream()
-                .filter(error -> error.startsWith("stele: cannot commit") || error.startsWith(DISK_STALL))
-                .findFirst()
-                .orElse(null);
+        return status.problem() == MemberProblem.CANNOT_COMMIT || status.isDiskStalled() ? status.problemText() : null;
     }
 
-    /** Why the member's state is no longer updated, or null. A member that is merely slow makes progress. */
-    private static String diskStall(StatusResponse status) {
-        return error(status, DISK_STALL);
-    }
-
-    private static String error(StatusResponse status, String prefix) {
-        return status.getErrorsList().stream()
-                .filter(error -> error.startsWith(prefix))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static String alarm(StatusResponse status, List<String> excluded) {
-        for (String name : List.of("NOSPACE", "CORRUPT")) {
-            boolean isRaised = status.getErrorsList().stream().anyMatch(error -> error.contains(name));
-            if (isRaised && !excluded.contains(name)) {
-                return "ALARM " + name;
-            }
+    private static String alarm(MemberHealth status, List<String> excluded) {
+        if (status.hasNoSpace() && !excluded.contains("NOSPACE")) {
+            return "ALARM NOSPACE";
         }
-        return null;
+        return status.isCorrupt() && !excluded.contains("CORRUPT") ? "ALARM CORRUPT" : null;
     }
 
     private void sendHealth(HttpCall call, String reason) {
@@ -186,12 +156,12 @@ final class HealthChecks {
             switch (name) {
                 case "serializable_read" ->
                     status(status -> {
-                        String stall = diskStall(status);
-                        if (stall == null) { // otherwise the read might hang too
+                        if (!status.isDiskStalled()) { // otherwise the read might hang too
                             read(true, failure -> done.accept(isExcused(failure) ? null : textOrNull(failure)));
                         } else {
                             // A restart does not help a disk that is slow.
-                            done.accept(root.equals("/livez") && !stall.startsWith(DISK_HANGS) ? null : stall);
+                            boolean isAlive = root.equals("/livez") && status.problem() != MemberProblem.DISK_HUNG;
+                            done.accept(isAlive ? null : status.problemText());
                         }
                     });
                 case "linearizable_read" ->
@@ -203,9 +173,8 @@ final class HealthChecks {
                         }
                     });
                 case "data_corruption" ->
-                    status(status ->
-                            done.accept(alarm(status, List.of("NOSPACE")) == null ? null : "alarm activated: CORRUPT"));
-                default -> status(status -> done.accept(status.getIsLearner() ? "not ready to serve" : null));
+                    status(status -> done.accept(status.isCorrupt() ? "alarm activated: CORRUPT" : null));
+                default -> status(status -> done.accept(status.isLearner() ? "not ready to serve" : null));
             }
         }
 
@@ -213,8 +182,7 @@ final class HealthChecks {
         private boolean isExcused(Status failure) {
             return root.equals("/livez")
                     && failure != null
-                    && (ApiError.UNHEALTHY.text().equals(failure.getDescription())
-                            || ApiError.CORRUPT.text().equals(failure.getDescription()));
+                    && (Statuses.is(failure, ApiError.UNHEALTHY) || Statuses.is(failure, ApiError.CORRUPT));
         }
 
         private static String textOrNull(Status failure) {
@@ -233,7 +201,7 @@ final class HealthChecks {
                 .setSerializable(serializable)
                 .build();
         probe(node.writer().range(request), failure -> {
-            if (failure != null && ApiError.NOT_FOR_LEARNER.text().equals(failure.getDescription())) {
+            if (failure != null && Statuses.is(failure, ApiError.NOT_FOR_LEARNER)) {
                 // A learner refuses linearizable reads but is not unhealthy. A member list also needs a read index.
                 probe(node.writer().memberList(true), done);
             } else {
@@ -261,13 +229,11 @@ final class HealthChecks {
         });
     }
 
-    private void status(Consumer<StatusResponse> done) {
+    private void status(Consumer<MemberHealth> done) {
         node.call(
                 Caller.PROBE,
                 node.writer().status(),
-                reply -> done.accept(StatusReader.read(node.reader(), reply, version)),
-                failure -> done.accept(StatusResponse.newBuilder()
-                        .addErrors(PageRoutes.text(failure))
-                        .build()));
+                reply -> done.accept(MemberHealth.read(reply)),
+                failure -> done.accept(MemberHealth.UNKNOWN));
     }
 }

@@ -42,11 +42,11 @@ final class PageRoutes {
             HttpReplies.notAllowed(call.channel(), call.keepAlive());
             call.onDone().run();
         } else if (isCheck) {
-            new HealthChecks(calls.get(), version, health).answer(call);
+            new HealthChecks(calls.get(), health).answer(call);
         } else if (path.equals("/version")) {
             call.reply(HttpResponseStatus.OK, HttpReplies.JSON, versions());
         } else if (path.equals("/health")) {
-            new HealthChecks(calls.get(), version, health).health(call);
+            new HealthChecks(calls.get(), health).health(call);
         } else if (path.equals("/metrics")) {
             new MetricsPage(calls.get(), context, methods, health).answer(call);
         } else {

@@ -2,6 +2,7 @@ package io.stele.gateway.node;
 
 import io.grpc.Status;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import java.util.List;
 
 /** Maps the node's errors to gRPC statuses. */
@@ -20,6 +21,11 @@ public final class Statuses {
         return Status.fromCodeValue(error.code().value()).withDescription(error.text());
     }
 
+    /** Whether the status is this one of etcd's errors. */
+    public static boolean is(Status status, ApiError error) {
+        return ErrorTexts.etcdError(status.getDescription()) == error;
+    }
+
     /** Whether credentials were missing, wrong or insufficient. */
     public static boolean isAuthFailure(Status status) {
         return authFailure(status.getDescription()) != null;
@@ -27,11 +33,7 @@ public final class Statuses {
 
     /** The authentication or permission error that has this text, or null. */
     public static Status authFailure(String text) {
-        for (ApiError error : AUTH_FAILURES) {
-            if (error.text().equals(text)) {
-                return of(error);
-            }
-        }
-        return null;
+        ApiError error = ErrorTexts.etcdError(text);
+        return error != null && AUTH_FAILURES.contains(error) ? of(error) : null;
     }
 }

@@ -325,7 +325,7 @@ public final class NodeAgent implements Agent {
     /** Once per tick, but never in the middle of an apply. */
     private int runTimers(long nowNs) {
         areTimersDue = false;
-        diagnostics.onTick(disk.stall(), disk.slowness(), disk.fsyncWaitNs(), nowNs);
+        diagnostics.onTick(disk.stall(), disk.isHung(), disk.slowness(), disk.fsyncWaitNs(), nowNs);
         lineage.onTick(nowNs);
         stopQueue.onTick(nowNs);
         warmUp.onTick(nowNs);

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.agrona.ExpandableArrayBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +62,7 @@ public final class Continuation {
     private final StateView state;
     private final PeerRegistry peers;
     private final LogSurvey survey;
-    private final Consumer<String> findings;
+    private final BiConsumer<String, Boolean> findings;
     private final AtomicReference<Command> command = new AtomicReference<>();
     private final CompletableFuture<Void> firstWait = new CompletableFuture<>();
 
@@ -72,14 +72,14 @@ public final class Continuation {
     private String finding;
     private LogEnd jump;
 
-    /** {@code findings} gets a line for the member's status, and null when it has a leader. */
+    /** {@code findings} gets a line for the status, null under a leader, and whether lost writes are awaited. */
     public Continuation(
             NodeConfig config,
             ReplicatedLog log,
             StateView state,
             PeerRegistry peers,
             IncarnationHandshake handshake,
-            Consumer<String> findings,
+            BiConsumer<String, Boolean> findings,
             long nowNs) {
         this.config = config;
         this.log = log;
@@ -115,7 +115,7 @@ public final class Continuation {
     public void doWork(long nowNs) {
         if (finding != null && survey.hasLeader()) {
             finding = null;
-            findings.accept(null);
+            findings.accept(null, false);
         }
         if (nowNs - nextWorkNs < 0) {
             return;
@@ -153,7 +153,7 @@ public final class Continuation {
             firstWait.complete(null);
         }
         finding = text;
-        findings.accept(text);
+        findings.accept(text, rule.awaitsLostWrites());
     }
 
     private void check(boolean isLate, long nowNs) {

@@ -95,8 +95,8 @@ public final class Diagnostics {
     }
 
     /** See {@link QuorumMonitor#surveyFinding}. */
-    public void onSurvey(String finding) {
-        quorum.onSurvey(finding);
+    public void onSurvey(String finding, boolean awaitsLostWrites) {
+        quorum.onSurvey(finding, awaitsLostWrites);
     }
 
     public PeerMonitor peerMonitor() {
@@ -152,11 +152,11 @@ public final class Diagnostics {
         phases.onCycle(nowNs);
     }
 
-    /** See {@link QuorumMonitor#onDisk} for the first two. */
-    public void onTick(String diskStall, String diskSlowness, long fsyncWaitNs, long nowNs) {
+    /** See {@link QuorumMonitor#onDisk} for the first three. */
+    public void onTick(String diskStall, boolean isDiskHung, String diskSlowness, long fsyncWaitNs, long nowNs) {
         lastTickNs = nowNs;
         stalls.onTick(fsyncWaitNs, nowNs);
-        quorum.onDisk(diskStall, diskSlowness);
+        quorum.onDisk(diskStall, isDiskHung, diskSlowness);
         if (state.lostReason() == null) { // it has no quorum by intent
             quorum.onTick(nowNs);
         }

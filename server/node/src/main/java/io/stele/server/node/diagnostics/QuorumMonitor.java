@@ -4,6 +4,7 @@ import io.stele.consensus.RaftStatus;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
+import io.stele.transport.codec.MemberProblem;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -39,9 +40,12 @@ final class QuorumMonitor {
     private boolean isForwardingLost;
     private boolean isLeaderStuck;
     private String diskStall;
+    private boolean isDiskHung;
     private String diskSlowness;
     private String problem;
+    private MemberProblem problemCode = MemberProblem.NONE;
     private String surveyFinding;
+    private boolean awaitsLostWrites;
 
     QuorumMonitor(RaftStatus raft, Peers peers, PeerMonitor monitor, NodeConfig config, long nowNs) {
         this.raft = raft;
@@ -57,6 +61,10 @@ final class QuorumMonitor {
     /** Why writes cannot be committed; null if there is no sign of that. */
     String problem() {
         return problem;
+    }
+
+    MemberProblem problemCode() {
+        return problemCode;
     }
 
     /**
@@ -83,7 +91,8 @@ final class QuorumMonitor {
     }
 
     /** What waits for this member's disk without progress, and in what way that disk is slow; null for nothing. */
-    void onDisk(String stall, String slowness) {
+    void onDisk(String stall, boolean isHung, String slowness) {
+        isDiskHung = isHung;
         diskStall = stall;
         diskSlowness = slowness;
     }
@@ -93,8 +102,13 @@ final class QuorumMonitor {
         return surveyFinding;
     }
 
-    void onSurvey(String finding) {
+    boolean awaitsLostWrites() {
+        return awaitsLostWrites;
+    }
+
+    void onSurvey(String finding, boolean isWaiting) {
         surveyFinding = finding;
+        awaitsLostWrites = isWaiting;
     }
 
     void onPause(long pauseNs) {
@@ -114,14 +128,17 @@ final class QuorumMonitor {
         boolean commits =
                 hasCommitted || (raft.isLed() && commitIndex >= raft.lastIndex() && !hasTimedOut && !isLeaderStuck);
         if (diskStall != null) {
+            problemCode = isDiskHung ? MemberProblem.DISK_HUNG : MemberProblem.DISK_STALLED;
             report("cannot apply: " + diskStall + "; check this member's disk", nowNs);
         } else if (commits && !isForwardingLost && !lacksStreamsToLeader()) {
             if (problem != null) {
                 LOG.info("writes are committed and applied again; the commit index is {}", commitIndex);
             }
             problem = null;
+            problemCode = MemberProblem.NONE;
             healthyNs = nowNs;
         } else if (hasTimedOut || problem != null || nowNs - healthyNs >= patienceNs()) {
+            problemCode = MemberProblem.CANNOT_COMMIT;
             report("cannot commit: " + (commits || lacksStreamsToLeader() ? forwardingReason() : reason(nowNs)), nowNs);
         }
     }

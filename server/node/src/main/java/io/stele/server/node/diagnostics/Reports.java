@@ -15,10 +15,12 @@ import io.stele.server.node.usage.Accounts;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.DefragmentReplyEncoder;
 import io.stele.transport.codec.DiagnosticsReplyEncoder;
+import io.stele.transport.codec.MemberProblem;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.MetricsReplyEncoder;
 import io.stele.transport.codec.StatusReplyEncoder;
-import java.util.StringJoiner;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiFunction;
 import org.agrona.ExpandableDirectByteBuffer;
 
@@ -83,7 +85,10 @@ public final class Reports {
                 .clear()
                 .learner(raft.membership().isLearner(raft.memberId()))
                 .more(request.origin() == Origin.PEER_PORT && config.inviting().getAsBoolean());
-        encoder.serverVersion(Version.NUMBER).storageVersion(Version.STORAGE).errors(errors(survivor));
+        List<String> errors = new ArrayList<>();
+        reportAlarms(errors);
+        reportOutage(errors, survivor);
+        encoder.serverVersion(Version.NUMBER).storageVersion(Version.STORAGE).errors(String.join("\n", errors));
         responder.complete(request, buffer, 0, encoder.limit());
     }
 
@@ -126,13 +131,16 @@ public final class Reports {
                 reply.json(statusPage.apply(accounts, nowNs)).limit());
     }
 
-    /** One line each: etcd's errors and alarms, then Stele's own. */
-    private String errors(Survivor survivor) {
-        StringJoiner errors = new StringJoiner("\n");
+    /** Adds a line for each of etcd's errors and alarms, and encodes their codes. */
+    private void reportAlarms(List<String> errors) {
+        boolean hasNoSpace = state.isDiskFull();
+        boolean isCorrupt = state.isFenced() || state.isClusterCorrupt();
         if (raft.leaderId() == 0) {
             errors.add(ApiError.NO_LEADER.text());
         }
         for (AlarmTable.Alarm alarm : state.machine().alarms().alarms()) {
+            hasNoSpace |= alarm.alarm() == AlarmTable.NO_SPACE;
+            isCorrupt |= alarm.alarm() != AlarmTable.NO_SPACE;
             errors.add("memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:"
                     + (alarm.alarm() == AlarmTable.NO_SPACE ? "NOSPACE " : "CORRUPT "));
         }
@@ -144,11 +152,18 @@ public final class Reports {
         if (state.isDiskFull()) {
             errors.add("NOSPACE: the disk of this member is nearly full: writes are refused unless a quorum has room");
         }
+        encoder.noSpace((short) (hasNoSpace ? 1 : 0)).corrupt((short) (isCorrupt ? 1 : 0));
+    }
+
+    /** Adds the lines that say why writes fail, and encodes their codes. */
+    private void reportOutage(List<String> errors, Survivor survivor) {
+        MemberProblem problem = state.lostReason() != null ? MemberProblem.DECLARED_LOST : quorum.problemCode();
         if (state.lostReason() != null) {
             errors.add("stele: " + state.lostReason());
         } else if (quorum.problem() != null) {
             errors.add("stele: " + quorum.problem());
         }
+        encoder.problem(problem).problemLine(problem == MemberProblem.NONE ? 0 : errors.size());
         boolean isOutage = quorum.problem() != null || quorum.surveyFinding() != null || state.lostReason() != null;
         if (isOutage && !raft.isLed() && !raft.isLeader()) {
             errors.add("stele: " + survivor.describe());
@@ -156,6 +171,6 @@ public final class Reports {
         if (quorum.surveyFinding() != null) {
             errors.add("stele: " + quorum.surveyFinding());
         }
-        return errors.toString();
+        encoder.lostWritesLine(quorum.awaitsLostWrites() ? errors.size() : 0);
     }
 }

@@ -153,8 +153,12 @@ public final class DiskHealth {
 
     /** What has waited for the disk for 3 s or more without any progress; null if nothing has. */
     public String stall() {
-        boolean isHung = fsync.isHung() || apply.isHung() || append.isHung() || vote.isHung();
-        return isHung ? "the disk hangs: " + stalledStep() : stalledStep(); // /livez fails on these words
+        return isHung() ? "the disk hangs: " + stalledStep() : stalledStep();
+    }
+
+    /** Whether the stall has lasted so long that {@code /livez} fails. */
+    public boolean isHung() {
+        return fsync.isHung() || apply.isHung() || append.isHung() || vote.isHung();
     }
 
     private String stalledStep() {

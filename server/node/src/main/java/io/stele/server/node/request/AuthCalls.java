@@ -10,6 +10,7 @@ import io.stele.server.node.envelope.ReplyListener;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.codec.AuthenticateReplyDecoder;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -83,12 +84,7 @@ final class AuthCalls implements AuthHost {
         if (outcome == ErrorCode.OK) {
             return null;
         }
-        String text = ReplyListener.errorText(outcome, reply, offset);
-        for (ApiError error : ApiError.values()) {
-            if (error.text().equals(text)) {
-                return error;
-            }
-        }
-        return ApiError.UNHEALTHY; // an error of a newer leader: the client may retry
+        ApiError error = ErrorTexts.etcdError(ReplyListener.errorText(outcome, reply, offset));
+        return error != null ? error : ApiError.UNHEALTHY; // not one of etcd's errors: the client may retry
     }
 }

@@ -8,6 +8,7 @@ import io.stele.machine.kv.HistoryReader;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.WatchCancelCause;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -151,7 +152,8 @@ public final class WatchHub {
         WatchSession session = sessions.get(connectionId);
         String refusal = refusal(session, wantedId, startRevision, key, end);
         if (refusal != null) {
-            replies.canceled(connectionId, correlationId, revision, WatchReplies.NO_WATCH, 0, refusal);
+            replies.canceled(
+                    connectionId, correlationId, revision, WatchReplies.NO_WATCH, 0, WatchCancelCause.OTHER, refusal);
             return;
         }
         String excess = watch.quota().count >= watch.quota().countMax
@@ -177,7 +179,14 @@ public final class WatchHub {
         boolean needsEarlier = selection != null && machine.compactRevision() >= FIRST_CHANGE;
         long firstRevision = machine.compactRevision() + (needsEarlier ? 1 : 0);
         if (startRevision != 0 && startRevision < firstRevision) {
-            replies.canceled(connectionId, WatchReplies.PUSHED, revision, watchId, firstRevision, COMPACTED);
+            replies.canceled(
+                    connectionId,
+                    WatchReplies.PUSHED,
+                    revision,
+                    watchId,
+                    firstRevision,
+                    WatchCancelCause.OTHER,
+                    COMPACTED);
             return;
         }
         add(watcher, nowNs);
@@ -240,7 +249,7 @@ public final class WatchHub {
             drop(watcher);
             session.remove(watcher);
         }
-        replies.canceled(connectionId, correlationId, machine.revision(), watchId, 0, "");
+        replies.canceled(connectionId, correlationId, machine.revision(), watchId, 0, WatchCancelCause.OTHER, "");
     }
 
     /** Reports the revision up to which all watches of a connection have received their events. */
@@ -340,7 +349,7 @@ public final class WatchHub {
             for (Watcher watcher : session.all()) {
                 Index index = watcher.selection == null ? null : watcher.selection.index();
                 if (index != null && !catalog.exists(index.createdIndex())) {
-                    end(watcher, 0, ApiError.INDEX_DROPPED.text(index.name()));
+                    end(watcher, 0, WatchCancelCause.INDEX_DROPPED, ApiError.INDEX_DROPPED.text(index.name()));
                 }
             }
         }
@@ -512,6 +521,10 @@ public final class WatchHub {
     }
 
     private void end(Watcher watcher, long compactRevision, String reason) {
+        end(watcher, compactRevision, WatchCancelCause.OTHER, reason);
+    }
+
+    private void end(Watcher watcher, long compactRevision, WatchCancelCause cause, String reason) {
         drop(watcher);
         WatchSession session = watcher.session;
         session.remove(watcher);
@@ -521,6 +534,7 @@ public final class WatchHub {
                 machine.revision(),
                 watcher.watchId,
                 compactRevision,
+                cause,
                 reason);
     }
 

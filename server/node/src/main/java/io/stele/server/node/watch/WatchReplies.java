@@ -3,6 +3,7 @@ package io.stele.server.node.watch;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.WatchCancelCause;
 import io.stele.transport.codec.WatchCanceledReplyEncoder;
 import io.stele.transport.codec.WatchCreatedReplyEncoder;
 import io.stele.transport.codec.WatchProgressReplyEncoder;
@@ -40,13 +41,20 @@ final class WatchReplies {
     }
 
     void canceled(
-            long connectionId, long correlationId, long revision, long watchId, long compactRevision, String reason) {
+            long connectionId,
+            long correlationId,
+            long revision,
+            long watchId,
+            long compactRevision,
+            WatchCancelCause cause,
+            String reason) {
         canceled.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(correlationId)
                 .revision(revision)
                 .raftTerm(output.raftTerm())
                 .watchId(watchId)
-                .compactRevision(compactRevision);
+                .compactRevision(compactRevision)
+                .cause(cause);
         canceled.flags().clear().partial(correlationId == PUSHED);
         canceled.reason(reason);
         output.reply(connectionId, buffer, 0, canceled.limit());
