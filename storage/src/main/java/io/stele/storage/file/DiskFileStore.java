@@ -12,9 +12,9 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessMode;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -58,6 +58,7 @@ public final class DiskFileStore implements FileStore {
     private final Path directory;
     private final Path held;
     private final FileChannel lockChannel;
+    private final DiskFailures failures = new DiskFailures(new OwnVolume());
 
     private volatile PageCacheControl cache = PageCacheControl.NONE;
 
@@ -82,7 +83,7 @@ public final class DiskFileStore implements FileStore {
         } catch (IOException e) {
             throw new StorageException(
                     Kind.FOREIGN,
-                    failure("cannot create the data directory " + directory, e).getMessage(),
+                    DiskFailures.io("cannot create the data directory " + directory, e).getMessage(),
                     e);
         }
         return openExisting(directory);
@@ -124,7 +125,7 @@ public final class DiskFileStore implements FileStore {
         try {
             held = directory.toRealPath();
         } catch (IOException e) {
-            throw failure("cannot access " + directory, e);
+            throw DiskFailures.io("cannot access " + directory, e);
         }
         if (!HELD.add(held)) {
             throw new StorageException(
@@ -158,7 +159,7 @@ public final class DiskFileStore implements FileStore {
                     Kind.FOREIGN, "data directory " + directory + " is already open in this process", e);
         } catch (IOException e) {
             closeQuietly(channel, e);
-            throw failure("cannot lock the data directory " + directory, e);
+            throw DiskFailures.io("cannot lock the data directory " + directory, e);
         }
     }
 
@@ -166,13 +167,16 @@ public final class DiskFileStore implements FileStore {
      * Writes the process ID for operators. Overwrites in place, because truncating could lose the block on a full disk.
      */
     private static void writeHolderPid(FileChannel channel) {
-        String pid = ProcessHandle.current().pid() + " ".repeat(LOCK_TEXT_MAX);
-        byte[] text = (pid.substring(0, LOCK_TEXT_MAX - 1) + "\n").getBytes(StandardCharsets.US_ASCII);
         try {
-            channel.write(ByteBuffer.wrap(text), 0);
+            channel.write(holderText(), 0);
         } catch (IOException e) {
             LOG.log(System.Logger.Level.DEBUG, "cannot write the process id to the lock file", e);
         }
+    }
+
+    private static ByteBuffer holderText() {
+        String pid = ProcessHandle.current().pid() + " ".repeat(LOCK_TEXT_MAX);
+        return ByteBuffer.wrap((pid.substring(0, LOCK_TEXT_MAX - 1) + "\n").getBytes(StandardCharsets.US_ASCII));
     }
 
     private static String holder(FileChannel channel) throws IOException {
@@ -204,11 +208,12 @@ public final class DiskFileStore implements FileStore {
             file = open(name, temporary);
             fill.accept(file);
             Files.move(temporary, path(name), StandardCopyOption.ATOMIC_MOVE);
-            syncDirectory(directory);
+            syncNames();
             return file;
         } catch (IOException e) {
-            discard(temporary, file, e);
-            throw failure("cannot create " + path(name), e);
+            StorageException failure = failures.ofAllocation("cannot create " + path(name), 0, e);
+            discard(temporary, file, failure);
+            throw failure;
         } catch (StorageException e) {
             discard(temporary, file, e);
             throw e;
@@ -230,14 +235,14 @@ public final class DiskFileStore implements FileStore {
         try {
             return open(name, path);
         } catch (IOException e) {
-            throw failure("cannot open " + path, e);
+            throw DiskFailures.io("cannot open " + path, e);
         }
     }
 
     private DiskStoredFile open(String name, Path at) throws IOException {
         FileChannel channel = FileChannel.open(at, READ, WRITE);
         try {
-            return new DiskStoredFile(name, path(name), channel, FileChannel.open(at, READ, WRITE), cache);
+            return new DiskStoredFile(name, path(name), channel, FileChannel.open(at, READ, WRITE), cache, failures);
         } catch (IOException e) {
             closeQuietly(channel, e);
             throw e;
@@ -256,7 +261,7 @@ public final class DiskFileStore implements FileStore {
         } catch (NoSuchFileException e) {
             return null;
         } catch (IOException e) {
-            throw failure("cannot access " + path, e);
+            throw DiskFailures.io("cannot access " + path, e);
         }
     }
 
@@ -264,9 +269,17 @@ public final class DiskFileStore implements FileStore {
     public void rename(String from, String to) {
         try {
             Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw failures.ofOverwrite("cannot rename " + path(from) + " to " + to, 0, e);
+        }
+        syncNames();
+    }
+
+    private void syncNames() {
+        try {
             syncDirectory(directory);
         } catch (IOException e) {
-            throw failure("cannot rename " + path(from) + " to " + to, e);
+            throw DiskFailures.io("cannot fsync " + directory, e);
         }
     }
 
@@ -276,7 +289,7 @@ public final class DiskFileStore implements FileStore {
             Files.delete(path(name));
             syncDirectory(directory);
         } catch (IOException e) {
-            throw failure("cannot delete " + path(name), e);
+            throw DiskFailures.io("cannot delete " + path(name), e);
         }
     }
 
@@ -292,7 +305,7 @@ public final class DiskFileStore implements FileStore {
                 }
             }
         } catch (IOException e) {
-            throw failure("cannot list " + directory, e);
+            throw DiskFailures.io("cannot list " + directory, e);
         }
         Collections.sort(names);
         return names;
@@ -307,7 +320,7 @@ public final class DiskFileStore implements FileStore {
             }
             return free;
         } catch (IOException e) {
-            throw failure("cannot read the free space of " + directory, e);
+            throw DiskFailures.io("cannot read the free space of " + directory, e);
         }
     }
 
@@ -320,7 +333,7 @@ public final class DiskFileStore implements FileStore {
         try {
             lockChannel.close();
         } catch (IOException e) {
-            throw failure("cannot unlock " + directory, e);
+            throw DiskFailures.io("cannot unlock " + directory, e);
         } finally {
             HELD.remove(held);
         }
@@ -332,7 +345,7 @@ public final class DiskFileStore implements FileStore {
                 Files.delete(entry);
             }
         } catch (IOException e) {
-            throw failure("cannot remove temporary files from " + directory, e);
+            throw DiskFailures.io("cannot remove temporary files from " + directory, e);
         }
     }
 
@@ -375,14 +388,20 @@ public final class DiskFileStore implements FileStore {
         }
     }
 
-    /** Classifies an I/O error as a full disk or as another failure. */
-    static StorageException failure(String what, IOException cause) {
-        if (cause instanceof NoSuchFileException) {
-            return new StorageException(Kind.IO, what + ": no such file", cause);
+    /** Examines the volume after a failure. */
+    private final class OwnVolume implements DiskFailures.Volume {
+        @Override
+        public long writableBytes() throws IOException {
+            directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
+            return directory.toFile().getUsableSpace();
         }
-        String given = cause instanceof FileSystemException failed ? failed.getReason() : cause.getMessage();
-        String reason = given == null ? cause.getClass().getSimpleName() : given;
-        boolean full = reason.contains("No space left") || reason.contains("quota exceeded");
-        return new StorageException(full ? Kind.NO_SPACE : Kind.IO, what + ": " + reason, cause);
+
+        /** Opens the directory, so it also fails for lack of file descriptors. */
+        @Override
+        public void overwrite() throws IOException {
+            lockChannel.write(holderText(), 0);
+            lockChannel.force(false);
+            syncDirectory(directory);
+        }
     }
 }

@@ -51,7 +51,7 @@ final class DiskMappedRegion implements MappedRegion {
         try {
             mapped.force(offset, count);
         } catch (UncheckedIOException e) {
-            throw DiskFileStore.failure("cannot msync " + name, e.getCause()).ofSync();
+            throw DiskFailures.io("cannot msync " + name, e.getCause());
         }
     }
 

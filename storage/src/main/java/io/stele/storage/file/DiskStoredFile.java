@@ -43,6 +43,7 @@ final class DiskStoredFile implements StoredFile {
     private final FileChannel growth;
 
     private final PageCacheControl cache;
+    private final DiskFailures failures;
     private volatile boolean expectsRandomReads;
     private volatile boolean expectsGrowth;
     private volatile boolean isReadAheadOff;
@@ -62,8 +63,9 @@ final class DiskStoredFile implements StoredFile {
     /** Changed under this object's monitor: one thread may extend the file while another writes to it. */
     private volatile long length;
 
-    DiskStoredFile(String name, Path path, FileChannel channel, FileChannel growth, PageCacheControl cache)
+    DiskStoredFile(String name, Path path, FileChannel channel, FileChannel growth, PageCacheControl cache, DiskFailures failures)
             throws IOException {
+        this.failures = failures;
         this.cache = cache;
         this.name = name;
         this.path = path;
@@ -88,8 +90,7 @@ final class DiskStoredFile implements StoredFile {
     }
 
     /**
-     * Falls back to zeros, also on a full disk: a file system reserves space when it accepts a write, and its error
-     * tells a full disk from other failures.
+     * Falls back to zeros, also on a full disk: a file system reserves space when it accepts a write.
      */
     @Override
     public long reserve(long newLength) {
@@ -117,6 +118,7 @@ final class DiskStoredFile implements StoredFile {
         if (newLength < oldLength) {
             throw new IllegalArgumentException(path + ": cannot extend " + oldLength + " bytes to " + newLength);
         }
+        boolean isSyncing = false;
         try {
             ByteBuffer zeros = ByteBuffer.allocateDirect(writeLength);
             long position = oldLength;
@@ -125,15 +127,20 @@ final class DiskStoredFile implements StoredFile {
                 zeros.clear().limit((int) Math.min(writeLength, newLength - position));
                 position += growth.write(zeros, position);
                 if (isSynced && (position - synced >= SYNC_INTERVAL_BYTES || position == newLength)) {
+                    isSyncing = true;
                     syncWrittenRange(synced, (int) (position - synced));
+                    isSyncing = false;
                     synced = position;
                 }
             }
             lengthenTo(newLength);
         } catch (IOException | UncheckedIOException e) {
-            StorageException failure = DiskFileStore.failure(
-                    "cannot extend " + path + " to " + newLength + " bytes",
-                    e instanceof UncheckedIOException unchecked ? unchecked.getCause() : (IOException) e);
+            String what = "cannot extend " + path + " to " + newLength + " bytes";
+            IOException cause = e instanceof UncheckedIOException unchecked ? unchecked.getCause() : (IOException) e;
+            // Some file systems find that they are full only when they write the zeros back. No data is among those.
+            StorageException failure = isSyncing
+                    ? failures.ofOverwrite(what, SYNC_INTERVAL_BYTES, cause)
+                    : failures.ofAllocation(what, writeLength, cause);
             cutBack(oldLength, failure);
             throw failure;
         }
@@ -176,7 +183,7 @@ final class DiskStoredFile implements StoredFile {
                 length = newLength;
             }
         } catch (IOException e) {
-            throw DiskFileStore.failure("cannot truncate " + path, e);
+            throw DiskFailures.io("cannot truncate " + path, e);
         }
     }
 
@@ -202,7 +209,7 @@ final class DiskStoredFile implements StoredFile {
             MappedByteBuffer mapped = channel.map(FileChannel.MapMode.READ_WRITE, position, mappedLength);
             return region(mapped, position, mappedLength);
         } catch (IOException e) {
-            throw DiskFileStore.failure("cannot map " + path, e);
+            throw DiskFailures.io("cannot map " + path, e);
         }
     }
 
@@ -219,7 +226,7 @@ final class DiskStoredFile implements StoredFile {
             shorten(end);
             return region(mapped, position, mappedLength);
         } catch (IOException e) {
-            throw DiskFileStore.failure("cannot map " + path, e);
+            throw DiskFailures.io("cannot map " + path, e);
         }
     }
 
@@ -314,7 +321,7 @@ final class DiskStoredFile implements StoredFile {
         try {
             channel.force(false);
         } catch (IOException e) {
-            throw DiskFileStore.failure("cannot fsync " + path, e).ofSync();
+            throw DiskFailures.io("cannot fsync " + path, e);
         }
     }
 
@@ -335,7 +342,7 @@ final class DiskStoredFile implements StoredFile {
             }
             return done;
         } catch (IOException e) {
-            throw DiskFileStore.failure("cannot read " + path, e);
+            throw DiskFailures.io("cannot read " + path, e);
         }
     }
 
@@ -378,7 +385,7 @@ final class DiskStoredFile implements StoredFile {
 
     private void onUnreadable(long position, int count, IOException cause) {
         if (cause instanceof ClosedChannelException) {
-            throw DiskFileStore.failure("cannot read " + path, cause);
+            throw DiskFailures.io("cannot read " + path, cause);
         }
         LOG.log(
                 System.Logger.Level.ERROR,
@@ -406,12 +413,13 @@ final class DiskStoredFile implements StoredFile {
                 lengthenTo(position + count);
             }
         } catch (IOException e) {
-            throw DiskFileStore.failure("cannot write " + path, e);
+            throw writeFailure(position, count, e);
         }
     }
 
     @Override
     public void write(long position, ByteBuffer source) {
+        int count = source.remaining();
         try {
             long end = position;
             while (source.hasRemaining()) {
@@ -421,8 +429,15 @@ final class DiskStoredFile implements StoredFile {
                 lengthenTo(end);
             }
         } catch (IOException e) {
-            throw DiskFileStore.failure("cannot write " + path, e);
+            throw writeFailure(position, count, e);
         }
+    }
+
+    private StorageException writeFailure(long position, int count, IOException cause) {
+        String what = "cannot write " + path;
+        return position + count > length
+                ? failures.ofAllocation(what, count, cause)
+                : failures.ofOverwrite(what, count, cause);
     }
 
     @Override

@@ -204,13 +204,4 @@ class DiskFileStoreTest extends FileStoreContract {
             assertTrue(Long.parseLong(blocks.trim()) * 512 >= 2 << 20, blocks);
         }
     }
-
-    @Test
-    void shouldReportAFullDisk() {
-        StorageException full = DiskFileStore.failure("cannot extend a", new IOException("No space left on device"));
-        assertEquals(StorageException.Kind.NO_SPACE, full.kind());
-        assertEquals("cannot extend a: No space left on device", full.getMessage());
-        StorageException broken = DiskFileStore.failure("cannot sync a", new IOException("Input/output error"));
-        assertEquals(StorageException.Kind.IO, broken.kind());
-    }
 }
