@@ -12,6 +12,7 @@ import io.stele.client.ClientTls;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthenticateRequest;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.tls.Pem;
 import java.net.InetAddress;
 import java.net.URI;
@@ -72,7 +73,7 @@ public record Access(
                             .build())
                     .getToken());
         } catch (StatusRuntimeException e) {
-            if (ApiError.AUTH_NOT_ENABLED.text().equals(e.getStatus().getDescription())) {
+            if (ErrorTexts.etcdError(e.getStatus().getDescription()) == ApiError.AUTH_NOT_ENABLED) {
                 return Optional.empty();
             }
             throw new BenchException("cannot log in as " + user + " at " + endpoint + ": " + Reason.of(e), e);

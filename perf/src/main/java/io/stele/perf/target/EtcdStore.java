@@ -8,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
+import io.stele.client.SteleException;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthRoleListRequest;
 import io.stele.gateway.etcdserverpb.AuthUserListRequest;
@@ -31,9 +32,9 @@ import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.GrpcAnswer;
 import io.stele.perf.load.Phase;
-import io.stele.perf.load.Reason;
 import io.stele.perf.load.Store;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,11 +129,21 @@ final class EtcdStore implements Store, AutoCloseable {
                 LeaseRevokeRequest.newBuilder().setID(lease).build()));
     }
 
-    /** Both protocols have the same text for a missing lease. */
+    /** Takes a failure of either protocol. */
     static <T> CompletableFuture<T> unlessMissing(CompletableFuture<T> revocation) {
-        return revocation.exceptionallyCompose(failure -> Reason.of(failure).contains(ApiError.LEASE_NOT_FOUND.text())
+        return revocation.exceptionallyCompose(failure -> isNotFound(failure)
                 ? CompletableFuture.completedFuture(null)
                 : revocation);
+    }
+
+    private static boolean isNotFound(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SteleException refused) {
+                return refused.status() == SteleException.Status.NOT_FOUND;
+            }
+        }
+        Status status = Status.fromThrowable(failure);
+        return ErrorTexts.etcdError(status.getDescription()) == ApiError.LEASE_NOT_FOUND;
     }
 
     @Override

@@ -15,6 +15,8 @@ import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.ScrapedMetrics;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
+import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +60,7 @@ final class EtcdTarget implements Target {
             return store.status().getVersion();
         } catch (BenchException e) {
             if (Status.fromThrowable(e).getCode() != Status.Code.PERMISSION_DENIED
-                    && !e.getMessage().contains("permission denied")) {
+                    && ErrorTexts.etcdError(Status.fromThrowable(e).getDescription()) != ApiError.PERMISSION_DENIED) {
                 throw new BenchException(
                         "cannot use the server at " + String.join(",", endpoints) + ": " + e.getMessage(), e);
             }

@@ -7,13 +7,12 @@ import io.stele.client.AuthResult;
 import io.stele.ctl.command.Invocation;
 import io.stele.ctl.format.OutputFormat;
 import io.stele.ctl.text.CliException;
+import io.stele.transport.ApiError;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The commands auth enable, disable and status. */
 public final class AuthCommands {
-    private static final String NO_ROOT_ROLE = "etcdserver: root user does not have root role";
-    private static final String ROLE_EXISTS = "etcdserver: role name already exists";
     private static final String ROOT = "root";
 
     private AuthCommands() {}
@@ -25,7 +24,7 @@ public final class AuthCommands {
         try {
             await(auth.enable());
         } catch (CliException e) {
-            if (!e.getMessage().equals(NO_ROOT_ROLE)) {
+            if (!e.is(ApiError.ROOT_ROLE_MISSING)) {
                 throw e;
             }
             makeRoot(auth);
@@ -39,7 +38,7 @@ public final class AuthCommands {
         try {
             await(auth.addRole(ROOT));
         } catch (CliException e) {
-            if (!e.getMessage().equals(ROLE_EXISTS)) {
+            if (!e.is(ApiError.ROLE_EXISTS)) {
                 throw e;
             }
         }

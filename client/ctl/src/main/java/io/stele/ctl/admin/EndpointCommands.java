@@ -10,6 +10,7 @@ import io.stele.ctl.command.Invocation;
 import io.stele.ctl.format.ListFormat;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.GoNumber;
+import io.stele.transport.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,10 +47,10 @@ public final class EndpointCommands {
         try {
             await(connection.client().kv().get("health"));
         } catch (CliException e) {
-            error = e.getMessage();
+            error = e.is(ApiError.PERMISSION_DENIED) ? "" : e.getMessage();
         }
         String took = GoNumber.formatDuration(System.nanoTime() - startNs);
-        if (error.isEmpty() || error.endsWith("permission denied")) {
+        if (error.isEmpty()) {
             error = alarms(connection);
         }
         return new ListFormat.Health(endpoint, error.isEmpty(), took, error);

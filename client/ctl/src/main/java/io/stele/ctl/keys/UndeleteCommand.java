@@ -179,8 +179,7 @@ public final class UndeleteCommand {
     }
 
     private static boolean exceedsLimit(CliException failure) {
-        return failure.getMessage().contains(ApiError.REQUEST_TOO_LARGE.text())
-                || failure.getMessage().contains(ApiError.TOO_MANY_OPERATIONS.text());
+        return failure.is(ApiError.REQUEST_TOO_LARGE) || failure.is(ApiError.TOO_MANY_OPERATIONS);
     }
 
     /**

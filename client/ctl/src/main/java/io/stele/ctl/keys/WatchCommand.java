@@ -79,7 +79,7 @@ public final class WatchCommand {
 
     private int watchOnce() {
         OutputFormat format = invocation.format();
-        start(invocation, format);
+        start(invocation, target(invocation), format);
         CliException end = ended.join();
         if (end.getMessage().isEmpty()) {
             return end.exitCode(); // the error was already printed
@@ -113,12 +113,10 @@ public final class WatchCommand {
         Command command = new Command("watch", "").flags(flags());
         Invocation one =
                 new Invocation(invocation.runner(), CommandLine.parse(command, words.subList(1, words.size())));
+        Target target = target(one); // as in etcdctl, a wrong number of arguments ends the command
         try {
-            start(one, format);
+            start(one, target, format);
         } catch (CliException e) {
-            if (e.getMessage().startsWith(BAD_COUNT)) {
-                throw e;
-            }
             complain("Invalid command " + line + " (" + e.getMessage() + ")");
         }
     }
@@ -129,8 +127,11 @@ public final class WatchCommand {
         }
     }
 
-    /** Splits the arguments as etcdctl does, and starts the watch. */
-    private void start(Invocation one, OutputFormat format) {
+    /** The keys to watch, and the program to run for each event. */
+    private record Target(List<String> keys, List<String> program) {}
+
+    /** Splits the arguments as etcdctl does. */
+    private Target target(Invocation one) {
         List<String> all = one.arguments();
         int separator = one.line().separator();
         boolean hasProgram = separator != CommandLine.NO_SEPARATOR;
@@ -148,8 +149,13 @@ public final class WatchCommand {
         if (keys.isEmpty()) {
             throw Invocation.badArguments(BAD_COUNT);
         }
+        return new Target(keys, program);
+    }
+
+    private void start(Invocation one, Target target, OutputFormat format) {
+        List<String> keys = target.keys();
         WatchOptions options = options(one, keys);
-        Printer printer = new Printer(format, program, one.line().given("selector") != null, one.flag("prev-kv"));
+        Printer printer = new Printer(format, target.program(), one.line().given("selector") != null, one.flag("prev-kv"));
         printer.client.watch().watch(Octets.toBytes(keys.get(0)), options, printer);
     }
 

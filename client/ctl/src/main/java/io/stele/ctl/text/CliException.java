@@ -1,5 +1,8 @@
 package io.stele.ctl.text;
 
+import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
+
 /** Ends a command with one line on standard error and an exit code; the codes are etcdctl's. */
 public final class CliException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -30,6 +33,11 @@ public final class CliException extends RuntimeException {
     /** Whether a retry may succeed: the server was unreachable, timed out, or had evicted the session. */
     public boolean isTransient() {
         return isTransient;
+    }
+
+    /** Whether the server has answered with this one of etcd's errors. */
+    public boolean is(ApiError error) {
+        return ErrorTexts.etcdError(getMessage()) == error;
     }
 
     public int exitCode() {

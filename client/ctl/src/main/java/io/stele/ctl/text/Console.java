@@ -9,6 +9,8 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
 
 /**
  * Standard input, output and error as byte streams. All printed text is an octet string: see {@link Octets}.
@@ -199,8 +201,22 @@ public final class Console {
 
     private static CliException failure(IOException e) {
         String reason = String.valueOf(e.getMessage());
-        return reason.contains("Broken pipe")
+        return reason.contains(brokenPipeText())
                 ? new CliException(CliException.BROKEN_PIPE, "")
                 : new CliException(CliException.IO, Octets.utf8(reason));
+    }
+
+    /** Java reports EPIPE only by the system's text, which may be translated. This provokes the error to learn it. */
+    private static String brokenPipeText() {
+        try {
+            Pipe pipe = Pipe.open();
+            try (Pipe.SinkChannel sink = pipe.sink()) {
+                pipe.source().close();
+                sink.write(ByteBuffer.allocate(1));
+            }
+            return "Broken pipe";
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
+        }
     }
 }

@@ -16,6 +16,7 @@ import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.gateway.mvccpb.Event;
 import io.stele.gateway.mvccpb.KeyValue;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.WatchCanceledReplyEncoder;
 import io.stele.transport.codec.WatchCreatedReplyEncoder;
@@ -28,7 +29,6 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /** One gRPC stream of watches. It takes a response only after the listeners have had the one before. */
 final class WatchStream extends ClientCall.Listener<WatchResponse> {
@@ -37,7 +37,6 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     private static final long PUSHED = 0;
 
     /** What Go puts before the text of a gRPC error. */
-    private static final Pattern STATUS_PREFIX = Pattern.compile("^rpc error: code = \\w+ desc = ");
 
     private static final class Watcher {
         private final long watchId;
@@ -376,8 +375,8 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     }
 
     private static String reason(WatchResponse response) {
-        String text = STATUS_PREFIX.matcher(response.getCancelReason()).replaceFirst("");
-        return Failure.isTooLarge(text) ? ApiError.REQUEST_TOO_LARGE.text() : text;
+        String text = ErrorTexts.etcdCancelText(response.getCancelReason());
+        return ErrorTexts.etcdSynonym(text) == ApiError.REQUEST_TOO_LARGE ? ApiError.REQUEST_TOO_LARGE.text() : text;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.stele.gateway.call.Callers;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.MethodTable;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.TraceParent;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ChannelCaller;
@@ -64,7 +65,7 @@ final class JsonCall {
 
     /** The JSON form of a failure. A client that relied on its certificate is told why that did not work. */
     String failure(Status status) {
-        boolean reliedOnCertificate = ApiError.USER_NAME_EMPTY.text().equals(status.getDescription())
+        boolean reliedOnCertificate = ErrorTexts.etcdError(status.getDescription()) == ApiError.USER_NAME_EMPTY
                 && caller.token().isEmpty()
                 && !ChannelCaller.of(channel).certificateName().isEmpty();
         return Json.failure(reliedOnCertificate ? COMMON_NAME_IGNORED : status);

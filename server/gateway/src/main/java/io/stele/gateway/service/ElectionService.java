@@ -22,6 +22,7 @@ import io.stele.gateway.v3electionpb.ProclaimResponse;
 import io.stele.gateway.v3electionpb.ResignRequest;
 import io.stele.gateway.v3electionpb.ResignResponse;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -154,7 +155,7 @@ public final class ElectionService {
     private void leader(LeaderRequest request, ResponseSink<LeaderResponse> sink) {
         // etcd passes this timeout on without its code.
         Consumer<Status> fail = status -> sink.fail(
-                ApiError.TIMEOUT.text().equals(status.getDescription())
+                ErrorTexts.etcdError(status.getDescription()) == ApiError.TIMEOUT
                         ? Status.UNKNOWN.withDescription(status.getDescription())
                         : status);
         new Recipe(calls.get(), sink.caller(), fail).range(first(request.getName()), found -> {

@@ -15,6 +15,7 @@ import io.stele.gateway.node.Statuses;
 import io.stele.gateway.wire.WatchWriter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.Limit;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
@@ -252,7 +253,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
                         + " MiB; list the keys again and restart the watch"
                 : canceled.reason();
         // etcd's clients give up a cancelled watch, but retry on another member if the stream is UNAVAILABLE.
-        if (reason.equals(ApiError.UNHEALTHY.text()) || (requireLeader && reason.equals(ApiError.NO_LEADER.text()))) {
+        if (ErrorTexts.etcdError(reason) == ApiError.UNHEALTHY || (requireLeader && ErrorTexts.etcdError(reason) == ApiError.NO_LEADER)) {
             fail(Status.UNAVAILABLE.withDescription(reason));
             return;
         }

@@ -7,6 +7,7 @@ import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.discovery.DiscoveryStore;
 import io.stele.transport.discovery.DiscoveryStoreException;
 import io.stele.transport.discovery.DiscoveryStoreProvider;
@@ -29,7 +30,7 @@ public final class EtcdDiscoveryProvider implements DiscoveryStoreProvider {
         try {
             connection.authenticate(timeoutNs);
         } catch (StatusRuntimeException e) {
-            if (!ApiError.AUTH_NOT_ENABLED.text().equals(e.getStatus().getDescription())) {
+            if (ErrorTexts.etcdError(e.getStatus().getDescription()) != ApiError.AUTH_NOT_ENABLED) {
                 connection.close();
                 throw failure(e);
             }
@@ -44,8 +45,8 @@ public final class EtcdDiscoveryProvider implements DiscoveryStoreProvider {
             cause = cause.getCause();
         }
         boolean isRefusal = status.getCode() == Status.Code.PERMISSION_DENIED
-                || ApiError.AUTH_FAILED.text().equals(status.getDescription())
-                || ApiError.USER_NAME_EMPTY.text().equals(status.getDescription());
+                || ErrorTexts.etcdError(status.getDescription()) == ApiError.AUTH_FAILED
+                || ErrorTexts.etcdError(status.getDescription()) == ApiError.USER_NAME_EMPTY;
         String reason = status.getCode() == Status.Code.DEADLINE_EXCEEDED ? "timed out" : "" + cause.getMessage();
         return new DiscoveryStoreException(reason.lines().findFirst().orElse(""), isRefusal, e);
     }

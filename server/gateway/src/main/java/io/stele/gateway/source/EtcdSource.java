@@ -17,6 +17,7 @@ import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.mvccpb.KeyValue;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceException;
 import io.stele.transport.source.SourceKey;
@@ -92,7 +93,7 @@ final class EtcdSource implements KeySource {
     /** Turns a gRPC failure into a message for the operator. */
     private KeySourceException explain(Status failure) {
         String text = failure.getDescription() == null ? failure.getCode().toString() : failure.getDescription();
-        if (text.contains("required revision has been compacted")) {
+        if (ErrorTexts.etcdError(text) == ApiError.COMPACTED) {
             return new KeySourceException("revision " + revision + " was compacted at " + endpoint
                     + " before it was copied: try again, with automatic compaction paused or less often");
         }
@@ -100,7 +101,7 @@ final class EtcdSource implements KeySource {
             return new KeySourceException(
                     "TLS handshake with " + endpoint + " failed: " + TlsFailures.describe(failure.getCause()));
         }
-        if (text.equals(ApiError.USER_NAME_EMPTY.text())) {
+        if (ErrorTexts.etcdError(text) == ApiError.USER_NAME_EMPTY) {
             return new KeySourceException(endpoint + " has authentication enabled: give --user, or --cert and --key");
         }
         return switch (failure.getCode()) {

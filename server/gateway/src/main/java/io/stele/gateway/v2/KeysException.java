@@ -3,6 +3,7 @@ package io.stele.gateway.v2;
 import io.grpc.Status;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 
 /** A v2 error response. */
 final class KeysException extends Exception {
@@ -26,7 +27,7 @@ final class KeysException extends Exception {
         if (Statuses.isAuthFailure(status)) {
             return new KeysException(KeysError.UNAUTHORIZED, "Insufficient credentials", 0);
         }
-        boolean isElection = text.equals(ApiError.NO_LEADER.text()) || text.equals(ApiError.LEADER_CHANGED.text());
+        boolean isElection = ErrorTexts.etcdError(text) == ApiError.NO_LEADER || ErrorTexts.etcdError(text) == ApiError.LEADER_CHANGED;
         return new KeysException(isElection ? KeysError.LEADER_ELECTION : KeysError.RAFT_INTERNAL, text, 0);
     }
 }

@@ -86,7 +86,7 @@ public final class JoinClient {
         try {
             return !new JoinClient(token, host, true).mayReplace();
         } catch (JoinRefusedException e) {
-            if (needsToken && e.getMessage().startsWith(TokenStore.REFUSAL)) {
+            if (needsToken && e.isAboutToken()) {
                 throw e;
             }
             return true; // the member has this host's name and address

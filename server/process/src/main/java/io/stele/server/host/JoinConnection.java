@@ -1,6 +1,7 @@
 package io.stele.server.host;
 
 import io.stele.server.config.ListenUrl;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.Certificates;
@@ -25,7 +26,7 @@ import javax.net.ssl.X509TrustManager;
 
 /**
  * A TLS 1.3 connection to or from a join port. Each message is {@link Fields} of less than 64 KiB, after its length. A
- * reply with the field {@code refused} ends the connection.
+ * reply with the field {@code refused} ends the connection. From 0.8.0 on it also has {@code about-token}.
  */
 final class JoinConnection implements Closeable {
     static final int CONNECT_TIMEOUT_MS = 5_000;
@@ -84,7 +85,7 @@ final class JoinConnection implements Closeable {
             if (e.getCause() instanceof CertificateException) {
                 throw new JoinRefusedException("the join token is for another cluster: the server at " + url
                         + " is no member under the CA that the token pins; get a new token with 'stele token'"
-                        + " on a member");
+                        + " on a member", true);
             }
             throw new IOException(
                     "cannot reach TCP port " + url.port() + " of " + url.host() + " (" + e.getMessage()
@@ -104,7 +105,10 @@ final class JoinConnection implements Closeable {
             throw new IOException("the member closed the connection; read its log, and run the command again");
         }
         if (!reply.text("refused").isEmpty()) {
-            throw new JoinRefusedException(reply.text("refused"));
+            String refusal = reply.text("refused");
+            boolean hasCode = !reply.text("about-token").isEmpty();
+            throw new JoinRefusedException(
+                    refusal, hasCode ? reply.flag("about-token") : ErrorTexts.isOldJoinTokenRefusal(refusal));
         }
         return reply;
     }

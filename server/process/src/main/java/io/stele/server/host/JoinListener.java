@@ -62,7 +62,8 @@ final class JoinListener implements Closeable {
                 } catch (IOException | ConfigException | TlsException e) {
                     String reason = Objects.requireNonNullElse(e.getMessage(), e.toString());
                     logRefusal(socket, reason);
-                    connection.send(new Fields().with("refused", reason));
+                    boolean isAboutToken = e instanceof JoinRefusedException refused && refused.isAboutToken();
+                    connection.send(new Fields().with("refused", reason).with("about-token", isAboutToken));
                     return;
                 }
             }

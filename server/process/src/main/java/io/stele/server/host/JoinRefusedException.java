@@ -6,7 +6,19 @@ import java.io.IOException;
 final class JoinRefusedException extends IOException {
     private static final long serialVersionUID = 1;
 
+    private final boolean isAboutToken;
+
     JoinRefusedException(String message) {
+        this(message, false);
+    }
+
+    JoinRefusedException(String message, boolean isAboutToken) {
         super(message);
+        this.isAboutToken = isAboutToken;
+    }
+
+    /** Whether the join token is unknown, used, expired or for another cluster. */
+    boolean isAboutToken() {
+        return isAboutToken;
     }
 }

@@ -4,6 +4,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.join.MemberConnection;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.peer.PeerAddress;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /** Requests to this host's own member, as the user root. Transient failures are retried. */
 public final class LocalAdmin implements JoinAdmission.Members {
@@ -172,8 +172,14 @@ public final class LocalAdmin implements JoinAdmission.Members {
     private static boolean mayPass(IOException failure) {
         return !(failure instanceof MemberConnection.RefusedException refused)
                 || refused.code() == ErrorCode.UNAVAILABLE
-                || Stream.of(ApiError.FEATURE_LEVEL_TOO_LOW, ApiError.TOO_MANY_LEARNERS, ApiError.NOT_FOR_LEARNER)
-                        .anyMatch(error -> is(failure, error));
+                || awaitsFeatureLevel(refused)
+                || is(failure, ApiError.TOO_MANY_LEARNERS)
+                || is(failure, ApiError.NOT_FOR_LEARNER);
+    }
+
+    /** On a host, the feature level is the only precondition of these requests that etcd does not have. */
+    private static boolean awaitsFeatureLevel(MemberConnection.RefusedException refused) {
+        return refused.code() == ErrorCode.FAILED_PRECONDITION && ErrorTexts.etcdError(refused.getMessage()) == null;
     }
 
     private static String remedy(IOException failure) {
@@ -188,6 +194,6 @@ public final class LocalAdmin implements JoinAdmission.Members {
     }
 
     private static boolean is(IOException failure, ApiError error) {
-        return String.valueOf(failure.getMessage()).startsWith(error.text());
+        return ErrorTexts.etcdError(failure.getMessage()) == error;
     }
 }

@@ -16,8 +16,6 @@ import java.util.stream.Stream;
  * where clients would see them and a restore would bring used ones back.
  */
 public final class TokenStore {
-    /** In all releases, the refusal of a token begins like this. */
-    static final String REFUSAL = "the join token ";
 
     /** For so long, a refusal can say that a token has expired. */
     private static final Duration KEPT_AFTER_EXPIRY = Duration.ofDays(30);
@@ -135,6 +133,6 @@ public final class TokenStore {
     }
 
     private static JoinRefusedException refusal(String reason) {
-        return new JoinRefusedException(REFUSAL + reason + "; get a new one with 'stele token' on any member");
+        return new JoinRefusedException("the join token " + reason + "; get a new one with 'stele token' on any member", true);
     }
 }

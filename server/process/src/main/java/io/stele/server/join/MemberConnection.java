@@ -12,6 +12,7 @@ import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.Survivor;
 import io.stele.storage.wal.ClusterOrigin;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.AuthChange;
@@ -210,7 +211,7 @@ public final class MemberConnection implements AutoCloseable {
         try {
             reply = call(request.limit(), AuthenticateReplyDecoder.TEMPLATE_ID);
         } catch (RefusedException e) {
-            if (e.getMessage().equals(ApiError.AUTH_NOT_ENABLED.text())) {
+            if (ErrorTexts.etcdError(e.getMessage()) == ApiError.AUTH_NOT_ENABLED) {
                 return;
             }
             throw e;

@@ -9,6 +9,7 @@ import io.stele.server.lifecycle.rules.ResizeRule.Action;
 import io.stele.server.lifecycle.rules.ResizeRule.Step;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.PrintableText;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.peer.PeerDialer;
@@ -121,7 +122,7 @@ public final class ResizeJob {
     /** The user that is not found is the common name of a certificate. */
     private static boolean isAboutCredentials(MemberConnection.RefusedException refusal) {
         return CREDENTIAL_ERRORS.contains(refusal.code())
-                || ApiError.USER_NOT_FOUND.text().equals(refusal.getMessage());
+                || ErrorTexts.etcdError(refusal.getMessage()) == ApiError.USER_NOT_FOUND;
     }
 
     /**

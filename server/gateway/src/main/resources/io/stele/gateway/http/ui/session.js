@@ -6,11 +6,11 @@ const TIMEOUT_MS = 15_000;
 const NEEDS_LOGIN =
   /user name is empty|invalid auth token|revision of auth store is old|CommonName of client|authentication failed/;
 
-/** A request that the member has refused. */
+/** A request that the member has refused. The patterns match etcd's error texts, which are fixed. */
 export class ApiError extends Error {
   get needsLogin() { return NEEDS_LOGIN.test(this.message); }
   get isDenied() { return /permission denied|user name not found/.test(this.message); }
-  get isCompacted() { return this.message.includes('has been compacted'); }
+  get isCompacted() { return this.compactRevision > 0n || this.message.includes('required revision has been compacted'); }
 }
 
 let password = null;
