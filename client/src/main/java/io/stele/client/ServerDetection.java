@@ -28,15 +28,6 @@ import org.agrona.DirectBuffer;
  * such a client would do without deduplication and selectors for as long as its connection lasts.
  */
 final class ServerDetection implements ServerHandler {
-    /** How a handshake ends at a server that accepts connections but does not know Stele's protocol. */
-    private static final List<String> REJECTIONS = List.of(
-            "closed the connection",
-            "protocol error: not a Stele server",
-            "Connection reset",
-            "error(-104)", // the same from epoll, in any locale
-            "Broken pipe",
-            "no_application_protocol");
-
     private final SocketConnector connector;
     private final Endpoint endpoint;
     private final Dialer.Security tls;
@@ -50,6 +41,9 @@ final class ServerDetection implements ServerHandler {
 
     private boolean isStele;
 
+    /** Whether the last server that was dialled accepts connections, but does not know Stele's protocol. */
+    private volatile boolean isRejected;
+
     ServerDetection(SocketConnector connector, Endpoint endpoint, Dialer.Security tls, ServerHandler handler) {
         this.connector = connector;
         this.endpoint = endpoint;
@@ -58,6 +52,7 @@ final class ServerDetection implements ServerHandler {
     }
 
     void dialStele() {
+        isRejected = false;
         connector.dialer.open(endpoint.host(), endpoint.port(), tls, this);
     }
 
@@ -84,15 +79,16 @@ final class ServerDetection implements ServerHandler {
             handler.onClosed(text);
         } else if (candidate != null) {
             candidate.loop.execute(() -> candidate.decide(text));
-        } else if (isRejection(text) && !connector.isClosing()) {
+        } else if (isRejected && !connector.isClosing()) {
             dialEtcd(text);
         } else {
             handler.onClosed(text);
         }
     }
 
-    private static boolean isRejection(String text) {
-        return REJECTIONS.stream().anyMatch(text::contains);
+    @Override
+    public void onProtocolRejected() {
+        isRejected = true;
     }
 
     private void dialEtcd(String rejection) {
@@ -198,7 +194,7 @@ final class ServerDetection implements ServerHandler {
         }
 
         void decide(String text) {
-            if (isRejection(text) && !isClosed) {
+            if (isRejected && !isClosed) {
                 accepted = new LinkConnection(loop, connector.context.scheduler, handler, true);
                 accepted.onOpen(link, server);
             } else {

@@ -131,9 +131,8 @@ final class EtcdStore implements Store, AutoCloseable {
 
     /** Takes a failure of either protocol. */
     static <T> CompletableFuture<T> unlessMissing(CompletableFuture<T> revocation) {
-        return revocation.exceptionallyCompose(failure -> isNotFound(failure)
-                ? CompletableFuture.completedFuture(null)
-                : revocation);
+        return revocation.exceptionallyCompose(
+                failure -> isNotFound(failure) ? CompletableFuture.completedFuture(null) : revocation);
     }
 
     private static boolean isNotFound(Throwable failure) {

@@ -83,7 +83,8 @@ public final class DiskFileStore implements FileStore {
         } catch (IOException e) {
             throw new StorageException(
                     Kind.FOREIGN,
-                    DiskFailures.io("cannot create the data directory " + directory, e).getMessage(),
+                    DiskFailures.io("cannot create the data directory " + directory, e)
+                            .getMessage(),
                     e);
         }
         return openExisting(directory);

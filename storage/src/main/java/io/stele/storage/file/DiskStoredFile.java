@@ -63,7 +63,13 @@ final class DiskStoredFile implements StoredFile {
     /** Changed under this object's monitor: one thread may extend the file while another writes to it. */
     private volatile long length;
 
-    DiskStoredFile(String name, Path path, FileChannel channel, FileChannel growth, PageCacheControl cache, DiskFailures failures)
+    DiskStoredFile(
+            String name,
+            Path path,
+            FileChannel channel,
+            FileChannel growth,
+            PageCacheControl cache,
+            DiskFailures failures)
             throws IOException {
         this.failures = failures;
         this.cache = cache;

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 
 /** The script {@code translated-full-disk} checks the same on real volumes. */
 final class DiskFailuresTest implements DiskFailures.Volume {
-    private static final IOException GERMAN = new IOException("Auf dem Laufwerk ist kein Speicherplatz mehr frei");
-    private static final IOException ENGLISH = new IOException("No space left on device");
     private static final int LENGTH = 4096;
 
+    private final IOException german = new IOException("Auf dem Laufwerk ist kein Speicherplatz mehr frei");
+    private final IOException english = new IOException("No space left on device");
     private final DiskFailures failures = new DiskFailures(this);
     private long freeBytes = 1L << 40;
     private boolean isReadOnly;
@@ -23,32 +23,32 @@ final class DiskFailuresTest implements DiskFailures.Volume {
     void shouldRecognizeAFullDiskInAnyLanguage() {
         freeBytes = 0;
         refusesOverwrites = true; // as a copy-on-write file system does
-        StorageException full = failures.ofAllocation("cannot extend a", LENGTH, GERMAN);
+        StorageException full = failures.ofAllocation("cannot extend a", LENGTH, german);
         assertEquals(Kind.NO_SPACE, full.kind());
-        assertEquals("cannot extend a: " + GERMAN.getMessage(), full.getMessage());
-        assertEquals(Kind.NO_SPACE, failures.ofOverwrite("a", LENGTH, GERMAN).kind());
+        assertEquals("cannot extend a: " + german.getMessage(), full.getMessage());
+        assertEquals(Kind.NO_SPACE, failures.ofOverwrite("a", LENGTH, german).kind());
     }
 
     /** A quota, a lack of inodes, or space that was freed after the failure. */
     @Test
     void shouldRecognizeARefusedAllocationOnAWorkingVolumeThatShowsFreeSpace() {
-        assertEquals(Kind.NO_SPACE, failures.ofAllocation("a", LENGTH, GERMAN).kind());
+        assertEquals(Kind.NO_SPACE, failures.ofAllocation("a", LENGTH, german).kind());
     }
 
     @Test
     void shouldNotExcuseABrokenOrReadOnlyVolume() {
-        assertEquals(Kind.IO, failures.ofOverwrite("a", LENGTH, ENGLISH).kind());
+        assertEquals(Kind.IO, failures.ofOverwrite("a", LENGTH, english).kind());
         refusesOverwrites = true;
-        assertEquals(Kind.IO, failures.ofAllocation("a", LENGTH, ENGLISH).kind());
+        assertEquals(Kind.IO, failures.ofAllocation("a", LENGTH, english).kind());
         freeBytes = 0;
         isReadOnly = true;
-        assertEquals(Kind.IO, failures.ofAllocation("a", LENGTH, ENGLISH).kind());
+        assertEquals(Kind.IO, failures.ofAllocation("a", LENGTH, english).kind());
     }
 
     @Test
     void shouldNotExcuseAnotherFailureOnAFullDisk() {
         freeBytes = 0;
-        assertEquals(Kind.IO, DiskFailures.io("cannot fsync a", ENGLISH).kind());
+        assertEquals(Kind.IO, DiskFailures.io("cannot fsync a", english).kind());
         for (IOException other : new IOException[] {new AccessDeniedException("a"), new ClosedByInterruptException()}) {
             assertEquals(Kind.IO, failures.ofAllocation("a", LENGTH, other).kind());
         }

@@ -105,8 +105,8 @@ class DiskFileStoreTest extends FileStoreContract {
         Path memory = Path.of("/proc/self/mem");
         assumeTrue(Files.isReadable(memory));
         try (FileChannel channel = FileChannel.open(memory)) {
-            assertFalse(
-                    new DiskStoredFile("worn", memory, channel, channel, PageCacheControl.NONE).isReadable(0, 4096));
+            assertFalse(new DiskStoredFile("worn", memory, channel, channel, PageCacheControl.NONE, null)
+                    .isReadable(0, 4096));
         }
         try (FileStore files = DiskFileStore.open(parent.resolve("sound"));
                 StoredFile file = files.create("a", 200_000)) {

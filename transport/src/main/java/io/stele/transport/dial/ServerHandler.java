@@ -41,6 +41,12 @@ public interface ServerHandler {
     /** The connection has closed or could not be opened. This is the last call. The text is a one-line reason. */
     void onClosed(String text);
 
+    /**
+     * The server has accepted the connection, but has dropped it at the handshake or answered in another protocol.
+     * {@link #onClosed} follows.
+     */
+    default void onProtocolRejected() {}
+
     /** TLS failed for a reason that a retry will not cure, such as a wrong CA. {@link #onClosed} follows. */
     default void onTlsFailure(String text) {}
 }

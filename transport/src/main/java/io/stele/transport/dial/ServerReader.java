@@ -20,7 +20,9 @@ import io.stele.transport.codec.ServerHelloDecoder;
 import io.stele.transport.socket.FrameDescriptor;
 import io.stele.transport.socket.NetworkThreads;
 import io.stele.transport.tls.TlsFailures;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 
 /** Reads a server's frames: the hello, then replies. It validates them as strictly as a server validates requests. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
@@ -39,6 +41,10 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
     private int limit;
     private boolean isOpen;
     private boolean isTlsFailure;
+
+    /** Whether an end before the hello suggests another kind of server, as it does if that just closes the socket. */
+    private boolean isRejected = true;
+
     private String ending = "the server closed the connection";
 
     ServerReader(ChannelConnection connection, DialerContext context, ServerHandler handler) {
@@ -56,7 +62,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
                 .schedule(
                         () -> {
                             if (!isOpen) {
-                                fail(channelContext, "no handshake in time: not a Stele server?");
+                                fail(channelContext, "no handshake in time: not a Stele server?", false);
                             }
                         },
                         context.connectTimeoutNs,
@@ -70,6 +76,9 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         if (isTlsFailure) {
             handler.onTlsFailure(text);
         }
+        if (isRejected && !isOpen) {
+            handler.onProtocolRejected();
+        }
         connection.end(text);
     }
 
@@ -77,8 +86,22 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext channelContext, Throwable cause) {
         if (!isTlsFailure) {
             isTlsFailure = !isOpen && TlsFailures.isRejection(cause);
-            fail(channelContext, (isTlsFailure ? "TLS handshake failed: " : "") + TlsFailures.describe(cause));
+            fail(
+                    channelContext,
+                    (isTlsFailure ? "TLS handshake failed: " : "") + TlsFailures.describe(cause),
+                    isDrop(cause));
         }
+    }
+
+    /** Whether the server has reset or closed the socket, or has refused the protocol that TLS offered. */
+    private static boolean isDrop(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return root instanceof SSLException
+                ? String.valueOf(root.getMessage()).contains("no_application_protocol")
+                : root instanceof IOException && !TlsFailures.isRejection(failure);
     }
 
     @Override
@@ -108,7 +131,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
                 // each call handles one frame
             }
         } catch (MalformedMessageException e) {
-            fail(channelContext, "protocol error: " + e.getMessage());
+            fail(channelContext, "protocol error: " + e.getMessage(), false);
         } finally {
             handler.onRepliesRead();
         }
@@ -127,7 +150,8 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         }
         int length = FrameDescriptor.frameLength(received, position);
         if (length < FRAME_LENGTH_MIN || length > FRAME_LENGTH_CEILING) {
-            throw new MalformedMessageException(isOpen ? "frame length " + length : "not a Stele server");
+            fail(channelContext, "protocol error: " + (isOpen ? "frame length " + length : "not a Stele server"), true);
+            return false;
         }
         if (limit - position < LENGTH_LENGTH + length) {
             return false;
@@ -141,6 +165,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
             GoodbyeDecoder goodbye = new GoodbyeDecoder().wrapAndApplyHeader(view, 0, headerDecoder);
             String text = goodbye.text();
             GoodbyeReason reason = ErrorTexts.goodbyeReason(goodbye.reason(), text);
+            isRejected = false;
             isTlsFailure = !isOpen && reason == GoodbyeReason.TLS_REQUIRED;
             ending = isTlsFailure ? text : reason + ": " + text;
             if (isOpen && reason == GoodbyeReason.CLOSING && handler.onGoodbye(ending)) {
@@ -180,8 +205,9 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
                 hello.wireVersion());
     }
 
-    private void fail(ChannelHandlerContext channelContext, String text) {
+    private void fail(ChannelHandlerContext channelContext, String text, boolean isRejection) {
         ending = text;
+        isRejected = isRejection;
         channelContext.close();
     }
 }

@@ -155,7 +155,8 @@ public final class WatchCommand {
     private void start(Invocation one, Target target, OutputFormat format) {
         List<String> keys = target.keys();
         WatchOptions options = options(one, keys);
-        Printer printer = new Printer(format, target.program(), one.line().given("selector") != null, one.flag("prev-kv"));
+        Printer printer =
+                new Printer(format, target.program(), one.line().given("selector") != null, one.flag("prev-kv"));
         printer.client.watch().watch(Octets.toBytes(keys.get(0)), options, printer);
     }
 

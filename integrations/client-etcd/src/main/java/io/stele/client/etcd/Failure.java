@@ -69,7 +69,8 @@ record Failure(ErrorCode code, String text, boolean isNotApplied, boolean isBadG
         }
         Matcher page = BAD_GATEWAY.matcher(text);
         if (page.lookingAt()) {
-            return new Failure(ErrorCode.UNAVAILABLE, "the proxy got no response from etcd: " + page.group(), false, true);
+            return new Failure(
+                    ErrorCode.UNAVAILABLE, "the proxy got no response from etcd: " + page.group(), false, true);
         }
         if (status.getCause() != null) { // the status is not from the server
             return new Failure(ErrorCode.UNAVAILABLE, "connection lost: " + text + ": " + status.getCause(), false);

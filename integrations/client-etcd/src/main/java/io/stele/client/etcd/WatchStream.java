@@ -37,7 +37,6 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     private static final long PUSHED = 0;
 
     /** What Go puts before the text of a gRPC error. */
-
     private static final class Watcher {
         private final long watchId;
 

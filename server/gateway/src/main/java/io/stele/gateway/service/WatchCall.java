@@ -253,7 +253,8 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
                         + " MiB; list the keys again and restart the watch"
                 : canceled.reason();
         // etcd's clients give up a cancelled watch, but retry on another member if the stream is UNAVAILABLE.
-        if (ErrorTexts.etcdError(reason) == ApiError.UNHEALTHY || (requireLeader && ErrorTexts.etcdError(reason) == ApiError.NO_LEADER)) {
+        if (ErrorTexts.etcdError(reason) == ApiError.UNHEALTHY
+                || (requireLeader && ErrorTexts.etcdError(reason) == ApiError.NO_LEADER)) {
             fail(Status.UNAVAILABLE.withDescription(reason));
             return;
         }

@@ -27,7 +27,8 @@ final class KeysException extends Exception {
         if (Statuses.isAuthFailure(status)) {
             return new KeysException(KeysError.UNAUTHORIZED, "Insufficient credentials", 0);
         }
-        boolean isElection = ErrorTexts.etcdError(text) == ApiError.NO_LEADER || ErrorTexts.etcdError(text) == ApiError.LEADER_CHANGED;
+        boolean isElection = ErrorTexts.etcdError(text) == ApiError.NO_LEADER
+                || ErrorTexts.etcdError(text) == ApiError.LEADER_CHANGED;
         return new KeysException(isElection ? KeysError.LEADER_ELECTION : KeysError.RAFT_INTERNAL, text, 0);
     }
 }

@@ -83,9 +83,11 @@ final class JoinConnection implements Closeable {
         } catch (IOException | GeneralSecurityException e) {
             plain.close();
             if (e.getCause() instanceof CertificateException) {
-                throw new JoinRefusedException("the join token is for another cluster: the server at " + url
-                        + " is no member under the CA that the token pins; get a new token with 'stele token'"
-                        + " on a member", true);
+                throw new JoinRefusedException(
+                        "the join token is for another cluster: the server at " + url
+                                + " is no member under the CA that the token pins; get a new token with 'stele token'"
+                                + " on a member",
+                        true);
             }
             throw new IOException(
                     "cannot reach TCP port " + url.port() + " of " + url.host() + " (" + e.getMessage()

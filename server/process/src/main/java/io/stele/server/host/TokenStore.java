@@ -133,6 +133,7 @@ public final class TokenStore {
     }
 
     private static JoinRefusedException refusal(String reason) {
-        return new JoinRefusedException("the join token " + reason + "; get a new one with 'stele token' on any member", true);
+        return new JoinRefusedException(
+                "the join token " + reason + "; get a new one with 'stele token' on any member", true);
     }
 }
