@@ -17,7 +17,6 @@ public final class StorageException extends RuntimeException {
     }
 
     private final Kind kind;
-    private boolean isOfSync;
 
     public StorageException(Kind kind, String message) {
         super(message);
@@ -31,16 +30,5 @@ public final class StorageException extends RuntimeException {
 
     public Kind kind() {
         return kind;
-    }
-
-    /** Marks this failure as that of a sync. */
-    public StorageException ofSync() {
-        isOfSync = true;
-        return this;
-    }
-
-    /** After a failed sync, even on a full disk, the page cache may show data that the disk does not have. */
-    public boolean isOfSync() {
-        return isOfSync;
     }
 }

@@ -278,7 +278,7 @@ public final class Main implements Callable<Integer> {
     private static boolean isOutOfResources(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof StorageException storage && storage.kind() == StorageException.Kind.NO_SPACE) {
-                return !storage.isOfSync();
+                return true;
             }
             if (cause instanceof OutOfMemoryError
                     || (cause instanceof InternalError && Server.isSharedMemoryFull())

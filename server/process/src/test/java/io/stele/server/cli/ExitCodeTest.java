@@ -29,7 +29,7 @@ class ExitCodeTest {
         StorageException full = new StorageException(StorageException.Kind.NO_SPACE, "cannot extend");
         assertEquals(71, Main.exitCode(full));
         assertEquals(71, Main.exitCode(new IllegalStateException(full)));
-        assertEquals(70, Main.exitCode(new StorageException(StorageException.Kind.NO_SPACE, "cannot fsync").ofSync()));
+        assertEquals(70, Main.exitCode(new StorageException(StorageException.Kind.IO, "cannot fsync")));
     }
 
     @Test
