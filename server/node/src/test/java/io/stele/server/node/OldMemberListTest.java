@@ -39,6 +39,7 @@ final class OldMemberListTest {
     private SimCluster cluster;
 
     private Member m1;
+    private long m1Id;
     private long cutOffId;
 
     @ParameterizedTest
@@ -83,6 +84,25 @@ final class OldMemberListTest {
         SimDisk image = m1.host.image();
         add("m3");
         add("m4");
+        revertAndServeAlone(image);
+
+        cutOffId = 0;
+        assertThrows(RollbackDetectedException.class, () -> cluster.rounds(QUERIED_ROUNDS));
+        m1.killAndStart();
+
+        assertRepaired();
+    }
+
+    /** No peer remembers a number of the member, because all of them were added while it was down. */
+    @Test
+    void shouldDetectAnImageOfASoleVoterAfterAllItsPeersWereReplaced() {
+        begin(1, false);
+        SimDisk image = m1.host.image();
+        List<Member> former = List.of(add("m2"), add("m3"));
+        m1.kill();
+        add("m4");
+        add("m5");
+        former.forEach(this::remove);
         revertAndServeAlone(image);
 
         cutOffId = 0;
@@ -224,6 +244,7 @@ final class OldMemberListTest {
         }
         cluster.members.forEach(Member::restart);
         m1 = cluster.members.get(0);
+        m1Id = m1.id();
         assertEquals("ok", cluster.leader().putNow("k", "old"));
         cluster.rounds(200);
     }
@@ -256,7 +277,7 @@ final class OldMemberListTest {
 
     /** Restarts raise the term of the old image above the cluster's. */
     private void revert(SimDisk image) {
-        cutOffId = m1.id();
+        cutOffId = m1Id;
         m1.kill();
         m1.host.restore(image);
         m1.start();

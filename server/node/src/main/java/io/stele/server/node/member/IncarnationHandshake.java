@@ -245,7 +245,10 @@ public final class IncarnationHandshake {
                     witnesses.remove(memberId);
                 }
             }
-            case DISK_ROLLED_BACK -> onRollback(memberId, number, handshake.term(), nowNs);
+            case DISK_ROLLED_BACK -> {
+                logRollback(memberId, number);
+                onRollback(memberId, number, handshake.term(), nowNs);
+            }
             case PROCESS_ROLLED_BACK ->
                 throw new RollbackDetectedException("rollback of the running process detected (a restored VM?): member "
                         + peers.describe(memberId) + " has seen incarnation " + number
@@ -253,6 +256,13 @@ public final class IncarnationHandshake {
         }
         // A peer's own question may have left before it heard from this process, and then withholds the number.
         boolean isAnswer = handshake.asks() == 0;
+        if (isAnswer && number == 0 && wasAddedWithoutThisVoter(memberId)) {
+            LOG.error(
+                    "rollback detected: member {} was added to this cluster, although this data directory has this"
+                            + " member as its only voter. This member stays out of elections until it has caught up",
+                    peers.describe(memberId));
+            onRollback(memberId, metadata.incarnation(), handshake.term(), nowNs);
+        }
         if (isAnswer || peers.hasAcknowledged(memberId)) {
             peers.onAnswer();
         }
@@ -262,7 +272,21 @@ public final class IncarnationHandshake {
         witnesses.warnIfUnheard(memberId, isAnswer && own.current().own() == 0, handshake.knownBootId() != 0, nowNs);
     }
 
-    private void onRollback(long memberId, long knownIncarnation, long peerTerm, long nowNs) {
+    /**
+     * A peer that was added while this member was down remembers no number of it. But a sole voter has appended every
+     * addition itself, so one that its log lacks shows a rollback too.
+     */
+    private boolean wasAddedWithoutThisVoter(long memberId) {
+        return raft.membership().isSoleVoter(raft.memberId())
+                && !raft.membership().contains(memberId)
+                && !raft.isMembershipChangePending()
+                && !metadata.hasVoteFloor()
+                && !state.isFenced()
+                && peers.isUnknown(memberId)
+                && origins.sharesOrigin(memberId);
+    }
+
+    private void logRollback(long memberId, long knownIncarnation) {
         LOG.error(
                 "rollback detected: member {} has seen incarnation {} of this member, and the data"
                         + " directory has {}. It was restored or emptied, its disk is not mounted, or a second"
@@ -271,10 +295,13 @@ public final class IncarnationHandshake {
                 peers.describe(memberId),
                 knownIncarnation,
                 metadata.incarnation());
+    }
+
+    private void onRollback(long memberId, long usedIncarnation, long peerTerm, long nowNs) {
         witnesses.clear();
         log.abstainThrough(Incarnation.abstentionTerm(raft.term(), peerTerm));
         origins.onRecognizedBy(memberId);
-        own.onRollback(knownIncarnation);
+        own.onRollback(usedIncarnation);
         nextRepeatNs = nowNs;
     }
 }
