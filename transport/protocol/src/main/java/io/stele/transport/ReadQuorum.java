@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
 /**
- * Decides from the members' answers to probes whether a read is linearizable. docs/design/replication.md has the
- * argument.
+ * Decides from the members' answers to probes whether a read at any member is linearizable. This is the rule of the
+ * Java client of 0.7.0, against which the members are still checked; later clients use {@link ReadConfirmation}.
  *
  * <p>The caller must send every probe after the read began, and must send the read, with the flag {@code committed},
  * behind one of the probes on the same connection. Reads at several members may share the answers. The answers may come

@@ -3,6 +3,7 @@ package io.stele.server.readmodel;
 import io.stele.consensus.RaftStatus;
 import io.stele.consensus.quorum.Quorum;
 import io.stele.membership.Membership;
+import io.stele.transport.ReadConfirmation;
 import io.stele.transport.ReadQuorum;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -36,8 +37,51 @@ final class Proofs {
         answers = views.stream().map(this::answer).toList();
     }
 
-    /** Tries every choice of answers, with repetitions, and each of them as the reading member's. */
+    /**
+     * The Java client reads behind the first of two probes. Any member may be at the other end of its connection and
+     * answer both, and any further answers may be to the second.
+     */
     static List<Proof> ofClients(Scenario scenario, Flaw flaw, List<View> views) {
+        Proofs all = new Proofs(scenario, flaw, views);
+        for (int first = 0; first < views.size(); first++) {
+            for (int second = 0; second < views.size(); second++) {
+                if (views.get(first).id() == views.get(second).id()) {
+                    all.confirm(new ArrayList<>(List.of(first, second)));
+                }
+            }
+        }
+        return all.proofs;
+    }
+
+    /** Adds further answers until the rule has a verdict. */
+    private void confirm(List<Integer> shown) {
+        ReadConfirmation confirmation = new ReadConfirmation();
+        for (int i = 0; i < shown.size(); i++) {
+            Answer answer = answers.get(shown.get(i));
+            long id = flaw == Flaw.MEMBER_COUNTS_TWICE ? Math.max(1, i) : answer.id;
+            if (i < 2) {
+                // The flaw lets a later answer stand for the one that the read has followed.
+                Answer taken = flaw == Flaw.LATER_ANSWER_SUFFICES ? answers.get(shown.get(1)) : answer;
+                confirmation.onLeader(i + 1L, id, taken.origin, taken.term, taken.confirms, taken.voters);
+            } else {
+                confirmation.onMember(2, id, answer.origin, answer.term, answer.confirms);
+            }
+        }
+        ReadConfirmation.Verdict verdict = confirmation.verdict(1);
+        if (verdict == ReadConfirmation.Verdict.STANDS) {
+            View reader = views.get(shown.get(0));
+            proofs.add(new Proof(reader.hasOtherData() ? 0 : reader.commit(), List.copyOf(shown)));
+        } else if (verdict == ReadConfirmation.Verdict.OPEN && shown.size() <= ANSWERS_MAX) {
+            for (int view = shown.size() == 2 ? 0 : shown.get(shown.size() - 1); view < views.size(); view++) {
+                shown.add(view);
+                confirm(shown);
+                shown.remove(shown.size() - 1);
+            }
+        }
+    }
+
+    /** The client of 0.7.0 may read at any member. Tries every choice of answers, and each as the reading member's. */
+    static List<Proof> ofRounds(Scenario scenario, Flaw flaw, List<View> views) {
         Proofs all = new Proofs(scenario, flaw, views);
         all.extend(0);
         return all.proofs;

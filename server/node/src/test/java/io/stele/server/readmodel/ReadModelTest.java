@@ -18,7 +18,8 @@ final class ReadModelTest {
     void shouldLetNoStaleReadStand(Scenario scenario) {
         Search search = new Search(scenario, null);
         List<View> views = search.views();
-        for (List<Proof> proofs : rules(scenario, null, views)) {
+        for (Flaw.Rule rule : Flaw.Rule.values()) {
+            List<Proof> proofs = proofs(rule, scenario, null, views);
             assertEquals(Optional.empty(), search.staleRead(proofs), "among " + search.stateCount() + " states");
             assertTrue(
                     proofs.stream().anyMatch(proof -> proof.readIndex() > 1),
@@ -30,11 +31,19 @@ final class ReadModelTest {
     @EnumSource
     void shouldFindAStaleReadForEachFlaw(Flaw flaw) {
         Search search = new Search(flaw.scenario, flaw);
-        assertTrue(rules(flaw.scenario, flaw, search.views()).stream()
-                .anyMatch(proofs -> search.staleRead(proofs).isPresent()));
+        for (Flaw.Rule rule : flaw.rules()) {
+            assertTrue(
+                    search.staleRead(proofs(rule, flaw.scenario, flaw, search.views()))
+                            .isPresent(),
+                    rule.name());
+        }
     }
 
-    private static List<List<Proof>> rules(Scenario scenario, Flaw flaw, List<View> views) {
-        return List.of(Proofs.ofClients(scenario, flaw, views), Proofs.ofFollowers(scenario, flaw, views));
+    private static List<Proof> proofs(Flaw.Rule rule, Scenario scenario, Flaw flaw, List<View> views) {
+        return switch (rule) {
+            case CLIENT -> Proofs.ofClients(scenario, flaw, views);
+            case ROUND -> Proofs.ofRounds(scenario, flaw, views);
+            case FOLLOWER -> Proofs.ofFollowers(scenario, flaw, views);
+        };
     }
 }
