@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.Request.Trait;
 import io.stele.transport.PasswordHash;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthQuestion;
@@ -44,7 +45,7 @@ public final class AuthClient {
 
     Call<String> login(String user, String password) {
         Call<String> call = Call.of(client, client.writer().authenticate(user, password), false, ReplyReader::token);
-        call.request.isLogin = true;
+        call.request.mark(Trait.LOGIN);
 
         return call;
     }

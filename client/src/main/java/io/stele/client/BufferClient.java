@@ -1,7 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.SteleException.Reason;
 import io.stele.transport.HeapBuffer;
-import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,10 +14,10 @@ import org.agrona.MutableDirectBuffer;
  * writes and reads as those of {@link KvClient}.
  *
  * <p>One thread at a time uses an instance: it claims and sends requests, and polls for their replies. Only {@link
- * #await} blocks. A thread that stops polling holds up no other, and no keep-alive.
+ * #await} blocks. A thread that stops polling holds up no other, and no keep-alive: see {@link
+ * ClientContext#memoryMax}.
  */
 public final class BufferClient {
-    static final String UNPOLLED = "the replies that wait to be polled take a quarter of the heap";
 
     /** Receives the end of each request, on the thread that polls. It may send further requests. */
     public interface Handler {
@@ -30,28 +30,39 @@ public final class BufferClient {
 
     private final SteleClient client;
     private final ClientContext context;
-    private final long endedBytesMax;
+    private final CapacityQueue queue;
+    private final CapacityQueue.Caller caller;
+    private final MemoryBudget.Account events;
+    private final CapacityQueue.Place ticket = new CapacityQueue.Place(null, this::onTurn);
     private final BufferRequest claim;
     private final BufferReply reply = new BufferReply();
-    private final Request.Receiver receiver = new Receiver();
+    private final ArrayDeque<Sent> unused = new ArrayDeque<>();
 
-    /** The requests that have ended. Its lock guards the writes of the next two fields. */
-    private final ArrayDeque<Request> ended = new ArrayDeque<>();
+    /** The requests that have ended. Its lock guards the writes of the next field. */
+    private final ArrayDeque<Sent> ended = new ArrayDeque<>();
 
     private volatile int endedCount;
-    private volatile long endedBytes;
 
     /** The watches that have something to poll. */
     private final AtomicInteger readyWatchCount = new AtomicInteger();
 
+    /** Whether a refused claim has left the ticket in the queue for capacity. */
+    private volatile boolean isQueued;
+
+    /** Whether the ticket's turn has come since the last claim or wait. */
+    private volatile boolean hasTurn;
+
     private volatile Thread waiter;
+    private Reason refusal;
     private int pendingCount;
     private boolean isPolling;
 
-    BufferClient(SteleClient client, ClientContext context, long endedBytesMax) {
-        this.endedBytesMax = endedBytesMax;
+    BufferClient(SteleClient client, ClientContext context) {
         this.client = client;
         this.context = context;
+        queue = client.dispatcher.queue;
+        caller = new CapacityQueue.Caller(client.dispatcher.budget.newAccount(this), true);
+        events = client.dispatcher.budget.newAccount(this);
         claim = new BufferRequest(this, client.requests);
     }
 
@@ -61,14 +72,39 @@ public final class BufferClient {
     }
 
     /**
-     * Returns an empty request, or null while too many requests or bytes are in flight or wait to be polled. A request
-     * that was claimed earlier and not sent is discarded.
+     * Returns an empty request, or null while too many requests or bytes are in flight or wait to be polled; {@link
+     * #refusal} says which. A claim that finds the client full takes a place in its queue for capacity. When that
+     * place's turn comes, {@link #await} returns, and the next claim succeeds.
+     *
+     * <p>A request that was claimed earlier and not sent is discarded.
      */
     public BufferRequest tryClaim() {
-        boolean hasCapacity = pendingCount < context.inFlightMax * context.connectionCount
-                && endedBytes < context.inFlightBytesMax
-                && client.dispatcher.hasCapacity();
-        return hasCapacity ? claim.claim() : null;
+        if (isQueued) {
+            return null;
+        }
+        if (hasTurn) {
+            hasTurn = false;
+        }
+        if (pendingCount >= (long) context.inFlightMax * context.connectionCount) {
+            refusal = endedCount > 0 ? Reason.TOO_MANY_RESULTS : Reason.TOO_MANY_IN_FLIGHT;
+            return null;
+        }
+        refusal = queue.shortage(caller, true);
+        if (refusal != null && !caller.account.isFull()) {
+            isQueued = true;
+            queue.addTicket(ticket);
+        }
+        return refusal == null ? claim.claim() : null;
+    }
+
+    /**
+     * Why the last {@link #tryClaim} returned null: {@code TOO_MANY_RESULTS} if replies have to be consumed first, and
+     * {@code TOO_MANY_IN_FLIGHT} or {@code TOO_MANY_BYTES_IN_FLIGHT} if requests have to end. Null if it did not.
+     *
+     * @since 0.8.0
+     */
+    public Reason refusal() {
+        return refusal;
     }
 
     /** The requests that were sent and have not been polled yet. */
@@ -97,14 +133,18 @@ public final class BufferClient {
     }
 
     /**
-     * Blocks until this client or one of its watches has something to poll. Returns false at the timeout, or if the
-     * thread is interrupted.
+     * Blocks until this client or one of its watches has something to poll, or a refused claim can be repeated. Returns
+     * false at the timeout, or if the thread is interrupted.
      */
     public boolean await(long timeout, TimeUnit unit) {
         long deadlineNs = System.nanoTime() + unit.toNanos(timeout);
         try {
             while (true) {
                 waiter = Thread.currentThread();
+                if (hasTurn) {
+                    hasTurn = false;
+                    return true;
+                }
                 if (endedCount > 0 || readyWatchCount.get() > 0) {
                     return true;
                 }
@@ -121,46 +161,55 @@ public final class BufferClient {
 
     /** Starts a watch whose events this thread polls. See {@link WatchClient#watch}. */
     public BufferWatch watch(Bytes key, WatchOptions options) {
-        return new BufferWatch(client.watch(), key, options, this::onWatchReady);
+        return new BufferWatch(
+                client.watch(), key, options, new EventBuffer(this::onWatchReady, events, client.requests));
     }
 
-    void send(Request request, long timeoutNs) {
+    void send(Request request, long token, long timeoutNs) {
         pendingCount++;
-        request.begin(receiver, timeoutNs, context.requestTimeoutNs, context.tracer);
-        client.dispatcher.admitClaimed(request);
+        Sent sent = unused.isEmpty() ? new Sent() : unused.pop();
+        sent.token = token;
+        request.begin(sent, timeoutNs, context.requestTimeoutNs, context.tracer);
+        queue.admitClaimed(request, caller);
     }
 
-    private void deliver(Request request, Handler handler) {
+    private void deliver(Sent sent, Handler handler) {
         pendingCount--;
-        if (request.failure == null) {
-            handler.onReply(request.token, reply.wrap(request));
-            request.recycle();
-        } else {
-            handler.onFailure(request.token, request.failure);
+        Request request = sent.answered;
+        if (request == null) {
+            caller.account.consume(0);
+            handler.onFailure(sent.token, sent.failure);
+            return;
         }
+        long token = sent.token;
+        sent.answered = null;
+        unused.push(sent);
+        caller.account.consume(request.charge.replyBytes());
+        handler.onReply(token, reply.wrap(request));
+        request.recycle();
     }
 
-    private Request takeEnded() {
+    private Sent takeEnded() {
         synchronized (ended) {
-            Request request = ended.remove();
+            Sent sent = ended.remove();
             endedCount = ended.size();
-            endedBytes -= bytesOf(request);
-            return request;
+            return sent;
         }
     }
 
-    private void onEnded(Request request) {
-        client.callbacks().onFinished(request, request.failure);
+    private void onEnded(Sent sent) {
         synchronized (ended) {
-            ended.add(request);
-            endedBytes += bytesOf(request);
+            ended.add(sent);
             endedCount = ended.size();
         }
         LockSupport.unpark(waiter);
     }
 
-    private static long bytesOf(Request request) {
-        return (long) request.length + (request.failure == null ? request.framesLength() : 0);
+    private void onTurn() {
+        queue.givePass(caller);
+        isQueued = false;
+        hasTurn = true;
+        LockSupport.unpark(waiter);
     }
 
     private void onWatchReady(int change) {
@@ -169,25 +218,28 @@ public final class BufferClient {
         }
     }
 
-    /** Leaves each reply in its request's memory until it is polled. */
-    private final class Receiver implements Request.Receiver {
+    /** One request until it is polled. The reply stays in the request's memory. One that has failed is not reused. */
+    private final class Sent implements Request.Receiver {
+        private long token;
+        private Request answered;
+        private SteleException failure;
+
         @Override
         public void onReply(Request request, DirectBuffer buffer, int offset, int length, boolean isLast) {
-            if (!request.isWrite && endedBytes > endedBytesMax) { // a read's length says nothing about its reply's
-                request.restart();
-                request.refuse(ErrorCode.RESOURCE_EXHAUSTED, SteleException.Reason.TOO_MANY_RESULTS, UNPOLLED);
-                return;
-            }
-            request.keep(buffer, offset, length);
+            request.frames.add(buffer, offset, length, isLast);
             if (isLast && request.succeed()) {
-                onEnded(request);
+                client.callbacks().onFinished(request, null);
+                request.body.reset(); // it no longer counts as in flight
+                answered = request;
+                onEnded(this);
             }
         }
 
         @Override
         public void onFailure(Request request, SteleException cause) {
-            request.failure = cause;
-            onEnded(request);
+            client.callbacks().onFinished(request, cause);
+            failure = cause;
+            onEnded(this);
         }
 
         @Override

@@ -32,9 +32,9 @@ public final class BufferReply {
     BufferReply() {}
 
     BufferReply wrap(Request request) {
-        memberId = request.identity.memberId();
-        messages.first(request.frames(), 0, request.framesLength());
-        revision = MemberConnection.revision(request.frames(), 0);
+        memberId = request.attempts.server().memberId();
+        messages.first(request.frames.bytes(), 0, request.frames.length());
+        revision = MemberConnection.revision(request.frames.bytes(), 0);
         succeeded = true;
         resultsLeft = 0;
         beginResult();

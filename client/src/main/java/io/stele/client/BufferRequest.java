@@ -41,7 +41,7 @@ public final class BufferRequest {
         if (request == null) {
             request = pool.take();
         } else {
-            request.writer.reset();
+            request.body.writer().reset();
         }
         timeoutNs = 0;
         compareCount = 0;
@@ -63,7 +63,7 @@ public final class BufferRequest {
 
     public BufferRequest get(DirectBuffer key, int offset, int length, GetOptions options) {
         State next = beginOperation();
-        request.writer.get(key, offset, length, options);
+        request.body.writer().get(key, offset, length, options);
         return enter(next);
     }
 
@@ -81,8 +81,8 @@ public final class BufferRequest {
             int valueLength,
             PutOptions options) {
         State next = beginOperation();
-        request.writer.beginPut(key, offset, length, options);
-        request.writer.field(value, valueOffset, valueLength);
+        request.body.writer().beginPut(key, offset, length, options);
+        request.body.writer().field(value, valueOffset, valueLength);
         return enter(next);
     }
 
@@ -94,9 +94,9 @@ public final class BufferRequest {
     public <T> BufferRequest put(
             DirectBuffer key, int offset, int length, T value, BufferCodec<T> codec, PutOptions options) {
         State next = beginOperation();
-        request.writer.beginPut(key, offset, length, options);
+        request.body.writer().beginPut(key, offset, length, options);
         try {
-            request.writer.value(value, codec);
+            request.body.writer().value(value, codec);
         } catch (IOException | RuntimeException e) {
             throw new CodecException(
                     "cannot encode a value for key \"" + key.getStringWithoutLengthUtf8(offset, length) + "\"", e);
@@ -108,8 +108,8 @@ public final class BufferRequest {
     public MutableDirectBuffer putInPlace(
             DirectBuffer key, int offset, int length, int valueLength, PutOptions options) {
         State next = beginOperation();
-        request.writer.beginPut(key, offset, length, options);
-        MutableDirectBuffer value = request.writer.claimValue(valueLength);
+        request.body.writer().beginPut(key, offset, length, options);
+        MutableDirectBuffer value = request.body.writer().claimValue(valueLength);
         state = next;
         return value;
     }
@@ -120,14 +120,14 @@ public final class BufferRequest {
 
     public BufferRequest delete(DirectBuffer key, int offset, int length, DeleteOptions options) {
         State next = beginOperation();
-        request.writer.delete(key, offset, length, options);
+        request.body.writer().delete(key, offset, length, options);
         return enter(next);
     }
 
-    /** Makes the request a transaction. With only gets of single keys, it reads them at one revision on any member. */
+    /** Makes the request a transaction. With only gets of single keys, it reads them at one revision, as one get. */
     public BufferRequest txn() {
         require(state == State.EMPTY, "txn() must come first");
-        request.writer.beginTxn();
+        request.body.writer().beginTxn();
         return enter(State.COMPARING);
     }
 
@@ -156,7 +156,7 @@ public final class BufferRequest {
             int valueOffset,
             int valueLength) {
         beginCompare(CompareTarget.VALUE, key, offset, length, relation, 0);
-        request.writer.field(value, valueOffset, valueLength);
+        request.body.writer().field(value, valueOffset, valueLength);
         return enter(State.COMPARING);
     }
 
@@ -169,19 +169,18 @@ public final class BufferRequest {
     /** Sends the request without blocking. {@link BufferClient#poll} reports its end exactly once, with this token. */
     public void send(long token) {
         if (require(state != State.EMPTY, "the request has no operation") != State.COMPLETE) {
-            request.writer.endTxn(0, compareCount, successCount, failureCount);
+            request.body.writer().endTxn(0, compareCount, successCount, failureCount);
         }
         Request sent = request;
         request = null;
-        sent.writer.seal(sent);
-        sent.token = token;
-        owner.send(sent, timeoutNs);
+        sent.body.seal();
+        owner.send(sent, token, timeoutNs);
     }
 
     private BufferRequest compare(
             CompareTarget target, DirectBuffer key, int offset, int length, Relation relation, long number) {
         beginCompare(target, key, offset, length, relation, number);
-        request.writer.field(Bytes.EMPTY);
+        request.body.writer().field(Bytes.EMPTY);
         return enter(State.COMPARING);
     }
 
@@ -189,9 +188,9 @@ public final class BufferRequest {
             CompareTarget target, DirectBuffer key, int offset, int length, Relation relation, long number) {
         require(state == State.COMPARING, "comparisons come after txn(), and before the operations");
         compareCount++;
-        request.writer.beginCompare(target, relation.result(), number);
-        request.writer.field(key, offset, length);
-        request.writer.field(Bytes.EMPTY);
+        request.body.writer().beginCompare(target, relation.result(), number);
+        request.body.writer().field(key, offset, length);
+        request.body.writer().field(Bytes.EMPTY);
     }
 
     /** Returns the state after the operation. */

@@ -6,11 +6,11 @@ import io.stele.transport.codec.WatchEventDecoder;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 
 /**
  * A watch whose events the thread of its {@link BufferClient} polls. Each arrives once and in order, also across
- * failovers. While 4 MiB wait to be polled, later events stay in the server's history.
+ * failovers. While 4 MiB wait to be polled, or the watches of its {@link BufferClient} have their share of {@link
+ * ClientContext#memoryMax}, later events stay in the server's history.
  */
 public final class BufferWatch implements AutoCloseable {
     private final EventBuffer buffer;
@@ -21,8 +21,8 @@ public final class BufferWatch implements AutoCloseable {
     private final BufferEvent event = new BufferEvent();
     private boolean isClosed;
 
-    BufferWatch(WatchClient client, Bytes key, WatchOptions options, IntConsumer readiness) {
-        buffer = new EventBuffer(readiness);
+    BufferWatch(WatchClient client, Bytes key, WatchOptions options, EventBuffer buffer) {
+        this.buffer = buffer;
         watch = client.watch(key, options.withFragments(), buffer);
     }
 

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.Request.Trait;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.TimingsFlag;
@@ -20,7 +21,8 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
     }
 
     Call(SteleClient client, byte[] frame, boolean isWrite) {
-        this(client.requests.take().wrap(frame, isWrite));
+        this(client.requests.take());
+        request.body.wrap(frame, isWrite);
     }
 
     /** A call whose reply is decoded in one step. */
@@ -64,19 +66,19 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
         if (answered.client.isForStreams()) {
             answered.client.callbacks().runHandler(() -> read(answered, buffer, offset, length, isLast));
         } else {
-            addLength(length);
+
             read(answered, buffer, offset, length, isLast);
         }
     }
 
     private void read(Request answered, DirectBuffer buffer, int offset, int length, boolean isLast) {
         ReplyReader reader = answered.reader();
-        MessageSequence reply = reader.begin(answered.identity, buffer, offset, length);
+        MessageSequence reply = reader.begin(answered.attempts.server(), buffer, offset, length);
         if (!isLast) {
             chunk(reader, reply);
             return;
         }
-        if (TimingsFlag.isSet(answered.frame, 0)) {
+        if (TimingsFlag.isSet(answered.body.frame, 0)) {
             reader.timings(buffer, offset, length);
         }
         T result = decode(reader, reply);
@@ -92,8 +94,10 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
     }
 
     private void finish(Request ended, T result, SteleException failure) {
-        settle(result, failure, ended.deadlineNs);
-        if (ended.isInternal || Thread.currentThread().equals(starter)) { // no application stage can be attached
+        charge(ended.charge.account(), ended.charge.replyBytes());
+        settle(result, failure, ended.deadline.atNs());
+        if (ended.is(Trait.INTERNAL)
+                || Thread.currentThread().equals(starter)) { // no application stage can be attached
             run();
         } else {
             ended.client.callbacks().complete(this);

@@ -2,7 +2,6 @@ package io.stele.client;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -24,18 +23,13 @@ final class CallbackQueue {
     private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int THREADS_MAX = 256;
-    private static final int BACKLOG_MAX = 16 * 1024;
+
     private static final System.Logger LOG = System.getLogger(CallbackQueue.class.getName());
 
     /** Application code, or the completion of a future that may run some. */
     interface Task extends Runnable {
         /** From this time on, the task does not wait for a blocked callback. */
         long deadlineNs();
-
-        /** The bytes of the result that the task holds. */
-        default int length() {
-            return 0;
-        }
 
         /** Wakes a thread that waits for this task's result and can take it without running a callback, if any. */
         default boolean wakeWaiter() {
@@ -83,27 +77,28 @@ final class CallbackQueue {
 
     private final Executor threads;
     private final ArrayDeque<Task> queue = new ArrayDeque<>();
-    private final long bytesMax;
-    private long bytes;
+
     private long startedCount;
     private int replacedCount;
     private boolean isWatched;
     private long nextWarningNs = System.nanoTime();
 
-    /** Null until the client has one. */
-    volatile Connector connector;
+    // Null until the client has them:
+    private volatile Connector connector;
+    private volatile CapacityQueue capacity;
 
     // Written under the lock:
     private volatile Worker worker;
     private volatile boolean isBusy;
     private volatile boolean isLate;
 
-    /** Closed while new requests should wait for the callbacks of earlier ones; otherwise null. */
-    private volatile CountDownLatch backlogGate;
-
-    CallbackQueue(Executor threads, long bytesMax) {
-        this.bytesMax = bytesMax;
+    CallbackQueue(Executor threads) {
         this.threads = threads;
+    }
+
+    void attach(Connector clientsConnector, CapacityQueue clientsCapacity) {
+        connector = clientsConnector;
+        capacity = clientsCapacity;
     }
 
     static void runLogged(Runnable task) {
@@ -124,17 +119,17 @@ final class CallbackQueue {
     /** Queues a task. Call {@link #flush} after the last one of a batch. */
     synchronized void add(Task task) {
         queue.add(task);
-        bytes += task.length();
         if (!isBusy) {
             isBusy = true;
         }
-        if (isFull() && backlogGate == null) {
-            backlogGate = new CountDownLatch(1);
-        }
     }
 
-    private boolean isFull() {
-        return queue.size() > BACKLOG_MAX || bytes > bytesMax;
+    /** Drops a task that another thread runs. The worker still finds out that the queue is empty. */
+    void remove(Task task) {
+        flush();
+        synchronized (this) {
+            queue.removeLastOccurrence(task);
+        }
     }
 
     void execute(Runnable code, long deadlineNs) {
@@ -215,35 +210,6 @@ final class CallbackQueue {
         return !isBusy || isLate;
     }
 
-    /** Whether new requests should wait for the callbacks of earlier ones. */
-    boolean isBacklogged() {
-        return backlogGate != null;
-    }
-
-    /** Blocks while {@link #isBacklogged}. Returns false if the deadline passes first. */
-    boolean awaitBacklog(long deadlineNs) {
-        CountDownLatch gate = backlogGate;
-        boolean wasInterrupted = Thread.interrupted();
-        try {
-            return gate == null || gate.await(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            wasInterrupted = true;
-            return true;
-        } finally {
-            if (wasInterrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
-    }
-
-    /** Wakes the threads in {@link #awaitBacklog}. */
-    synchronized void openBacklogGate() {
-        if (backlogGate != null) {
-            backlogGate.countDown();
-            backlogGate = null;
-        }
-    }
-
     /** Whether all tasks have finished. */
     synchronized boolean isIdle() {
         return !isBusy && replacedCount == 0;
@@ -271,10 +237,6 @@ final class CallbackQueue {
                 if (self.isRunning) {
                     startedCount++;
                     self.hasMore = queue.size() > 1;
-                    bytes -= queue.peek().length();
-                    if (backlogGate != null && !isFull()) {
-                        openBacklogGate();
-                    }
                     return queue.poll();
                 }
                 isBusy = false;
@@ -338,7 +300,7 @@ final class CallbackQueue {
     private boolean awaitsQueue(Thread thread) {
         Object wait = LockSupport.getBlocker(thread);
         return (wait instanceof CompletableFuture.AsynchronousCompletionTask || wait instanceof ReplyFuture<?>)
-                && worker.mayAwaitQueue
+                && (worker.mayAwaitQueue || (capacity != null && capacity.isHeldUp(thread)))
                 && wait.equals(LockSupport.getBlocker(thread));
     }
 

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.Request.Trait;
 import io.stele.transport.codec.ErrorCode;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -7,6 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,6 +34,11 @@ final class Callbacks implements Executor {
     private final List<Consumer<ConnectionState>> connectionListeners;
     private final List<Consumer<ClusterState>> clusterListeners;
     private final List<RequestListener> requestListeners;
+    private final AtomicBoolean hasDroppedReport = new AtomicBoolean();
+
+    /** The calls of request listeners that have not run yet. */
+    private MemoryBudget.Account reports;
+
     private ConnectionState state = ConnectionState.DISCONNECTED;
     private ClusterState clusterState = ClusterState.DISCONNECTED;
 
@@ -49,7 +56,7 @@ final class Callbacks implements Executor {
                 ? new ThreadPoolExecutor(
                         0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), CallbackThread::new)
                 : context.threads;
-        queue = new CallbackQueue(threads, context.inFlightBytesMax);
+        queue = new CallbackQueue(threads);
         stateChanges = new SerialExecutor(task -> threads.execute(() -> forward(task)));
         executor = context.callbackExecutor;
         isDirect = context.directCallbacks;
@@ -57,6 +64,12 @@ final class Callbacks implements Executor {
         connectionListeners = List.copyOf(context.connectionListeners);
         clusterListeners = List.copyOf(context.clusterListeners);
         requestListeners = List.copyOf(context.requestListeners);
+    }
+
+    /** Call before the first request. */
+    void attach(Connector connector, Dispatcher dispatcher) {
+        reports = dispatcher.budget.newAccount();
+        queue.attach(connector, dispatcher.queue);
     }
 
     /** Runs a listener in its turn. */
@@ -73,7 +86,7 @@ final class Callbacks implements Executor {
     void complete(ReplyFuture<?> future) {
         if (isDirect) {
             future.run();
-        } else if (!((mayRelease() || future.isAwaitedByCallback()) && future.wakeWaiter())) {
+        } else if (!((mayRelease(future) || future.isAwaitedByCallback()) && future.wakeWaiter())) {
             enqueue(future);
         }
     }
@@ -81,6 +94,7 @@ final class Callbacks implements Executor {
     /** Even submitting to the application's executor may block or run the task, so no network thread does it. */
     private void enqueue(ReplyFuture<?> future) {
         if (executor == null) {
+            future.onQueued();
             queue.add(future);
         } else {
             queue.execute(() -> forward(future), future.deadlineNs());
@@ -99,9 +113,12 @@ final class Callbacks implements Executor {
         }
     }
 
-    /** Whether a thread that waits for a result may take it without waiting for earlier callbacks. */
-    boolean mayRelease() {
-        return executor != null || queue.mayRelease();
+    /**
+     * Whether a thread that waits for this result may take it now. It waits for the callbacks of its own earlier
+     * requests, and for request listeners that have fallen far behind, but not for the callbacks of other callers.
+     */
+    boolean mayRelease(ReplyFuture<?> future) {
+        return executor != null || queue.mayRelease() || (future.isCallersOnlyResult() && !reports.isBacklogged());
     }
 
     /** Runs a stream's handler on the calling thread, but not at the same time as other callbacks. */
@@ -150,17 +167,33 @@ final class Callbacks implements Executor {
         }
     }
 
+    /** Beyond their share of the memory, listeners miss requests, because no caller waits for them. */
     void onFinished(Request request, SteleException failure) {
-        if (requestListeners.isEmpty() || request.isUnreported) {
+        if (requestListeners.isEmpty() || request.is(Trait.UNREPORTED)) {
+            return;
+        }
+        if (!reports.isWithinShare()) {
+            if (!hasDroppedReport.getAndSet(true)) {
+                System.getLogger(Callbacks.class.getName())
+                        .log(
+                                System.Logger.Level.WARNING,
+                                "the request listeners of the Stele client are too far behind, and miss requests until"
+                                        + " they catch up; a listener or a callback is blocked or slow");
+            }
             return;
         }
         ErrorCode code = failure == null ? ErrorCode.OK : failure.code();
         long nowNs = scheduler.nanoTime();
-        long durationNs = nowNs - request.startNs;
-        String operation = request.operation();
+        long durationNs = nowNs - request.deadline.startNs();
+        String operation = request.body.operation();
+        reports.charge(1, 0);
+        queue.add(new CallbackQueue.Action(() -> report(operation, code, durationNs), nowNs + timeoutNs));
+    }
+
+    private void report(String operation, ErrorCode code, long durationNs) {
+        reports.consume(0);
         for (RequestListener listener : requestListeners) {
-            queue.add(
-                    new CallbackQueue.Action(() -> listener.onRequest(operation, code, durationNs), nowNs + timeoutNs));
+            CallbackQueue.runLogged(() -> listener.onRequest(operation, code, durationNs));
         }
     }
 

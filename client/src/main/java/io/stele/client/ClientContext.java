@@ -19,6 +19,8 @@ import java.util.function.Supplier;
 public final class ClientContext {
     private static final int PORT_DEFAULT = 2379;
     private static final long IN_FLIGHT_BYTES_MAX = 512 << 20;
+    private static final long MEMORY_MIN = 1 << 20;
+    private static final long MEMORY_MAX = 1L << 40;
 
     private final List<String> urls = new ArrayList<>();
     final List<Consumer<ConnectionState>> connectionListeners = new ArrayList<>();
@@ -31,6 +33,7 @@ public final class ClientContext {
     int connectionCount = 1;
     int inFlightMax = 1024;
     long inFlightBytesMax = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+    long memoryMax = Math.min(MEMORY_MAX, Runtime.getRuntime().maxMemory() / 3);
     int threadCount = 1;
     long spinLimitNs = Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(100) : 0;
     boolean useEpoll = true;
@@ -273,8 +276,9 @@ public final class ClientContext {
     }
 
     /**
-     * The limit of the bytes of outstanding requests, which the last one may exceed. New requests also wait while
-     * replies of this length wait for their callbacks. Default: a sixteenth of the heap, and at most 32 MiB.
+     * The limit of the bytes of outstanding requests, which the last one may exceed. A caller's new requests also wait
+     * while its replies of this length wait for their callbacks or to be polled. At most half of {@link #memoryMax}
+     * applies. Default: a sixteenth of the heap, and at most 32 MiB.
      *
      * @throws IllegalArgumentException unless it is between 1 byte and 512 MiB
      */
@@ -283,6 +287,22 @@ public final class ClientContext {
             throw new IllegalArgumentException("inFlightBytesMax must be between 1 and " + IN_FLIGHT_BYTES_MAX);
         }
         inFlightBytesMax = value;
+        return this;
+    }
+
+    /**
+     * The bytes that the client may hold for the application: queued and outstanding requests, replies that wait for
+     * their callbacks or to be polled, and the events of polled watches. A caller that does not consume its replies
+     * waits, and leaves memory for the other callers. Default: a third of the heap.
+     *
+     * @throws IllegalArgumentException unless it is between 1 MiB and 1 TiB
+     * @since 0.8.0
+     */
+    public ClientContext memoryMax(long value) {
+        if (value < MEMORY_MIN || value > MEMORY_MAX) {
+            throw new IllegalArgumentException("memoryMax must be between " + MEMORY_MIN + " and " + MEMORY_MAX);
+        }
+        memoryMax = value;
         return this;
     }
 
@@ -308,8 +328,9 @@ public final class ClientContext {
     }
 
     /**
-     * In cluster mode, whether gets of single keys go to all healthy members, and take one round trip. That needs a
-     * connection to each member. Otherwise the leader serves them. Default: true.
+     * In cluster mode, whether the client connects to all members for its gets of single keys. A linearizable get then
+     * takes one round trip, and a near member may serve a serializable one. Otherwise only the leader takes part.
+     * Default: true.
      */
     public ClientContext spreadReads(boolean value) {
         spreadReads = value;

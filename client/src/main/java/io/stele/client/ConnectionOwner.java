@@ -18,6 +18,11 @@ interface ConnectionOwner {
         return false;
     }
 
+    /** Whether the connection only confirms reads and serves gets that the leader's connection can serve too. */
+    default boolean isAuxiliary() {
+        return false;
+    }
+
     /** The server has been silent for longer than the answer timeout. */
     default void onSilent(MemberConnection connection) {}
 

@@ -74,14 +74,20 @@ final class ConnectionSlot implements ConnectionOwner {
         this.endpoints = endpoints;
         turn = index;
         reads = context.isCluster() && context.spreadReads && !client.isForStreams()
-                ? new ReadRouter(client, context, connector, this)
+                ? new ReadRouter(this, connector, context.scheduler)
                 : null;
     }
 
-    /** Sends a call on the slot's connection, or a read to any member. Returns a {@link SendResult}. */
+    /**
+     * Sends a call on the slot's connection, or a serializable get to a nearer member. Returns a {@link SendResult}.
+     */
     int send(Request request, MemberConnection current) {
-        boolean isSpread = reads != null && request.isPointRead && current.supportsProbes() && reads.offer(request);
-        return isSpread ? SendResult.QUEUED : current.send(request, request, 0);
+        boolean isGet = request.body.isPointRead() && !request.is(Request.Trait.STREAMED);
+        return isGet && current.confirmer() != null ? reads.send(request, current) : current.send(request);
+    }
+
+    RequestPool requests() {
+        return client.requests;
     }
 
     MemberConnection newConnection(ConnectionOwner owner, Endpoint endpoint) {
@@ -115,7 +121,7 @@ final class ConnectionSlot implements ConnectionOwner {
 
     void onRepliesRead() {
         client.callbacks().queue().flush();
-        client.dispatcher.onCapacity();
+        client.dispatcher.queue.drain();
     }
 
     /** Whether streamed ranges use this connection. */

@@ -15,11 +15,6 @@ interface Connector extends EventLoop {
 
     default void endBatch() {}
 
-    /** Runs code that wakes a network thread: now, or at the end of the calling thread's batch. */
-    default void wake(Runnable wakeUp) {
-        wakeUp.run();
-    }
-
     /** Closes all connections, after sending what is queued, and stops the threads. */
     void close();
 }

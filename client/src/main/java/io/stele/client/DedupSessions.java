@@ -4,6 +4,7 @@ import static io.stele.transport.codec.MessageHeaderDecoder.ENCODED_LENGTH;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.client.ReplyReader.OpenedSession;
+import io.stele.client.Request.Trait;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
@@ -42,7 +43,7 @@ final class DedupSessions {
     private static final long REOPEN_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** One session. Guarded by the enclosing object's lock. */
-    static final class DedupSession {
+    private static final class DedupSession {
         private final long id;
         private final long[] nextSequences;
         private final IntArrayList free = new IntArrayList();
@@ -55,6 +56,18 @@ final class DedupSessions {
                 nextSequences[slot] = slot == 0 ? nextSequences.length : slot; // sequence 0 is reserved
                 free.addInt(slot);
             }
+        }
+    }
+
+    /** The session and the slot that number one write. */
+    static final class Numbering {
+        /** Null while the write has no number. */
+        private DedupSession session;
+
+        private int slot;
+
+        boolean isNumbered() {
+            return session != null;
         }
     }
 
@@ -97,7 +110,7 @@ final class DedupSessions {
         if (!isExactlyOnce) {
             return false;
         }
-        return switch (RequestFrame.templateId(request.frame, 0)) {
+        return switch (RequestFrame.templateId(request.body.frame, 0)) {
             case PutRequestDecoder.TEMPLATE_ID,
                     DeleteRangeRequestDecoder.TEMPLATE_ID,
                     TxnRequestDecoder.TEMPLATE_ID,
@@ -106,7 +119,7 @@ final class DedupSessions {
                     LeaseRevokeRequestDecoder.TEMPLATE_ID,
                     IndexCreateRequestDecoder.TEMPLATE_ID,
                     IndexDropRequestDecoder.TEMPLATE_ID,
-                    AuthChangeRequestDecoder.TEMPLATE_ID -> request.isWrite;
+                    AuthChangeRequestDecoder.TEMPLATE_ID -> request.body.isWrite();
             default -> false;
         };
     }
@@ -154,10 +167,10 @@ final class DedupSessions {
     }
 
     private static void number(Request request, DedupSession session, int slot) {
-        request.dedupSession = session;
-        request.dedupSlot = slot;
-        request.frame.putLong(SESSION_OFFSET, session.id, LITTLE_ENDIAN);
-        request.frame.putLong(SEQUENCE_OFFSET, session.nextSequences[slot], LITTLE_ENDIAN);
+        request.numbering.session = session;
+        request.numbering.slot = slot;
+        request.body.frame.putLong(SESSION_OFFSET, session.id, LITTLE_ENDIAN);
+        request.body.frame.putLong(SEQUENCE_OFFSET, session.nextSequences[slot], LITTLE_ENDIAN);
         session.nextSequences[slot] += session.nextSequences.length;
     }
 
@@ -168,11 +181,11 @@ final class DedupSessions {
     /** The write will not be sent again, but may still be applied. */
     void doubt(Request request) {
         synchronized (this) {
-            if (!request.dedupSession.isLost) { // the cluster rejects every write of a lost session
-                doubtful.add(new Slot(request.dedupSession, request.dedupSlot));
+            if (!request.numbering.session.isLost) { // the cluster rejects every write of a lost session
+                doubtful.add(new Slot(request.numbering.session, request.numbering.slot));
             }
-            request.dedupSession = null;
-            if (waiting.isEmpty() || request.isFence) {
+            request.numbering.session = null;
+            if (waiting.isEmpty() || request.is(Trait.FENCE)) {
                 return;
             }
         }
@@ -188,8 +201,8 @@ final class DedupSessions {
             }
             for (Slot slot : doubtful) {
                 Call<?> fence = Call.of(client, client.writer().leaseRevoke(0), true, ReplyReader::leaseRevoke);
-                fence.request.isFence = true;
-                fence.request.isUnreported = true;
+                fence.request.mark(Trait.FENCE);
+                fence.request.mark(Trait.UNREPORTED);
                 number(fence.request, slot.session, slot.index);
                 fences.add(fence);
             }
@@ -226,9 +239,9 @@ final class DedupSessions {
 
     /** Frees the slot of a write that will not be sent again. Returns whether to {@link #resume}. */
     synchronized boolean release(Request request) {
-        if (request.dedupSession != null) {
-            request.dedupSession.free.addInt(request.dedupSlot);
-            request.dedupSession = null;
+        if (request.numbering.session != null) {
+            request.numbering.session.free.addInt(request.numbering.slot);
+            request.numbering.session = null;
         }
         return !waiting.isEmpty();
     }
@@ -237,11 +250,11 @@ final class DedupSessions {
     void lost(Request request) {
         boolean mustOpen;
         synchronized (this) {
-            request.dedupSession.isLost = true;
-            sessions.remove(request.dedupSession);
-            request.frame.putLong(SESSION_OFFSET, 0, LITTLE_ENDIAN); // it may be sent again without a number
-            request.frame.putLong(SEQUENCE_OFFSET, 0, LITTLE_ENDIAN);
-            request.dedupSession = null;
+            request.numbering.session.isLost = true;
+            sessions.remove(request.numbering.session);
+            request.body.frame.putLong(SESSION_OFFSET, 0, LITTLE_ENDIAN); // it may be sent again without a number
+            request.body.frame.putLong(SEQUENCE_OFFSET, 0, LITTLE_ENDIAN);
+            request.numbering.session = null;
             mustOpen = !waiting.isEmpty() && mustOpen();
         }
         if (mustOpen) {

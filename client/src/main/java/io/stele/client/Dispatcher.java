@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.Request.Trait;
 import io.stele.client.SteleException.Reason;
 import io.stele.client.internal.Unblocked;
 import io.stele.transport.ApiError;
@@ -7,7 +8,6 @@ import io.stele.transport.ErrorTexts;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,12 +15,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Takes each request to a connection: it admits it, holds it while there is no connection, and retries it. */
+/**
+ * Takes each admitted request to a connection: it numbers it, holds it while there is no connection, and retries it.
+ */
 final class Dispatcher {
     private static final String NO_LEADER = "the cluster did not become available in time; it may have no leader";
     private static final long RETRY_MIN_NS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -32,10 +33,9 @@ final class Dispatcher {
     private final Connector connector;
     private final ConnectionSlot[] connectionSlots;
     final DedupSessions dedupSessions;
-    final Backlog backlog;
-    final Capacity capacity;
+    final MemoryBudget budget;
+    final CapacityQueue queue;
     final AtomicLong retryCount = new AtomicLong();
-    private final ConcurrentLinkedQueue<CompletableFuture<Void>> capacityWaiters = new ConcurrentLinkedQueue<>();
 
     /** Requests that are on no connection at the moment: they wait for one, for a session slot or for a retry. */
     private final Set<Request> waiting = ConcurrentHashMap.newKeySet();
@@ -51,111 +51,25 @@ final class Dispatcher {
         this.context = context;
         this.connector = connector;
         this.connectionSlots = connectionSlots;
-        capacity = new Capacity(context);
-        backlog = new Backlog(this, context.scheduler, context.requestTimeoutNs);
+        budget = new MemoryBudget(context, this::onConsumed);
+        queue = new CapacityQueue(client, this, budget, context, connector);
         dedupSessions = new DedupSessions(client, context);
     }
 
-    void admit(Request request) {
-        CallbackQueue queue = client.callbacks().queue();
-        if (queue.isBacklogged()
-                && !isClosed
-                && !request.hasPriority
-                && (context.failFast || (mayBlock() && !queue.awaitBacklog(request.deadlineNs)))) {
-            request.refuse(
-                    ErrorCode.RESOURCE_EXHAUSTED,
-                    Reason.TOO_MANY_RESULTS,
-                    "too many requests wait for their callbacks");
-            return;
-        }
-        if ((backlog.isEmpty() || request.hasPriority) && dispatch(request)) {
-            return;
-        }
-        // A request that fails fast does so for the limits, and not for a busy socket.
-        boolean mayRefuse = !isClosed && !request.isAdmitted && !(context.failFast && tryAdmit(request));
-        if (mayRefuse && context.failFast) {
-            refuse(request);
-        } else if (mayRefuse && !request.hasPriority && !mayBlock() && backlog.isFull()) {
-            request.refuse(ErrorCode.RESOURCE_EXHAUSTED, Reason.BACKLOG_FULL, Backlog.FULL);
-        } else {
-            if (!mayBlock()) {
-                request.shrink();
-            }
-            CountDownLatch left = enqueue(request);
-            if (mayBlock() && !context.failFast) {
-                Backlog.await(left);
-            }
-        }
-    }
-
-    /** Admits a request for which {@link #hasCapacity} held when its encoding began. Never blocks. */
-    void admitClaimed(Request request) {
-        capacity.acquire(request.length);
-        request.isAdmitted = true;
-        if (!dispatch(request)) {
-            enqueue(request);
-        }
-    }
-
-    /** Whether a new request would be admitted at once. A closed client fails it at once. */
-    boolean hasCapacity() {
-        return isClosed || (backlog.isEmpty() && capacity.isAvailable() && !areConnectionsFull());
-    }
-
-    private boolean areConnectionsFull() {
-        for (ConnectionSlot slot : connectionSlots) {
-            MemberConnection connection = slot.connection();
-            if (connection == null || !connection.isFull()) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private boolean tryAdmit(Request request) {
-        request.isAdmitted = request.isAdmitted || capacity.tryAcquire(request.length, request.hasPriority);
-        return request.isAdmitted;
-    }
-
-    CompletableFuture<Void> awaitCapacity() {
-        if (admitsFutures()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        CompletableFuture<Void> available = client.newCompoundFuture();
-        capacityWaiters.add(available);
-        onCapacity();
-        watchDeadlines();
-        return available;
-    }
-
-    private boolean admitsFutures() {
-        return isClosed || (hasCapacity() && !client.callbacks().queue().isBacklogged());
-    }
-
-    /** Requests may have ended. */
-    void onCapacity() {
-        backlog.drain();
-        while (!capacityWaiters.isEmpty() && admitsFutures()) {
-            CompletableFuture<Void> waiter = capacityWaiters.poll();
-            if (waiter != null) {
-                client.callbacks().execute(() -> waiter.complete(null));
-            }
-        }
+    private void onConsumed() {
+        queue.wake();
     }
 
     /** Back pressure blocks application threads only. */
-    private boolean mayBlock() {
+    boolean mayBlock() {
         return client.mayBlock() && !Unblocked.isInside();
     }
 
-    /** Admits a request, numbers a write if necessary, and sends it. Returns false if there is no capacity. */
+    /** Numbers an admitted write if necessary, and sends the request. Returns false if the connections are full. */
     boolean dispatch(Request request) {
-        if (!request.isInternal && !isClosed) {
-            if (!tryAdmit(request)) {
-                return false;
-            }
+        if (!isClosed) {
             try {
-                request.finishEncoding();
+                request.body.finishEncoding();
             } catch (OutOfMemoryError e) {
                 request.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "cannot encode the request: " + e);
                 return true;
@@ -163,7 +77,7 @@ final class Dispatcher {
         }
         if (!dedupSessions.appliesTo(request)
                 || isClosed
-                || request.dedupSession != null
+                || request.numbering.isNumbered()
                 || dedupSessions.tryAssign(request)) {
             return send(request);
         }
@@ -179,23 +93,13 @@ final class Dispatcher {
     void submit(Request request) {
         waiting.remove(request); // before sending it, since a failure may add it again
         if (request.isSettled()) { // cancelled: it must not overwrite the caller's later writes
-            request.drop(true, request.isUncertain());
-        } else if ((!request.hasPriority && backlog.hasRetries()) || !send(request)) {
-            enqueue(request);
+            request.drop(true, request.attempts.isUncertain());
+        } else if ((!request.is(Trait.PRIORITY) && queue.hasAdmitted()) || !send(request)) {
+            queue.addAdmitted(request);
         }
     }
 
-    private CountDownLatch enqueue(Request request) {
-        boolean isFirst = backlog.isEmpty();
-        CountDownLatch left = backlog.add(request);
-        if (isFirst) { // the last reply may have arrived since the failed dispatch
-            connector.execute(backlog::drain);
-        }
-        watchDeadlines();
-        return left;
-    }
-
-    /** Returns false if there is no capacity. Otherwise the request is sent, waits for a connection or has failed. */
+    /** Returns false if the connections are full. Otherwise the request is sent, waits for one or has failed. */
     private boolean send(Request request) {
         if (isClosed) {
             giveUp(request);
@@ -216,9 +120,17 @@ final class Dispatcher {
         return true;
     }
 
-    void refuse(Request request) {
-        Reason shortage = capacity.shortage();
-        request.refuse(ErrorCode.RESOURCE_EXHAUSTED, shortage, capacity.describe(shortage));
+    void refuse(Request request, Reason shortage) {
+        request.refuse(ErrorCode.RESOURCE_EXHAUSTED, shortage, budget.describe(shortage));
+    }
+
+    /** Fails a request that has waited for capacity until its end. */
+    void expire(Request request, Reason shortage) {
+        if (!isClosed && isConnected()) {
+            refuse(request, shortage);
+        } else {
+            giveUp(request);
+        }
     }
 
     /** Fails a request that is on no connection. */
@@ -234,31 +146,29 @@ final class Dispatcher {
 
     private int trySend(Request request) {
         int result = SendResult.NOT_CONNECTED;
-        int first = connectionSlots.length == 1 ? 0 : Math.floorMod(request.threadId, connectionSlots.length);
+        int first = connectionSlots.length == 1 ? 0 : Math.floorMod(request.threadId(), connectionSlots.length);
         for (int i = 0; i < connectionSlots.length; i++) {
             ConnectionSlot slot = connectionSlots[(first + i) % connectionSlots.length];
             MemberConnection connection = slot.connection();
             if (connection == null) {
                 continue;
             }
-            ServerIdentity identity = connection.identity();
-            if (request.frame.capacity() > identity.frameLengthMax()) {
+
+            if (!connection.fits(request)) {
                 ApiError error = ApiError.REQUEST_TOO_LARGE;
                 request.fail(error.code(), Outcome.NOT_APPLIED, error.text());
                 return SendResult.QUEUED;
             }
-            if (request.isLogin && !connection.supportsAuth()) {
+            if (request.is(Trait.LOGIN) && !connection.supportsAuth()) {
                 ApiError error = ApiError.AUTH_NOT_ENABLED;
                 request.fail(error.code(), Outcome.NOT_APPLIED, error.text());
                 return SendResult.QUEUED;
             }
-            if (request.needsIndexes && !connection.supportsIndexes()) {
-                request.fail(ErrorCode.UNIMPLEMENTED, Outcome.NOT_APPLIED, IndexFrames.unsupported(identity));
+            if ((request.is(Trait.NEEDS_INDEXES) || request.body.hasSelector()) && !connection.supportsIndexes()) {
+                request.fail(
+                        ErrorCode.UNIMPLEMENTED, Outcome.NOT_APPLIED, IndexFrames.unsupported(connection.identity()));
                 return SendResult.QUEUED;
             }
-            request.identity = identity;
-            request.authToken = client.authenticator().token();
-            request.isLost = false;
             result = slot.send(request, connection);
             if (result == SendResult.QUEUED) {
                 return result;
@@ -302,23 +212,13 @@ final class Dispatcher {
         connector.schedule(() -> submit(request), 0);
     }
 
-    /** Sends a read again as an ordinary request. Runs no application code. */
-    void repeatOnLeader(Request request) {
-        retryCount.incrementAndGet();
-        request.isPointRead = false;
-        request.restart();
-        waiting.add(request);
-        submitSoon(request);
-    }
-
     /** Retries a refused request with exponential backoff and jitter. */
     private void retryLater(Request request) {
-        long ceilingNs = Math.min(RETRY_MAX_NS, RETRY_MIN_NS << Math.min(request.attemptCount, 10));
-        request.attemptCount++;
+        long ceilingNs = Math.min(RETRY_MAX_NS, RETRY_MIN_NS << Math.min(request.attempts.countBackoff(), 10));
         waiting.add(request);
         long delayNs = context.scheduler.random(ceilingNs / 2, ceilingNs + 1);
-        if (request.hasOwnTimeout()) {
-            delayNs = Math.max(0, Math.min(delayNs, request.deadlineNs - context.scheduler.nanoTime()));
+        if (request.deadline.isOwn()) {
+            delayNs = Math.max(0, Math.min(delayNs, request.deadline.remainingNs(context.scheduler.nanoTime())));
         }
         connector.schedule(() -> submit(request), delayNs);
         if (isClosed) { // the network thread may have ended
@@ -326,16 +226,16 @@ final class Dispatcher {
         }
     }
 
-    private void watchDeadlines() {
+    void watchDeadlines() {
         if (isWatching.compareAndSet(false, true)) {
-            connector.schedule(this::expire, EXPIRY_INTERVAL_NS);
+            connector.schedule(this::checkDeadlines, EXPIRY_INTERVAL_NS);
         }
         if (isClosed) { // closed meanwhile, so the timer may never run
             failWaiting();
         }
     }
 
-    private void expire() {
+    private void checkDeadlines() {
         isWatching.set(false);
         if (isClosed) {
             failWaiting(); // closing waits for listeners, which may wait for these requests
@@ -360,31 +260,30 @@ final class Dispatcher {
         if (!parked.isEmpty() && isConnected()) { // a connection opened during the loop above
             sendParked();
         }
-        onCapacity();
-        backlog.expire(nowNs);
-        if (mustWatch || !backlog.isEmpty() || !capacityWaiters.isEmpty()) {
+        budget.reclaim();
+        queue.drain();
+        queue.expire(nowNs);
+        if (mustWatch || !queue.isEmpty()) {
             watchDeadlines();
         }
     }
 
     /** Retries a failed attempt if that is safe and the deadline allows it. Returns false otherwise. */
     boolean retry(Request request, ErrorCode code, Outcome outcome, String text) {
-        boolean isNew = !request.isUncertain();
-        if (outcome == Outcome.UNKNOWN) {
-            request.onUncertain();
-        }
-        if (isClosed || outcome == Outcome.APPLIED || request.deadlineNs - context.scheduler.nanoTime() <= 0) {
+        boolean isNew = !request.attempts.isUncertain();
+        request.attempts.onFailed(outcome == Outcome.UNKNOWN && request.body.isWrite());
+        if (isClosed || outcome == Outcome.APPLIED || request.deadline.remainingNs(context.scheduler.nanoTime()) <= 0) {
             return false;
         }
-        if (!request.isLogin
-                && client.authenticator().canRecover(request.authToken, text)
-                && request.tokenRefreshCount++ < Authenticator.REFRESHES_MAX) {
+        if (!request.is(Trait.LOGIN)
+                && client.authenticator().canRecover(request.attempts.authToken(), text)
+                && request.attempts.tryRefreshToken()) {
             retryWithNewToken(request);
             return true;
         }
-        if (code == ErrorCode.ABORTED && request.dedupSession != null) {
+        if (code == ErrorCode.ABORTED && request.numbering.isNumbered()) {
             dedupSessions.lost(request);
-            boolean again = isNew && outcome == Outcome.NOT_APPLIED && !request.isFence;
+            boolean again = isNew && outcome == Outcome.NOT_APPLIED && !request.is(Trait.FENCE);
             if (again) {
                 waiting.add(request);
                 if (dedupSessions.assign(request)) {
@@ -401,7 +300,7 @@ final class Dispatcher {
         if (!isTransient || !(outcome == Outcome.NOT_APPLIED || request.isRepeatable())) {
             return false;
         }
-        if (request.isLost) {
+        if (request.attempts.isLost()) {
             waiting.add(request);
             submitSoon(request);
         } else {
@@ -415,12 +314,12 @@ final class Dispatcher {
         waiting.add(request);
         CompletableFuture<Void> refreshed = new CompletableFuture<>();
         var unusedLogin = client.authenticator()
-                .refresh(request.authToken)
+                .refresh(request.attempts.authToken())
                 .handle((done, failure) ->
                         failure == null ? refreshed.complete(null) : refreshed.completeExceptionally(failure));
         context.scheduler.unlessDone(
                 refreshed,
-                request.deadlineNs - context.scheduler.nanoTime(),
+                request.deadline.remainingNs(context.scheduler.nanoTime()),
                 () -> refreshed.completeExceptionally(Logins.timedOut()));
         var unused = refreshed.whenComplete((done, failure) -> {
             if (failure == null) {
@@ -437,13 +336,11 @@ final class Dispatcher {
      * @param isInDoubt whether a write in that slot may still be applied
      */
     void settled(Request request, boolean hasFailed, boolean isInDoubt) {
-        if (request.isAdmitted) {
-            capacity.release(request.length);
+        budget.release(request, hasFailed);
+        if (!hasFailed && !request.is(Trait.PRIORITY)) {
+            queue.onProgress();
         }
-        if (!hasFailed && !request.hasPriority) {
-            backlog.onProgress();
-        }
-        if (request.dedupSession == null) {
+        if (!request.numbering.isNumbered()) {
             return;
         }
         if (isInDoubt) {
@@ -467,13 +364,13 @@ final class Dispatcher {
     /** Fails the requests that are on no connection. {@link Request#fail} accounts for their earlier attempts. */
     void failWaiting() {
         List<Request> requests = new ArrayList<>(waiting);
-        requests.sort(Comparator.comparingLong(request -> request.startNs));
+        requests.sort(Comparator.comparingLong(request -> request.deadline.startNs()));
         for (Request request : requests) {
             if (waiting.remove(request)) {
                 request.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, SteleClient.CLOSED);
             }
         }
-        onCapacity();
+        queue.drain();
     }
 
     /** Closes the deduplication sessions, as a best effort: the cluster evicts unused ones anyway. */

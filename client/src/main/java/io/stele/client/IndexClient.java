@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.Request.Trait;
 import io.stele.transport.ApiError;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +82,7 @@ public final class IndexClient {
     private CompletableFuture<IndexResult> start(byte[] request, boolean isWrite) {
         Call<IndexResult> call =
                 Call.of(client, request, isWrite, (reader, reply) -> IndexFrames.read(reader, reply, namespace));
-        call.request.needsIndexes = true;
+        call.request.mark(Trait.NEEDS_INDEXES);
         return client.start(call, callOptions);
     }
 }

@@ -1,7 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.Request.Trait;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.TimingsFlag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -77,13 +77,11 @@ public sealed class KvClient permits NamespacedKv {
         return new IndexClient(client, Bytes.EMPTY, callOptions);
     }
 
-    /** Timings describe the stages of an ordinary request, so a timed read is one. */
     private <R> CompletableFuture<R> start(Call<R> call) {
         Request request = call.request;
-        request.writer.seal(request);
+        request.body.seal();
         if (timed) {
-            TimingsFlag.set(request.frame, 0);
-            request.isPointRead = false;
+            request.body.askForTimings();
         }
         return request.client.start(call, callOptions);
     }
@@ -113,8 +111,8 @@ public sealed class KvClient permits NamespacedKv {
             PutOptions options,
             UnaryOperator<PutResult> translation) {
         Request request = client.requests.take();
-        request.writer.beginPut(key, options);
-        encoder.accept(request.writer, value);
+        request.body.writer().beginPut(key, options);
+        encoder.accept(request.body.writer(), value);
         Call<PutResult> call = new Call<>(request) {
             @Override
             PutResult decode(ReplyReader reader, MessageSequence reply) {
@@ -148,7 +146,7 @@ public sealed class KvClient permits NamespacedKv {
 
     <R> CompletableFuture<R> get(Bytes key, GetOptions options, Function<GetResult, R> translation) {
         Request request = client.requests.take();
-        request.writer.get(key, options);
+        request.body.writer().get(key, options);
         Call<R> call = new Call<>(request) {
             private List<KeyValue> pairs;
 
@@ -198,7 +196,8 @@ public sealed class KvClient permits NamespacedKv {
      */
     public CompletableFuture<StreamResult> stream(Bytes key, GetOptions options, KeyValueHandler handler) {
         Request request = client.streams().requests.take();
-        request.writer.get(key, options);
+        request.mark(Trait.STREAMED);
+        request.body.writer().get(key, options);
         Call<StreamResult> call = new Call<>(request) {
             private boolean isStarted;
 
@@ -235,7 +234,7 @@ public sealed class KvClient permits NamespacedKv {
 
     CompletableFuture<DeleteResult> delete(Bytes key, DeleteOptions options, UnaryOperator<DeleteResult> translation) {
         Request request = client.requests.take();
-        request.writer.op(new Op.Delete(key, options), 1);
+        request.body.writer().op(new Op.Delete(key, options), 1);
         Call<DeleteResult> call = new Call<>(request) {
             @Override
             DeleteResult decode(ReplyReader reader, MessageSequence reply) {
@@ -257,7 +256,7 @@ public sealed class KvClient permits NamespacedKv {
 
     CompletableFuture<TxnResult> commit(Op.Txn txn, UnaryOperator<TxnResult> translation) {
         Request request = client.requests.take();
-        request.writer.op(txn, 1);
+        request.body.writer().op(txn, 1);
         Call<TxnResult> call = new Call<>(request) {
             @Override
             TxnResult decode(ReplyReader reader, MessageSequence reply) {

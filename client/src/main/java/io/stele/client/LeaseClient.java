@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.Request.Trait;
+import io.stele.transport.MessageSequence;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +59,7 @@ public sealed class LeaseClient permits NamespacedLease {
     private Call<LeaseKeepAliveResult> keepAliveCall(long leaseId) {
         byte[] request = client.writer().leaseKeepAlive(leaseId);
         Call<LeaseKeepAliveResult> call = Call.of(client, request, false, ReplyReader::leaseKeepAlive);
-        call.request.hasPriority = true;
+        call.request.mark(Trait.PRIORITY);
         return call;
     }
 
@@ -72,6 +74,7 @@ public sealed class LeaseClient permits NamespacedLease {
 
     /** Renews a lease every third of its TTL until the result is closed. The listener is told if the lease is lost. */
     public LeaseKeeping keepAlive(long leaseId, LeaseListener listener) {
+        renewals.requireOpen();
         return renewals.keep(leaseId, client.scheduler().nanoTime() + LeaseKeeping.FIRST_REPLY_NS, listener);
     }
 
@@ -83,16 +86,31 @@ public sealed class LeaseClient permits NamespacedLease {
         long sentNs = client.scheduler().nanoTime();
         long restoreCount = client.restoreCount();
         // A cluster that was rolled back hands out its IDs again, and a late revocation would end another's lease.
-        return grant(client.scheduler().random(1, Long.MAX_VALUE), ttl).thenApply(granted -> {
-            LeaseKeeping keeping =
-                    renewals.keep(granted.leaseId(), sentNs + TimeUnit.SECONDS.toNanos(granted.ttl()), listener);
-            boolean isOfOldCluster = restoreCount != client.restoreCount()
-                    && !client.timeline().isCurrent(granted.header().clusterId());
-            if (isOfOldCluster) {
-                keeping.lose(Timeline.RESTORED);
+        byte[] request = client.writer().leaseGrant(client.scheduler().random(1, Long.MAX_VALUE), ttl);
+        Call<LeaseKeeping> call = new Call<>(client, request, true) {
+            /** The renewals begin here, and not in a stage, which would wait for the application's callbacks. */
+            @Override
+            LeaseKeeping decode(ReplyReader reader, MessageSequence reply) {
+                LeaseKeeping keeping = keep(reader.leaseGrant(reply), sentNs, restoreCount, listener);
+                var unused = whenComplete((result, failure) -> {
+                    if (!keeping.equals(result)) { // the call was cancelled meanwhile
+                        keeping.close();
+                    }
+                });
+                return keeping;
             }
-            return keeping;
-        });
+        };
+        return client.start(call, callOptions);
+    }
+
+    private LeaseKeeping keep(LeaseGrantResult granted, long sentNs, long restoreCount, LeaseListener listener) {
+        LeaseKeeping keeping =
+                renewals.keep(granted.leaseId(), sentNs + TimeUnit.SECONDS.toNanos(granted.ttl()), listener);
+        if (restoreCount != client.restoreCount()
+                && !client.timeline().isCurrent(granted.header().clusterId())) {
+            keeping.lose(Timeline.RESTORED);
+        }
+        return keeping;
     }
 
     SteleClient owner() {

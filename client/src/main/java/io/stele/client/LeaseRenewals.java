@@ -16,20 +16,29 @@ final class LeaseRenewals implements AutoCloseable {
         this.leases = leases;
     }
 
-    /** Starts renewing a lease. It counts as live until the deadline, which each renewal extends. */
+    /**
+     * Starts renewing a lease. It counts as live until the deadline, which each renewal extends. If the client has been
+     * closed, the lease is lost at once.
+     */
     LeaseKeeping keep(long leaseId, long deadlineNs, LeaseListener listener) {
         LeaseKeeping keeping = new LeaseKeeping(this, leaseId, deadlineNs, listener, leases.callbacks());
-        begin(keeping);
-        keeping.start();
+        if (register(keeping)) {
+            keeping.start();
+        } else {
+            keeping.lose(SteleClient.CLOSED);
+        }
         return keeping;
     }
 
     /** Registers the lease atomically with the check for closure, so that {@link #close} cannot miss it. */
-    private synchronized void begin(LeaseKeeping keeping) {
+    private synchronized boolean register(LeaseKeeping keeping) {
+        return !isClosed && kept.add(keeping);
+    }
+
+    synchronized void requireOpen() {
         if (isClosed) {
-            throw new IllegalStateException("the client was closed");
+            throw new IllegalStateException(SteleClient.CLOSED);
         }
-        kept.add(keeping);
     }
 
     void forget(LeaseKeeping keeping) {

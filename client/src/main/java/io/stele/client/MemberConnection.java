@@ -3,7 +3,9 @@ package io.stele.client;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.client.Request.Trait;
 import io.stele.transport.HeapBuffer;
+import io.stele.transport.ReadConfirmation.Verdict;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
@@ -12,6 +14,7 @@ import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.ProbeReplyDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.codec.PutRequestEncoder;
 import io.stele.transport.dial.ServerConnection;
@@ -42,9 +45,11 @@ final class MemberConnection implements ServerHandler {
      */
     static final int RENEWALS_MAX = 64;
 
+    private static final String UNCONFIRMED = "the leader changed during the read";
+
     private static final int PROBES_SCHEMA_VERSION_MIN = 4;
     private static final int RAW_PUT_LENGTH_MAX = 64 * 1024;
-    static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
+    private static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
     /** All replies have the Raft term at the same offset. */
     private static final int TERM_OFFSET =
@@ -66,6 +71,20 @@ final class MemberConnection implements ServerHandler {
         boolean wasUsed;
         Authenticator.Token authToken;
         ReplyHandler handler;
+
+        /** The number of the probe that a linearizable get follows; otherwise 0. */
+        long probeNumber;
+
+        /** Whether the result needs the {@link ReadConfirmer}'s verdict. */
+        boolean needsVerdict;
+
+        /** The last frame of such a result, while it waits for that verdict; null until the slot has needed it. */
+        PooledBuffer result;
+
+        int resultLength;
+
+        /** How long the member may be silent before this request goes to the leader. */
+        long patienceNs = Long.MAX_VALUE;
 
         Pending(int slot) {
             correlationId = slot;
@@ -104,6 +123,23 @@ final class MemberConnection implements ServerHandler {
     private ServerIdentity identity;
     private ConnectionToken credentials;
     private volatile InetAddress address;
+
+    /** Null unless this is the leader's connection, and the client confirms gets. */
+    private ReadConfirmer confirmer;
+
+    private final ReadFlags readFlags = new ReadFlags();
+
+    /** The slots whose results wait for a verdict. */
+    private final ArrayDeque<Pending> unconfirmed = new ArrayDeque<>();
+
+    private final Runnable releaseResults = this::releaseResults;
+
+    /** As measured by probes; 0 before the first. */
+    private volatile long roundTripNs;
+
+    /** The highest revision in the member's replies. */
+    private volatile long revision;
+
     private final Runnable sweep = this::sweep;
     private int sentCount;
     private boolean isSweeping;
@@ -121,6 +157,7 @@ final class MemberConnection implements ServerHandler {
     private boolean hasWritten;
 
     private boolean hasHeard;
+    private boolean hasReadFrame;
     private boolean hasWaited;
     private long silenceLimitNs;
     private boolean isRetired;
@@ -143,6 +180,11 @@ final class MemberConnection implements ServerHandler {
     /** The revision in a reply's header; 0 if it has none. */
     static long revision(DirectBuffer reply, int offset) {
         return reply.getLong(offset + REVISION_OFFSET, LITTLE_ENDIAN);
+    }
+
+    /** The Raft term in a reply's header. */
+    static long term(DirectBuffer reply, int offset) {
+        return reply.getLong(offset + TERM_OFFSET, LITTLE_ENDIAN);
     }
 
     Endpoint endpoint() {
@@ -176,8 +218,30 @@ final class MemberConnection implements ServerHandler {
         return !isEtcd() && connection.wireVersion() >= PROBES_SCHEMA_VERSION_MIN;
     }
 
-    boolean isFull() {
-        return connection.isFull();
+    /** Whether the request is within the server's frame limit. */
+    boolean fits(Request call) {
+        return call.body.length() <= identity.frameLengthMax();
+    }
+
+    void confirmReadsWith(ReadConfirmer value) {
+        confirmer = value;
+    }
+
+    ReadConfirmer confirmer() {
+        return confirmer;
+    }
+
+    long roundTripNs() {
+        return roundTripNs;
+    }
+
+    long revision() {
+        return revision;
+    }
+
+    /** The time until a missing answer of this member is noticed: a round trip, and then a sweep. */
+    long detourNs() {
+        return roundTripNs + SWEEP_INTERVAL_NS;
     }
 
     boolean isEtcd() {
@@ -202,13 +266,41 @@ final class MemberConnection implements ServerHandler {
         return send(request, offset, length, take(inFlightMax, isWrite, handler, token), null);
     }
 
-    /** Likewise for a call, which fits the server's frame limit. */
-    int send(Request call, ReplyHandler handler, long token) {
-        Pending pending = take(inFlightMax + (call.hasPriority ? RENEWALS_MAX : 0), call.isWrite, handler, token);
-        return send(call.frame, 0, call.frame.capacity(), pending, call.sendsTrace() ? call.span.parent() : null);
+    /** Likewise for a call, which {@link #fits}. */
+    int send(Request call) {
+        return send(call, 0, false, Long.MAX_VALUE);
     }
 
-    /** Probes have as many slots again, so that they take none from the application. */
+    /** Sends a linearizable get. If the client confirms it, the member reads at its own commit index. */
+    int sendBehindProbe(Request get, long probeNumber, boolean isConfirmedByClient) {
+        return send(get, probeNumber, isConfirmedByClient, Long.MAX_VALUE);
+    }
+
+    /** Sends a serializable get, which goes to the leader after any failure, or after a silence of this length. */
+    int sendNear(Request get, long patienceNs) {
+        return send(get, 0, false, patienceNs);
+    }
+
+    private int send(Request call, long probeNumber, boolean needsVerdict, long patienceNs) {
+        RequestBody body = call.body;
+        call.attempts.begin(identity, connectionSlot.authenticator().token());
+        Pending pending;
+        synchronized (this) {
+            pending = take(inFlightMax + (call.is(Trait.PRIORITY) ? RENEWALS_MAX : 0), body.isWrite(), call, 0);
+            if (pending == null) {
+                return SendResult.BACK_PRESSURED;
+            }
+            pending.probeNumber = probeNumber;
+            pending.needsVerdict = needsVerdict;
+            pending.patienceNs = patienceNs;
+            if (body.isPointRead() && !body.isSerializable()) { // an earlier attempt may have had the other form
+                readFlags.confirmedByClient(body.frame, needsVerdict);
+            }
+        }
+        return send(body.frame, 0, body.length(), pending, call.traceParent());
+    }
+
+    /** Probes and requests for a read index have as many slots again, so that they take none from the application. */
     int sendProbe(DirectBuffer request, ReplyHandler handler, long token) {
         return send(request, 0, request.capacity(), takeForProbe(handler, token), null);
     }
@@ -312,6 +404,9 @@ final class MemberConnection implements ServerHandler {
     private synchronized void releaseSlot(Pending pending) {
         pending.handler = null;
         pending.isSent = false;
+        pending.probeNumber = 0;
+        pending.needsVerdict = false;
+        pending.patienceNs = Long.MAX_VALUE;
         pending.correlationId += pendings.length;
         if (pending == reserved) {
             return;
@@ -335,6 +430,11 @@ final class MemberConnection implements ServerHandler {
         connection.schedule(task, delayNs);
     }
 
+    /** The {@link ReadConfirmer} may have a verdict on results that wait for one. */
+    void releaseResultsSoon() {
+        connection.execute(releaseResults);
+    }
+
     /** Stops taking requests, and closes the connection after the last pending reply. */
     void retire() {
         connection.schedule(this::retireNow, 0);
@@ -354,7 +454,7 @@ final class MemberConnection implements ServerHandler {
         for (int i = 0; i < usedSlots.size(); i++) {
             Pending pending = usedSlots.get(i);
             if (pending.isSent
-                    && (pending.handler instanceof ReadRound
+                    && (pending.isProbe
                             || (pending.handler instanceof Request call && call.isRepeatable() && call.restart()))) {
                 fail(pending, ErrorCode.UNAVAILABLE, "no answer in time from " + endpoint);
             }
@@ -392,7 +492,10 @@ final class MemberConnection implements ServerHandler {
         }
         pending.isSent = true;
         pending.sentNs = nowNs;
-        pending.deadlineNs = pending.handler instanceof Request call ? call.deadlineNs : nowNs + timeoutNs;
+        pending.deadlineNs = pending.handler instanceof Request call ? call.deadline.atNs() : nowNs + timeoutNs;
+        if (confirmer != null && confirmer.equals(pending.handler)) {
+            confirmer.onSent(pending.token);
+        }
         if (sentCount++ == 0) {
             heardNs = nowNs;
         }
@@ -405,26 +508,107 @@ final class MemberConnection implements ServerHandler {
 
     @Override
     public void onReply(DirectBuffer buffer, int offset, int length) {
-        owner.onTerm(this, buffer.getLong(offset + TERM_OFFSET, LITTLE_ENDIAN));
+        hasReadFrame = true;
+        owner.onTerm(this, term(buffer, offset));
+        if (revision(buffer, offset) > revision) {
+            revision = revision(buffer, offset);
+        }
         long correlationId = ReplySplitter.correlationId(buffer, offset);
         Pending pending = pendings[(int) correlationId & slotMask];
         if (pending == null) {
             return; // no request has had this ID
         }
-        // A member's I/O threads answer rounds even while it hangs, so they do not show that it would take a write.
-        hasHeard |= pending != reserved && !(pending.handler instanceof ReadRound && owner.watchesSilence());
+        // A member's I/O threads answer probes even while it hangs, so they do not show that it would take a write.
+        hasHeard |= pending != reserved && (!pending.isProbe || owner.isAuxiliary());
         if (pending.correlationId != correlationId || !pending.isSent) {
             return; // the request has timed out or was abandoned
         }
-        ReplyHandler handler = pending.handler;
-        long token = pending.token;
-        if (handler instanceof Request call && isTooOld(call, buffer, offset)) {
+        if (RequestFrame.templateId(buffer, offset) == ProbeReplyDecoder.TEMPLATE_ID) {
+            onRoundTrip(Math.max(1, connectionSlot.nanoTime() - pending.sentNs));
+        }
+        if (!(pending.handler instanceof Request call) || accepts(pending, call, buffer, offset, length)) {
+            deliver(pending, buffer, offset, length);
+        }
+    }
+
+    /** Queues and pauses only ever lengthen a sample, so the estimate falls at once and rises slowly. */
+    private void onRoundTrip(long sampleNs) {
+        long knownNs = roundTripNs;
+        roundTripNs = knownNs == 0 ? sampleNs : Math.min(sampleNs, knownNs + (sampleNs - knownNs) / 8);
+    }
+
+    /** Returns false if the frame has ended the attempt instead, or has to wait for a verdict. */
+    private boolean accepts(Pending pending, Request call, DirectBuffer buffer, int offset, int length) {
+        boolean isError = RequestFrame.templateId(buffer, offset) == ErrorReplyDecoder.TEMPLATE_ID;
+        if (isError && owner.isAuxiliary()) {
+            revision = 0; // it gets no further get before its next answer to a probe
+            fail(pending, ErrorCode.UNAVAILABLE, "a read failed at " + endpoint);
+            return false;
+        }
+        if (isTooOld(call, buffer, offset)) {
             verifyTimeline();
             owner.onSuspect(this);
             done(pending);
-            call.onFailure(token, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, Timeline.BEHIND);
-            return;
+            call.onFailure(0, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, Timeline.BEHIND);
+            return false;
         }
+        if (!isError && !call.tryCharge(length)) {
+            cancel(pending);
+            call.refuseReply(revision(buffer, offset));
+            return false;
+        }
+        if (pending.probeNumber == 0 || ReplySplitter.isPartial(buffer, offset)) {
+            return true;
+        }
+        if (!pending.needsVerdict) {
+            confirmer.onPlainResult(pending.probeNumber);
+            return true;
+        }
+        Verdict verdict = confirmer.verdict(pending.probeNumber); // an error may come from an old state too
+        if (verdict == Verdict.VOID) {
+            fail(pending, ErrorCode.UNAVAILABLE, UNCONFIRMED);
+        } else if (verdict == Verdict.OPEN) {
+            holdResult(pending, buffer, offset, length);
+        }
+        return verdict == Verdict.STANDS;
+    }
+
+    /** The request keeps its slot, so it times out and fails over as if the result had not arrived. */
+    private void holdResult(Pending pending, DirectBuffer buffer, int offset, int length) {
+        if (pending.result == null) {
+            pending.result = new PooledBuffer(connectionSlot.requests());
+        }
+        pending.result.reserve(0, length);
+        pending.result.bytes.putBytes(0, buffer, offset, length);
+        pending.resultLength = length;
+        unconfirmed.add(pending);
+    }
+
+    private void releaseResults() {
+        for (int left = unconfirmed.size(); left > 0 && !unconfirmed.isEmpty(); left--) {
+            Pending pending = unconfirmed.poll();
+            Verdict verdict = confirmer.verdict(pending.probeNumber);
+            if (verdict == Verdict.OPEN) {
+                unconfirmed.add(pending);
+                continue;
+            }
+            int length = pending.resultLength;
+            pending.resultLength = 0;
+            if (verdict == Verdict.STANDS) {
+                deliver(pending, pending.result.bytes, 0, length);
+            } else {
+                fail(pending, ErrorCode.UNAVAILABLE, UNCONFIRMED);
+            }
+            pending.result.release();
+        }
+        connectionSlot.onRepliesRead();
+    }
+
+    private void deliver(Pending pending, DirectBuffer buffer, int offset, int length) {
+        ReplyHandler handler = pending.handler;
+        long token = pending.token;
+        long correlationId = pending.correlationId;
+        boolean isRaw = !pending.isProbe && !(handler instanceof Request);
         if (RequestFrame.templateId(buffer, offset) == ErrorReplyDecoder.TEMPLATE_ID) {
             errorDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
             ErrorCode code = errorDecoder.code();
@@ -435,7 +619,7 @@ final class MemberConnection implements ServerHandler {
             }
             if (code == ErrorCode.UNAVAILABLE) {
                 owner.onSuspect(this);
-            } else if (isRaw(handler) && connectionSlot.authenticator().canRecover(pending.authToken, text)) {
+            } else if (isRaw && connectionSlot.authenticator().canRecover(pending.authToken, text)) {
                 // Raw requests are not retried, but later ones need a valid token.
                 var unused = connectionSlot.authenticator().refresh(pending.authToken);
             }
@@ -443,7 +627,7 @@ final class MemberConnection implements ServerHandler {
             handler.onFailure(token, code, outcome, text);
             return;
         }
-        if (isRaw(handler)) {
+        if (isRaw) {
             connectionSlot.timeline().onRevision(identity.clusterId(), revision(buffer, offset));
         }
         hasWritten |= pending.isWrite;
@@ -455,10 +639,6 @@ final class MemberConnection implements ServerHandler {
         if (isPartial && pending.correlationId == correlationId) {
             restartTimeout(pending); // the handler's time does not count against the server
         }
-    }
-
-    private static boolean isRaw(ReplyHandler handler) {
-        return !(handler instanceof Request || handler instanceof ReadRound);
     }
 
     /** etcd is exempt, because its gRPC proxy answers from a cache, with the revision of the cached reply. */
@@ -487,15 +667,19 @@ final class MemberConnection implements ServerHandler {
 
     private void restartTimeout(Pending pending) {
         pending.deadlineNs = connectionSlot.nanoTime()
-                + (pending.handler instanceof Request call && call.hasOwnTimeout() ? call.ownTimeoutNs : timeoutNs);
+                + (pending.handler instanceof Request call && call.deadline.isOwn()
+                        ? call.deadline.timeoutNs()
+                        : timeoutNs);
     }
 
+    /** Bytes without a whole frame are part of a long reply, which shows life too. */
     @Override
     public void onRepliesRead() {
-        if (hasHeard) {
-            hasHeard = false;
+        if (hasHeard || !hasReadFrame) {
             heard();
         }
+        hasHeard = false;
+        hasReadFrame = false;
         connectionSlot.onRepliesRead();
     }
 
@@ -538,6 +722,11 @@ final class MemberConnection implements ServerHandler {
     }
 
     private void done(Pending pending) {
+        if (pending.resultLength > 0) {
+            unconfirmed.remove(pending);
+            pending.resultLength = 0;
+            pending.result.release();
+        }
         sentCount--;
         releaseSlot(pending);
         if (isRetired && sentCount == 0) {
@@ -552,7 +741,7 @@ final class MemberConnection implements ServerHandler {
         long token = pending.token;
         releaseSlot(pending);
         if (handler instanceof Request call) {
-            call.isLost = true;
+            call.attempts.onLost();
         }
         handler.onFailure(
                 token, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, "connection lost before the request was sent");
@@ -598,15 +787,25 @@ final class MemberConnection implements ServerHandler {
             restartHeldTimeouts(nowNs);
         }
         boolean isDead = false;
+        long patienceNs = Long.MAX_VALUE;
         for (int i = 0; i < usedSlots.size(); i++) {
             Pending pending = usedSlots.get(i);
-            if (pending.isSent && pending.deadlineNs - nowNs < 0 && !detachCall(pending)) {
+            if (!pending.isSent) {
+                continue;
+            }
+            patienceNs = Math.min(patienceNs, pending.patienceNs);
+            if (pending.needsVerdict) {
+                confirmer.onPending(pending.probeNumber);
+            }
+            // A probe may wait behind long replies, as do the gets that depend on it.
+            boolean mayExpire = !pending.isProbe || nowNs - heardNs > timeoutNs;
+            if (mayExpire && pending.deadlineNs - nowNs < 0 && !detachCall(pending)) {
                 isDead |= !isHeld(pending) && heardNs - pending.sentNs <= 0;
                 fail(pending, ErrorCode.DEADLINE_EXCEEDED, Request.TIMED_OUT);
             }
         }
         if (owner.watchesSilence() && sentCount > 0) {
-            checkSilence(Math.min(nowNs - heardNs, nowNs - awakeNs));
+            checkSilence(Math.min(nowNs - heardNs, nowNs - awakeNs), patienceNs);
         } else if (!owner.watchesSilence() && !isRetired && isDead) {
             owner.leave(this); // the host may be gone, and TCP would retransmit for 15 minutes
         }
@@ -618,12 +817,15 @@ final class MemberConnection implements ServerHandler {
         }
     }
 
-    /** As in the {@link Backlog}, the client's timeout does not run while a request waits and others succeed. */
+    /** As in the {@link CapacityQueue}, the client's timeout does not run while a request waits and others succeed. */
     private void restartHeldTimeouts(long nowNs) {
         for (Pending pending : usedSlots) {
-            if (pending.isSent && pending.handler instanceof Request call && !call.hasOwnTimeout() && isHeld(pending)) {
-                call.deadlineNs = nowNs + timeoutNs;
-                pending.deadlineNs = call.deadlineNs;
+            if (pending.isSent
+                    && pending.handler instanceof Request call
+                    && !call.deadline.isOwn()
+                    && isHeld(pending)) {
+                call.deadline.onProgress(nowNs);
+                pending.deadlineNs = call.deadline.atNs();
             }
         }
     }
@@ -634,25 +836,29 @@ final class MemberConnection implements ServerHandler {
 
     /**
      * Fails an overdue call that has a timeout of its own. That timeout says nothing about the server's health, so the
-     * request stays pending until the client's timeout. One that is held must not be sent any more.
+     * request stays pending until the client's timeout. One that is held must not be sent any more, and one
+     * whose result waits for a verdict has been answered.
      */
     private boolean detachCall(Pending pending) {
-        if (!(pending.handler instanceof Request call) || !call.hasOwnTimeout() || isHeld(pending)) {
+        if (!(pending.handler instanceof Request call)
+                || !call.deadline.isOwn()
+                || isHeld(pending)
+                || pending.resultLength > 0) {
             return false;
         }
         pending.handler = SteleClient.IGNORE_REPLY;
         pending.deadlineNs = pending.sentNs + timeoutNs;
-        call.isLost = false;
+
         call.onFailure(
                 0,
                 ErrorCode.DEADLINE_EXCEEDED,
-                call.isWrite ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
+                call.body.isWrite() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
                 Request.TIMED_OUT);
         return true;
     }
 
-    private void checkSilence(long silentNs) {
-        if (silentNs > silenceLimitNs) {
+    private void checkSilence(long silentNs, long patienceNs) {
+        if (silentNs > Math.min(silenceLimitNs, patienceNs)) {
             silenceLimitNs *= 2; // in case there is no other server to fail over to
             if (isRetired) {
                 abandon(); // a retired connection gets no leader lookup
@@ -668,13 +874,18 @@ final class MemberConnection implements ServerHandler {
         ReplyHandler handler = pending.handler;
         long token = pending.token;
         Outcome outcome = pending.isWrite && !isHeld(pending) ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
-        if (handler instanceof Request call) {
-            call.isLost = code == ErrorCode.UNAVAILABLE;
+        if (handler instanceof Request call && code == ErrorCode.UNAVAILABLE) {
+            call.attempts.onLost();
         }
+        cancel(pending);
+        handler.onFailure(token, code, outcome, text);
+    }
+
+    /** Further frames of the reply are dropped. */
+    private void cancel(Pending pending) {
         if (connection instanceof LinkConnection linked) {
             linked.cancel(pending.correlationId);
         }
         done(pending);
-        handler.onFailure(token, code, outcome, text);
     }
 }

@@ -35,6 +35,7 @@ final class OperationWriter extends RequestEncoder<Void> {
     private boolean hasLinearizable;
     private boolean hasSerializable;
     private boolean hasSelector;
+    private boolean hasPrevious;
 
     OperationWriter(PooledBuffer memory) {
         super(memory.bytes);
@@ -57,32 +58,50 @@ final class OperationWriter extends RequestEncoder<Void> {
         hasLinearizable = false;
         hasSerializable = false;
         hasSelector = false;
+        hasPrevious = false;
     }
 
-    /**
-     * Hands the encoded bytes and their kind to the request. A nested transaction goes through the log like a write.
-     */
-    void seal(Request request) {
+    /** Points the frame at the encoded bytes. Returns their length, which includes a deferred value. */
+    int seal(HeapBuffer frame) {
         memory.trim(limit); // back pressure does not count what a codec has reserved in vain
         view.wrap(NO_BYTES);
-        request.frame.wrap(buffer, 0, limit);
-        request.length = limit + (deferredValue == null ? 0 : LENGTH_LENGTH + deferredValue.length());
-        request.isWrite = hasWrite || txnCount > 1;
-        request.needsIndexes = hasSelector;
-        request.isSerializable = !request.isWrite && hasSerializable && !hasLinearizable;
-        request.isPointRead = !request.isWrite && hasOnlySingleKeys && hasSerializable != hasLinearizable;
+        frame.wrap(buffer, 0, limit);
+        return limit + (deferredValue == null ? 0 : LENGTH_LENGTH + deferredValue.length());
+    }
+
+    /** A nested transaction goes through the log like a write. */
+    boolean isWrite() {
+        return hasWrite || txnCount > 1;
+    }
+
+    boolean isSerializable() {
+        return !isWrite() && hasSerializable && !hasLinearizable;
+    }
+
+    boolean isPointRead() {
+        return !isWrite() && hasOnlySingleKeys && hasSerializable != hasLinearizable;
+    }
+
+    boolean returnsPairs() {
+        return hasSerializable || hasLinearizable || hasPrevious;
+    }
+
+    boolean hasSelector() {
+        return hasSelector;
     }
 
     void deferValue(Bytes value) {
         deferredValue = Objects.requireNonNull(value);
     }
 
-    void appendDeferredValue(Request request) {
-        if (deferredValue != null) {
-            field(deferredValue);
-            deferredValue = null;
-            seal(request);
+    /** Returns whether there was one. */
+    boolean appendDeferredValue() {
+        if (deferredValue == null) {
+            return false;
         }
+        field(deferredValue);
+        deferredValue = null;
+        return true;
     }
 
     void op(Op op, int depth) {
@@ -148,6 +167,7 @@ final class OperationWriter extends RequestEncoder<Void> {
     /** The value follows. */
     void beginPut(DirectBuffer key, int offset, int length, PutOptions options) {
         hasWrite = true;
+        hasPrevious |= options.previous();
         memory.reserve(limit, HEAD_LENGTH_MAX);
         appendPut(options.lease(), options.previous(), options.ignoreValue(), options.ignoreLease());
         field(key, offset, length);
@@ -179,6 +199,7 @@ final class OperationWriter extends RequestEncoder<Void> {
 
     void delete(DirectBuffer key, int offset, int length, DeleteOptions options) {
         hasWrite = true;
+        hasPrevious |= options.previous();
         memory.reserve(limit, HEAD_LENGTH_MAX);
         appendDelete(options.previous());
         range(key, offset, length, options.range(), options.end(Bytes.EMPTY));

@@ -7,25 +7,31 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a connection for reads open to each member other than the {@link ConnectionSlot}'s own. It dials the endpoints
- * that a failover would, but its failures do not affect where the slot connects.
+ * Keeps a connection for probes and gets open to each member other than the {@link ConnectionSlot}'s own. It dials the
+ * endpoints that a failover would, but its failures do not affect where the slot connects.
  */
 final class ReadConnections {
     private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final ConnectionSlot slot;
-    private final ReadRouter router;
+
     private final Connector connector;
     private final Scheduler scheduler;
     private final Map<Endpoint, Link> links = new LinkedHashMap<>();
     private boolean isClosed;
+    private volatile MemberConnection[] open = {};
 
-    ReadConnections(ConnectionSlot slot, ReadRouter router, Connector connector, Scheduler scheduler) {
+    ReadConnections(ConnectionSlot slot, Connector connector, Scheduler scheduler) {
         this.slot = slot;
-        this.router = router;
+
         this.connector = connector;
         this.scheduler = scheduler;
+    }
+
+    /** The caller must not change the array. */
+    MemberConnection[] open() {
+        return open;
     }
 
     /** Opens the connections that are missing, and closes those that are no longer of use. */
@@ -49,6 +55,13 @@ final class ReadConnections {
 
     synchronized void close() {
         isClosed = true;
+    }
+
+    private void publish() {
+        open = links.values().stream()
+                .filter(link -> link.isOpen)
+                .map(link -> link.connection)
+                .toArray(MemberConnection[]::new);
     }
 
     private static boolean isOtherMember(MemberConnection connection, MemberConnection main) {
@@ -102,7 +115,10 @@ final class ReadConnections {
                 }
                 isOpen = true;
                 backoffNs = 0;
-                router.add(opened);
+                publish();
+                if (main.confirmer() != null) {
+                    main.confirmer().probe(); // the next get can then rely on this member
+                }
             }
         }
 
@@ -125,8 +141,25 @@ final class ReadConnections {
         }
 
         @Override
+        public boolean isAuxiliary() {
+            return true;
+        }
+
+        @Override
+        public boolean watchesSilence() {
+            return true;
+        }
+
+        @Override
+        public void onSilent(MemberConnection silent) {
+            leave(silent);
+        }
+
+        /** The gets go to the leader, and the connection closes, so that their results do not arrive twice. */
+        @Override
         public void leave(MemberConnection silent) {
-            silent.close();
+            closed(silent, "no answer in time");
+            silent.abandon();
         }
 
         private void endBackoff() {
@@ -139,11 +172,12 @@ final class ReadConnections {
         /** A connection that is still being dialled is closed when it opens. */
         void drop() {
             if (isOpen) {
-                router.remove(connection);
+
                 connection.retire();
             }
             isOpen = false;
             connection = null;
+            publish();
         }
     }
 }

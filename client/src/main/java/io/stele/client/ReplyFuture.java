@@ -22,7 +22,8 @@ import java.util.function.Supplier;
  * extra thread switch, and return even while a callback is blocked or is itself the caller.
  */
 class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task {
-    private static final VarHandle WAITER = waiterHandle();
+    private static final VarHandle WAITER = handle("waiter", Thread.class);
+    private static final VarHandle ACCOUNT = handle("account", MemoryBudget.Account.class);
 
     private final BooleanSupplier inProducerThread;
 
@@ -32,9 +33,15 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     private final boolean followsHandler;
 
     private long deadlineNs;
-    private int replyLength;
+    private long replyBytes;
     private T value;
     private Throwable failure;
+
+    /** The account that is charged for the outcome until this future and its stages have run; or null. */
+    private volatile MemoryBudget.Account account;
+
+    /** Whether this future may be in the callback queue. */
+    private volatile boolean isQueued;
 
     /** Publishes {@link #value} and {@link #failure}. */
     private volatile boolean hasOutcome;
@@ -62,13 +69,20 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         hasOutcome = true;
     }
 
-    void addLength(int length) {
-        replyLength = (int) Math.min(Integer.MAX_VALUE, (long) replyLength + length);
+    /** Call before {@link #settle}. */
+    void charge(MemoryBudget.Account payer, long bytes) {
+        replyBytes = bytes;
+        account = payer;
     }
 
-    @Override
-    public int length() {
-        return replyLength;
+    /** Whether the callbacks of all other results of the same caller have finished. */
+    boolean isCallersOnlyResult() {
+        MemoryBudget.Account payer = account;
+        return payer != null && payer.resultCount() == 1;
+    }
+
+    void onQueued() {
+        isQueued = true;
     }
 
     @Override
@@ -104,6 +118,10 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
             complete(value);
         } else {
             completeExceptionally(failure);
+        }
+        MemoryBudget.Account payer = (MemoryBudget.Account) ACCOUNT.getAndSet(this, (MemoryBudget.Account) null);
+        if (payer != null) {
+            payer.consume(replyBytes);
         }
     }
 
@@ -167,7 +185,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
             callbacks.queue().mayAwaitQueue(true);
             return false;
         }
-        if (hasOutcome && (waiterHasTurn || callbacks.mayRelease())) {
+        if (hasOutcome && (waiterHasTurn || callbacks.mayRelease(this))) {
             wakeWaiter();
         }
         return true;
@@ -181,6 +199,9 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         callbacks.queue().mayAwaitQueue(true);
         // If this thread is still the waiter, its wait has timed out, and the queue completes this future.
         if (!WAITER.compareAndSet(this, Thread.currentThread(), (Thread) null)) {
+            if (isQueued && !isDone()) {
+                callbacks.queue().remove(this); // behind a blocked callback, it would keep the result in memory
+            }
             run();
         }
     }
@@ -260,11 +281,11 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         return isCompleted;
     }
 
-    private static VarHandle waiterHandle() {
+    private static VarHandle handle(String name, Class<?> type) {
         try {
-            return MethodHandles.lookup().findVarHandle(ReplyFuture.class, "waiter", Thread.class);
+            return MethodHandles.lookup().findVarHandle(ReplyFuture.class, name, type);
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("ReplyFuture has no field 'waiter'", e);
+            throw new LinkageError("ReplyFuture has no field " + name, e);
         }
     }
 }

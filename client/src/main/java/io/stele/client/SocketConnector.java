@@ -40,11 +40,6 @@ final class SocketConnector implements Connector {
         dialer.batch().end();
     }
 
-    @Override
-    public void wake(Runnable wakeUp) {
-        dialer.batch().wake(wakeUp);
-    }
-
     boolean isClosing() {
         return isClosing;
     }

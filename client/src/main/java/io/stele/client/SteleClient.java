@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.Request.Trait;
 import io.stele.client.internal.GuardedFuture;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.dial.DialerContext;
@@ -131,13 +132,14 @@ public final class SteleClient implements ClientView, AutoCloseable {
         timeline = isForStreams ? parent.timeline : new Timeline(this, this::onRestore);
         leaderMonitor = new LeaderMonitor(this, context);
         connector = context.newConnector(new DialerContext().loopCount(context.threadCount));
-        if (!isForStreams) {
-            callbacks.queue().connector = connector;
-        }
+
         networkThreadTest = connector::inNetworkThread;
         writeTrackers = new WriteTrackers(networkThreadTest);
         connectionSlots = new ConnectionSlot[context.connectionCount];
         dispatcher = new Dispatcher(this, context, connector, connectionSlots);
+        if (!isForStreams) {
+            callbacks.attach(connector, dispatcher);
+        }
         for (int i = 0; i < connectionSlots.length; i++) {
             connectionSlots[i] = new ConnectionSlot(this, context, connector, endpoints, i);
         }
@@ -246,22 +248,26 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /** Returns a new client for requests and watches without garbage, for one thread. It needs no closing. */
     public BufferClient newBufferClient() {
-        return new BufferClient(this, context, Backlog.BYTES_MAX);
+        return new BufferClient(this, context);
     }
 
     /**
-     * Completes, like a callback, once a request would be admitted without waiting, or the client is closed. Other
-     * threads may take the capacity first, so an event loop that shares the client also needs {@link
-     * ClientContext#failFast}.
+     * Waits in the queue for capacity without blocking. The future completes like a callback when it is this call's
+     * turn, or when the client is closed. One request is then neither refused for the limits nor blocked: the first
+     * that a stage of the future starts, or else the next one of the thread that has called this method.
      */
     public CompletableFuture<Void> awaitCapacity() {
-        return dispatcher.awaitCapacity();
+        return dispatcher.queue.waiters().await();
     }
 
     public ClientStatistics statistics() {
-        Capacity used = dispatcher.capacity;
+        MemoryBudget budget = dispatcher.budget;
         return new ClientStatistics(
-                used.count(), used.bytes(), dispatcher.backlog.count(), dispatcher.retryCount.get(), watch.lag());
+                budget.inFlightCount(),
+                budget.inFlightBytes(),
+                dispatcher.queue.requestCount(),
+                dispatcher.retryCount.get(),
+                watch.lag());
     }
 
     /** Returns the interface for frames of the native protocol, without retries. See {@link #newBufferClient}. */
@@ -302,7 +308,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
         onConnectionChange();
         lease.close();
-        callbacks.queue().openBacklogGate();
+
         shutdown.start();
         watch.beginClose();
         if (streams != null) {
@@ -456,7 +462,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         request.begin(call, options.timeoutNs(), context.requestTimeoutNs, tracer);
         callbacks.queue().mayAwaitQueue(true);
         call.starter = Thread.currentThread(); // a request that is rejected at once is returned as failed
-        dispatcher.admit(request);
+        dispatcher.queue.admit(request);
         call.starter = null;
         return call;
     }
@@ -481,8 +487,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     <T> CompletableFuture<T> startInternal(Call<T> call, long timeoutNs) {
         Request request = call.detach();
-        request.isInternal = true;
-        request.hasPriority = true;
+        request.mark(Trait.INTERNAL);
+        request.mark(Trait.PRIORITY);
         request.begin(call, 0, timeoutNs, null);
         dispatcher.submit(request);
         return call;

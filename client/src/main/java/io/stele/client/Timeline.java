@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.Request.Trait;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -97,7 +98,7 @@ final class Timeline {
                 client.writer().leaseTimeToLive(0, false),
                 false,
                 (reader, reply) -> reader.leaseTimeToLive(reply).header());
-        call.request.isUnreported = true;
+        call.request.mark(Trait.UNREPORTED);
         var unused = client.startInternal(call).whenComplete((header, failure) -> {
             report(header == null ? null : compare(header.revision(), expected, count));
             finish(failure instanceof SteleException e && e.isTransient());

@@ -182,6 +182,9 @@ public final class Watch implements AutoCloseable {
         if (!isDelivering()) {
             return; // sent before the server processed the cancellation
         }
+        if (listener instanceof EventBuffer buffer && buffer.pauseIfFull(this)) {
+            return;
+        }
         if (options.fragments()) {
             deliverFragment(frame);
             return;
@@ -234,7 +237,7 @@ public final class Watch implements AutoCloseable {
         deliveredCount = frame.isFragment() ? before + count - firstOfLast : 0;
         nextRevision = frame.isFragment() ? last : last + 1;
         if (listener instanceof EventBuffer buffer) {
-            buffer.add(this, frame, repeated);
+            buffer.add(frame, repeated);
         } else {
             WatchEvents batch = frame.events(options.selector() != null);
             notifyListener(batch.header(), last, batch.events().subList(repeated, count), frame.isFragment());

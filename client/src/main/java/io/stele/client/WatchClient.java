@@ -27,6 +27,13 @@ public final class WatchClient implements AutoCloseable {
     private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(1);
     private static final System.Logger LOG = System.getLogger(WatchClient.class.getName());
 
+    /** Each kind of watch has a connection and a thread of its own, so a listener that blocks delays no other kind. */
+    private enum Kind {
+        LISTENED,
+        NON_BLOCKING,
+        POLLED
+    }
+
     private final ClientContext context;
     /** Shared with the request connections, which discover new endpoints. */
     private final Endpoints endpoints;
@@ -42,8 +49,10 @@ public final class WatchClient implements AutoCloseable {
     /** The same watches as {@link #watches}, for other threads. */
     private final Set<Watch> open = ConcurrentHashMap.newKeySet();
 
-    /** Serves watches with non-blocking listeners; null in that instance itself. */
-    private final WatchClient nonBlocking;
+    private final Kind kind;
+
+    /** Serves the next kind of watches; null for the last. */
+    private final WatchClient next;
 
     private final Shutdown shutdown;
     private final AtomicLong lastWatchId = new AtomicLong();
@@ -61,27 +70,24 @@ public final class WatchClient implements AutoCloseable {
     private String lastTlsFailure;
 
     WatchClient(ClientContext context, Endpoints endpoints, Authenticator authenticator, Timeline timeline) {
-        this(
-                context,
-                endpoints,
-                authenticator,
-                timeline,
-                new WatchClient(context, endpoints, authenticator, timeline, null));
+        this(context, endpoints, authenticator, timeline, Kind.LISTENED);
     }
 
     private WatchClient(
-            ClientContext context,
-            Endpoints endpoints,
-            Authenticator authenticator,
-            Timeline timeline,
-            WatchClient nonBlocking) {
+            ClientContext context, Endpoints endpoints, Authenticator authenticator, Timeline timeline, Kind kind) {
         this.timeline = timeline;
         this.authenticator = authenticator;
-        this.nonBlocking = nonBlocking;
+        this.kind = kind;
+        next = switch (kind) {
+            case LISTENED -> new WatchClient(context, endpoints, authenticator, timeline, Kind.NON_BLOCKING);
+            case NON_BLOCKING -> new WatchClient(context, endpoints, authenticator, timeline, Kind.POLLED);
+            case POLLED -> null;
+        };
         this.context = context;
         this.endpoints = endpoints;
         shutdown = new Shutdown("stele-watch-close", this::end, context.threads);
-        nextEndpoint = (int) context.scheduler.random(0, 1 << 16);
+        // Clients begin at different members. The kinds whose events no application code delays begin at the same one.
+        nextEndpoint = kind == Kind.NON_BLOCKING ? next.nextEndpoint : (int) context.scheduler.random(0, 1 << 16);
     }
 
     /** Watches one key, from the moment the server creates the watch. */
@@ -91,8 +97,9 @@ public final class WatchClient implements AutoCloseable {
 
     /** Starts a watch and returns at once. Wait for {@link Watch#created} before writes that it must see. */
     public Watch watch(Bytes key, WatchOptions options, WatchListener listener) {
-        if (options.nonBlocking() && nonBlocking != null) {
-            return nonBlocking.watch(key, options, listener);
+        Kind wanted = options.nonBlocking() ? Kind.NON_BLOCKING : Kind.LISTENED;
+        if (kind != (listener instanceof EventBuffer ? Kind.POLLED : wanted)) {
+            return next.watch(key, options, listener);
         }
         Watch watch = new Watch(this, lastWatchId.incrementAndGet(), key, options, listener);
         watch.restoreCount = timeline.restoreCount();
@@ -143,7 +150,7 @@ public final class WatchClient implements AutoCloseable {
 
     /** See {@link ClientStatistics#watchLag}. */
     long lag() {
-        long lag = nonBlocking == null ? 0 : nonBlocking.lag();
+        long lag = next == null ? 0 : next.lag();
         for (Watch watch : open) {
             if (watch.nextRevision() > 0) {
                 lag = Math.max(lag, timeline.revision() + 1 - watch.nextRevision());
@@ -213,20 +220,20 @@ public final class WatchClient implements AutoCloseable {
             context.scheduler.execute(() ->
                     pendingFutures.values().forEach(future -> future.completeExceptionally(CLOSED.toException())));
         }
-        if (nonBlocking != null) {
-            nonBlocking.beginClose();
+        if (next != null) {
+            next.beginClose();
         }
     }
 
     void awaitClosed(long deadlineNs) {
-        if (nonBlocking != null) {
-            nonBlocking.awaitClosed(deadlineNs);
+        if (next != null) {
+            next.awaitClosed(deadlineNs);
         }
         shutdown.await(deadlineNs);
     }
 
     boolean inWatchThread() {
-        return inOwnThread() || shutdown.inShutdownThread() || (nonBlocking != null && nonBlocking.inWatchThread());
+        return inOwnThread() || shutdown.inShutdownThread() || (next != null && next.inWatchThread());
     }
 
     synchronized boolean inOwnThread() {
@@ -256,8 +263,8 @@ public final class WatchClient implements AutoCloseable {
         if (connector != null) {
             runUnlessClosed(this::endRestored);
         }
-        if (nonBlocking != null) {
-            nonBlocking.onRestore();
+        if (next != null) {
+            next.onRestore();
         }
     }
 

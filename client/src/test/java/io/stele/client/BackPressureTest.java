@@ -2,23 +2,33 @@ package io.stele.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.client.SteleException.Reason;
 import io.stele.client.internal.Unblocked;
 import io.stele.transport.codec.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class BackPressureTest {
@@ -137,18 +147,31 @@ class BackPressureTest {
         }
     }
 
+    /** With its encoder, each request would take more than 1,700 bytes. */
     @Test
-    void shouldKeepOnlyTheBytesOfAShortRequestThatACallbackQueues() {
-        server.readSlowly();
-        CompletableFuture<GetResult> slow = client.kv().get("a");
-        Request next = client.requests.take();
-        client.requests.give(next);
-        CompletableFuture<PutResult> queued = Unblocked.call(() -> client.kv().put("b", "queued"));
+    void shouldQueueAsManyShortRequestsOfACallbackAsTheirBytesAllow() {
+        try (SteleClient small = SteleClient.connect(new ClientContext()
+                .endpoints(server.endpoint())
+                .requestTimeout(Duration.ofMinutes(5))
+                .inFlightMax(1)
+                .memoryMax(1 << 20))) {
+            server.readSlowly();
+            CompletableFuture<GetResult> slow = small.kv().get("a");
+            List<CompletableFuture<PutResult>> puts = Unblocked.call(() -> IntStream.range(0, 2000)
+                    .mapToObj(i -> small.kv().put("b", "v" + i))
+                    .toList());
 
-        assertNull(next.writer);
-        server.endReads();
-        CompletableFuture.allOf(slow, queued).join();
-        assertEquals(Bytes.of("queued"), server.store().get(Bytes.of("b")));
+            int queuedCount = small.statistics().requestsQueued();
+            assertTrue(queuedCount > 1000 && queuedCount < 2000, queuedCount + " requests are queued");
+            assertEquals(
+                    Reason.BACKLOG_FULL,
+                    assertThrows(SteleException.class, () -> BlockingClient.await(puts.get(queuedCount)))
+                            .reason());
+            server.endReads();
+            slow.join();
+            puts.subList(0, queuedCount).forEach(CompletableFuture::join);
+            assertEquals(Bytes.of("v" + (queuedCount - 1)), server.store().get(Bytes.of("b")));
+        }
     }
 
     @Test
@@ -170,46 +193,88 @@ class BackPressureTest {
             }
         };
         for (String value : List.of("v".repeat(300), "w".repeat(5000))) {
-            Request request = client.requests.take();
-            request.writer.beginPut(Bytes.of("a"), PutOptions.DEFAULT);
-            request.writer.value(value, generous);
-            request.writer.seal(request);
-            assertTrue(request.frame.byteArray().length <= 2 * request.length);
-
+            RequestBody body = new RequestBody(client.requests);
+            body.writer().beginPut(Bytes.of("a"), PutOptions.DEFAULT);
+            body.writer().value(value, generous);
+            body.seal();
+            assertTrue(body.frame.byteArray().length <= 2 * body.length());
             client.kv().typed(generous).put("a", value).join();
             assertEquals(Bytes.of(value), server.store().get(Bytes.of("a")));
         }
     }
 
     @Test
-    void shouldFailReadsButNotWritesWhileTooManyRepliesWaitToBePolled() {
-        client.blocking().put("a", "v".repeat(2000));
-        BufferClient buffers = new BufferClient(client, new ClientContext(), 3000);
-        DirectBuffer key = BufferClient.wrap(new byte[] {'a'});
-        for (int i = 0; i < 3; i++) {
-            client.awaitCapacity().join();
-            buffers.tryClaim().get(key, 0, 1).send(0);
+    void shouldGiveEveryKindOfCallerItsTurnInOrderOfArrival() throws Exception {
+        server.readSlowly();
+        CompletableFuture<GetResult> slow = client.kv().get("a");
+        CompletableFuture<PutResult> blocked = blockedPut(0);
+        BufferClient buffers = client.newBufferClient();
+        assertNull(buffers.tryClaim());
+        assertEquals(Reason.TOO_MANY_IN_FLIGHT, buffers.refusal());
+        CompletableFuture<Void> capacity = client.awaitCapacity();
+        while (server.reads.get() == 0) {
+            Thread.sleep(1);
         }
-        client.awaitCapacity().join();
-        buffers.tryClaim().delete(key, 0, 1).send(0);
-        client.awaitCapacity().join();
+        server.swallows.set(1);
+        CompletableFuture<GetResult> last = Unblocked.call(() -> client.kv().get("a"));
+        assertFalse(buffers.await(0, TimeUnit.SECONDS) || capacity.isDone());
 
-        List<String> ends = new ArrayList<>();
-        BufferClient.Handler handler = new BufferClient.Handler() {
-            @Override
-            public void onReply(long token, BufferReply reply) {
-                ends.add("reply");
-            }
+        server.endReads();
+        CompletableFuture.allOf(slow, blocked, capacity).join();
+        assertTrue(buffers.await(1, TimeUnit.MINUTES));
+        assertNotNull(buffers.tryClaim(), "the claim has had its turn, although the client is full again");
+        assertNull(buffers.refusal());
+        assertFalse(last.isDone());
+    }
 
-            @Override
-            public void onFailure(long token, SteleException failure) {
-                ends.add(failure.getMessage());
-            }
-        };
-        while (buffers.pendingCount() > 0 && buffers.await(1, TimeUnit.MINUTES)) {
-            buffers.poll(handler, 4);
+    /** The waiters' requests start in their stages, or later on the thread that has waited. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldAdmitOneRequestForEachWaitForCapacity(boolean isOnEventLoop) {
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        try (SteleClient loop = SteleClient.connect(
+                new ClientContext().endpoints(server.endpoint()).inFlightMax(2).failFast(true))) {
+            server.readSlowly();
+            Function<Void, CompletableFuture<GetResult>> get = free -> loop.kv().get("a");
+            List<CompletableFuture<GetResult>> gets = CompletableFuture.supplyAsync(
+                            () -> Stream.generate(loop::awaitCapacity)
+                                    .limit(200)
+                                    .map(free ->
+                                            isOnEventLoop ? free.thenComposeAsync(get, thread) : free.thenCompose(get))
+                                    .toList(),
+                            thread)
+                    .join();
+
+            server.endReads();
+            gets.forEach(CompletableFuture::join);
+            assertEquals(200, server.reads.get());
+        } finally {
+            thread.shutdown();
         }
-        assertEquals(List.of("reply", "reply", BufferClient.UNPOLLED, "reply"), ends);
+    }
+
+    @Test
+    void shouldPassOverWaitsThatWereCancelledAndEndTheOthersWhenClosed() {
+        server.readSlowly();
+        CompletableFuture<GetResult> slow = client.kv().get("a");
+        CompletableFuture<Void> cancelledWait = client.awaitCapacity();
+        CompletableFuture<Void> unusedWait = client.awaitCapacity();
+        CompletableFuture<PutResult> cancelledPut =
+                Unblocked.call(() -> client.kv().put("b", "1"));
+        assertTrue(cancelledWait.cancel(false) && cancelledPut.cancel(false));
+        server.endReads();
+        CompletableFuture.allOf(slow, unusedWait).join();
+        assertEquals(Optional.empty(), client.blocking().value("b"));
+
+        server.isMute = true;
+        CompletableFuture<GetResult> unanswered = client.kv().get("a");
+        BufferClient buffers = client.newBufferClient();
+        assertNull(buffers.tryClaim());
+        List<CompletableFuture<Void>> waits = List.of(client.awaitCapacity(), client.awaitCapacity());
+        client.close();
+        waits.forEach(CompletableFuture::join);
+        assertTrue(buffers.await(1, TimeUnit.MINUTES));
+        assertClosed(Outcome.NOT_APPLIED, unanswered);
     }
 
     private static void assertClosed(Outcome expected, CompletableFuture<?> future) {

@@ -8,6 +8,7 @@ import io.stele.transport.HeapBuffer;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.ErrorReplyEncoder;
+import io.stele.transport.codec.KeyValueEncoder;
 import io.stele.transport.codec.LeaseTimeToLiveReplyEncoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.MemberListRequestDecoder;
@@ -17,6 +18,7 @@ import io.stele.transport.codec.ProbeReplyEncoder;
 import io.stele.transport.codec.ProbeRequestDecoder;
 import io.stele.transport.codec.PutReplyEncoder;
 import io.stele.transport.codec.PutRequestDecoder;
+import io.stele.transport.codec.RangeReplyDecoder;
 import io.stele.transport.codec.RangeReplyEncoder;
 import io.stele.transport.codec.RangeRequestDecoder;
 import java.nio.ByteBuffer;
@@ -28,9 +30,12 @@ import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
-/** Members in virtual time, which have only a term and a revision. A read returns no pairs, but its revision. */
+/** Members in virtual time, which have only a term and a revision. A read returns its revision, and one value. */
 final class ModelCluster implements Scheduler {
     static final long MS = 1_000_000;
+
+    /** A long frame arrives in pieces of this length. */
+    private static final int PIECE_LENGTH = 16 * 1024;
 
     private record Event(long atNs, long order, Runnable task) {}
 
@@ -39,12 +44,20 @@ final class ModelCluster implements Scheduler {
         final int id;
         long term = 1;
         long revision = 100;
+
+        // One way, to the client and to the leader:
         long delayNs = 10 * MS;
+        long peerDelayNs = 10 * MS;
+
         int wireVersion = MessageHeaderEncoder.SCHEMA_VERSION;
         int leaderId = 1;
         boolean lags;
         boolean isMute;
         boolean dropsReads;
+
+        /** Only its I/O threads answer: probes, and the reads that need no read index. */
+        boolean hangs;
+
         boolean deniesReads;
         int dialCount;
         int probeCount;
@@ -62,6 +75,17 @@ final class ModelCluster implements Scheduler {
 
     /** The linearizable reads that a member had to confirm itself. */
     int readIndexCount;
+
+    /** The requests without data for a read index. */
+    int confirmationCount;
+
+    int valueLength;
+
+    /** The values that members have sent. */
+    int valueCount;
+
+    /** What each connection carries to the client; 0 for no limit. */
+    long bytesPerSecond;
 
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atNs).thenComparingLong(Event::order));
@@ -115,6 +139,18 @@ final class ModelCluster implements Scheduler {
         node.lags = false;
         node.isMute = false;
         node.dropsReads = false;
+        node.hangs = false;
+        node.deniesReads = false;
+    }
+
+    /** The round trip from the leader to the follower that completes its quorum. */
+    long quorumNs() {
+        return 2
+                * nodes.stream()
+                        .filter(node -> node != leader)
+                        .mapToLong(node -> node.peerDelayNs)
+                        .sorted()
+                        .toArray()[nodes.size() / 2 - 1];
     }
 
     void disconnect(Node node) {
@@ -204,6 +240,8 @@ final class ModelCluster implements Scheduler {
         private final MessageHeaderEncoder header = new MessageHeaderEncoder();
         private long requestNs;
         private long replyNs;
+        private long busyNs;
+        private boolean needsQuorum;
 
         Wire(Node node, Network.Receiver receiver) {
             this.node = node;
@@ -218,8 +256,11 @@ final class ModelCluster implements Scheduler {
 
         private void serve(HeapBuffer request) {
             HeapBuffer reply = new HeapBuffer();
+            needsQuorum = false;
             int length = answer(request, reply);
-            if (length == 0 || node.isMute) {
+            boolean needsNode =
+                    needsQuorum || RequestFrame.templateId(request, 0) == MemberListRequestDecoder.TEMPLATE_ID;
+            if (length == 0 || node.isMute || (node.hangs && needsNode)) {
                 return;
             }
             new PutReplyEncoder()
@@ -227,12 +268,28 @@ final class ModelCluster implements Scheduler {
                     .correlationId(ReplySplitter.correlationId(request, 0))
                     .revision(node.revision)
                     .raftTerm(node.term);
-            replyNs = Math.max(replyNs, nowNs + node.delayNs);
-            after(replyNs - nowNs, () -> {
-                if (wires.contains(this)) {
-                    receiver.onReply(reply, 0, length);
-                }
-            });
+            if (needsQuorum) {
+                after(quorumNs(), () -> transmit(reply, length));
+            } else {
+                transmit(reply, length);
+            }
+        }
+
+        private void transmit(HeapBuffer reply, int length) {
+            valueCount += RequestFrame.templateId(reply, 0) == RangeReplyDecoder.TEMPLATE_ID ? 1 : 0;
+            for (int left = length; left > 0; left -= PIECE_LENGTH) {
+                boolean isLast = left <= PIECE_LENGTH;
+                busyNs = Math.max(busyNs, nowNs)
+                        + (bytesPerSecond == 0 ? 0 : Math.min(left, PIECE_LENGTH) * MS * 1000 / bytesPerSecond);
+                replyNs = Math.max(replyNs, busyNs + node.delayNs);
+                after(replyNs - nowNs, () -> {
+                    if (wires.contains(this) && isLast) {
+                        receiver.onReply(reply, 0, length);
+                    } else if (wires.contains(this)) {
+                        receiver.onReceiving(-1);
+                    }
+                });
+            }
         }
 
         private int answer(HeapBuffer request, HeapBuffer reply) {
@@ -246,19 +303,23 @@ final class ModelCluster implements Scheduler {
                     yield list.list(reply, 0, hasQuorum);
                 }
                 case PutRequestDecoder.TEMPLATE_ID -> {
-                    write();
+                    if (!node.hangs) {
+                        write();
+                    }
                     yield confirmed(
                             reply,
                             new PutReplyEncoder()
                                     .wrapAndApplyHeader(reply, 0, header)
                                     .limit());
                 }
-                case LeaseTimeToLiveRequestDecoder.TEMPLATE_ID ->
-                    confirmed(
+                case LeaseTimeToLiveRequestDecoder.TEMPLATE_ID -> {
+                    confirmationCount++;
+                    yield confirmed(
                             reply,
                             new LeaseTimeToLiveReplyEncoder()
                                     .wrapAndApplyHeader(reply, 0, header)
                                     .limit());
+                }
                 default -> throw new AssertionError("unexpected request");
             };
         }
@@ -283,8 +344,16 @@ final class ModelCluster implements Scheduler {
             if (node.dropsReads || node.deniesReads) {
                 return node.dropsReads ? 0 : error(reply, ApiError.PERMISSION_DENIED);
             }
-            int length =
-                    new RangeReplyEncoder().wrapAndApplyHeader(reply, 0, header).limit();
+            int offset = new RangeReplyEncoder()
+                    .wrapAndApplyHeader(reply, 0, header)
+                    .kvCount(1)
+                    .count(1)
+                    .limit();
+            int length = new KeyValueEncoder()
+                    .wrapAndApplyHeader(reply, offset, header)
+                    .putKey(new byte[1], 0, 1)
+                    .putValue(new byte[valueLength], 0, valueLength)
+                    .limit();
             if (new RangeRequestDecoder()
                     .wrapAndApplyHeader(request, 0, new MessageHeaderDecoder())
                     .flags()
@@ -296,7 +365,11 @@ final class ModelCluster implements Scheduler {
         }
 
         private int confirmed(HeapBuffer reply, int length) {
+            needsQuorum = true;
             if (!hasQuorum || node.term != leader.term) {
+                if (hasQuorum && !node.hangs && node.leaderId == node.id) { // its heartbeats meet the later term
+                    heal(node);
+                }
                 return error(reply, ApiError.NO_LEADER);
             }
             node.revision = leader.revision;

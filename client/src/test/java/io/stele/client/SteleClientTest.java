@@ -255,7 +255,7 @@ class SteleClientTest {
     @Test
     void shouldSendARawRequestFromOffHeapMemory() {
         try (SteleClient client = SteleClient.connect(server.endpoint())) {
-            OperationWriter writer = client.requests.take().writer;
+            OperationWriter writer = client.requests.take().body.writer();
             writer.op(Op.put(key(1), key(2)), 1);
             byte[] request = Arrays.copyOf(writer.buffer().byteArray(), writer.length());
             UnsafeBuffer direct = new UnsafeBuffer(ByteBuffer.allocateDirect(request.length + 3));

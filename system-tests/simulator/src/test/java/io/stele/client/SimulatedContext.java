@@ -8,10 +8,16 @@ public final class SimulatedContext {
     private SimulatedContext() {}
 
     public static ClientContext on(Scheduler scheduler, Supplier<Network> networks) {
-        ClientContext context = new ClientContext().connectLazily(true).directCallbacks(true);
+        ClientContext context =
+                new ClientContext().connectLazily(true).directCallbacks(true).memoryMax(1 << 30);
         context.scheduler = scheduler;
         context.threads = scheduler;
         context.networks = networks;
         return context;
+    }
+
+    /** What counts towards {@link ClientContext#memoryMax}. */
+    public static long usedBytes(SteleClient client) {
+        return client.dispatcher.budget.usedBytes();
     }
 }

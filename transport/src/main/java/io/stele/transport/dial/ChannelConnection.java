@@ -62,8 +62,13 @@ final class ChannelConnection implements ServerConnection, Runnable {
     }
 
     void wake() {
+        execute(this);
+    }
+
+    @Override
+    public void execute(Runnable task) {
         try {
-            channel.eventLoop().execute(this);
+            channel.eventLoop().execute(task);
         } catch (RejectedExecutionException e) {
             queue.close(); // the network threads have ended
         }
@@ -72,11 +77,6 @@ final class ChannelConnection implements ServerConnection, Runnable {
     @Override
     public void schedule(Runnable task, long delayNs) {
         channel.eventLoop().schedule(task, delayNs, TimeUnit.NANOSECONDS);
-    }
-
-    @Override
-    public boolean isFull() {
-        return queue.isFull();
     }
 
     @Override

@@ -38,7 +38,7 @@ public final class SendBatch {
     }
 
     /** Runs the wake-up now, or at the end of the calling thread's batch. */
-    public void wake(Runnable wakeUp) {
+    void wake(Runnable wakeUp) {
         if (!Thread.currentThread().equals(sender)) {
             wakeUp.run();
             return;

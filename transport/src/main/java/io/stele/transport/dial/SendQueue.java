@@ -76,7 +76,7 @@ final class SendQueue {
         return SendResult.QUEUED;
     }
 
-    synchronized boolean isFull() {
+    private boolean isFull() {
         return queuedBytes >= capacity;
     }
 

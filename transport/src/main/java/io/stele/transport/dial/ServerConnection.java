@@ -27,13 +27,13 @@ public interface ServerConnection {
     /** Runs a task on this connection's network thread after a delay. */
     void schedule(Runnable task, long delayNs);
 
+    /** Runs a task on this connection's network thread. */
+    default void execute(Runnable task) {
+        schedule(task, 0);
+    }
+
     /** False while the socket is full, because the server has not read earlier requests. */
     boolean isWritable();
-
-    /** Whether so much waits for the socket that {@link #send} would be back pressured. */
-    default boolean isFull() {
-        return false;
-    }
 
     /** Closes the connection, and notifies the handler. */
     void close();

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Where gets go, what they cost and what they may return. A round trip takes 20 ms of virtual time. */
-final class SpreadReadsTest {
+final class GetsTest {
     private static final Bytes KEY = Bytes.of("k");
     private static final GetOptions LINEARIZABLE = GetOptions.DEFAULT;
     private static final GetOptions SERIALIZABLE = GetOptions.DEFAULT.withSerializable();
@@ -30,10 +30,12 @@ final class SpreadReadsTest {
     private long seenRevision;
 
     private void connect(ClientContext context) {
-        client = SteleClient.connect(context);
+        client = SteleClient.connect(context.memoryMax(1 << 30));
         get(LINEARIZABLE);
         cluster.park(60_000 * MS);
         cluster.readIndexCount = 0;
+        cluster.confirmationCount = 0;
+        cluster.valueCount = 0;
         cluster.nodes.forEach(node -> node.readCount = 0);
     }
 
@@ -53,17 +55,22 @@ final class SpreadReadsTest {
         return cluster.nodes.stream().mapToInt(node -> node.probeCount).sum();
     }
 
+    private long durationNs(GetOptions options) {
+        long startNs = cluster.nanoTime();
+        get(options);
+        return cluster.nanoTime() - startNs;
+    }
+
     @Test
-    void shouldTakeOneRoundTripOnEveryMemberAlsoAfterAQuietSpell() {
+    void shouldTakeOneRoundTripToTheLeaderAlsoAfterAQuietSpell() {
         for (int size : new int[] {2, 3, 5}) {
             cluster = new ModelCluster(size, size);
             connect(cluster.context());
             long startNs = cluster.nanoTime();
-
-            assertEquals(size, readers(LINEARIZABLE).size());
-            assertEquals(size, readers(SERIALIZABLE).size());
+            assertEquals(Set.of(1L), readers(LINEARIZABLE));
+            assertEquals(Set.of(1L), readers(SERIALIZABLE));
             assertEquals(800 * 20 * MS, cluster.nanoTime() - startNs);
-            assertEquals(0, cluster.readIndexCount);
+            assertEquals(0, cluster.readIndexCount + cluster.confirmationCount);
         }
     }
 
@@ -75,59 +82,137 @@ final class SpreadReadsTest {
         cluster.join(CompletableFuture.allOf(
                 Stream.generate(() -> client.kv().get(KEY)).limit(500).toArray(CompletableFuture<?>[]::new)));
 
-        assertEquals(before + 2, probeCount());
+        assertEquals(before + 3, probeCount());
     }
 
     @Test
-    void shouldPreferNearMembers() {
-        cluster.nodes.get(2).delayNs = MS;
-        connect(cluster.context());
-
-        assertEquals(Set.of(3L), readers(SERIALIZABLE));
-        assertEquals(Set.of(3L), readers(LINEARIZABLE));
-    }
-
-    @Test
-    void shouldPayOneRetryForAMemberThatFailsAndUseItAgainLater() {
+    void shouldLetTheFirstMajorityDecide() {
         List<Consumer<Node>> faults =
                 List.of(node -> node.isMute = true, node -> node.lags = true, node -> node.delayNs = 300 * MS);
         for (Consumer<Node> fault : faults) {
-            cluster = new ModelCluster(3, 1);
+            cluster = new ModelCluster(5, 1);
             connect(cluster.context());
-            while (get(LINEARIZABLE).memberId() != 2) {
+            cluster.nodes.subList(1, 3).forEach(fault);
+            for (int i = 0; i < 100; i++) {
                 cluster.write();
+                assertEquals(20 * MS, durationNs(LINEARIZABLE));
             }
-            fault.accept(cluster.nodes.get(1));
-            cluster.write();
-
-            assertEquals(Set.of(1L, 3L), readers(LINEARIZABLE));
-            assertEquals(1, cluster.readIndexCount);
-            cluster.heal(cluster.nodes.get(1));
-            cluster.nodes.get(1).delayNs = 10 * MS;
-            assertEquals(3, readers(LINEARIZABLE).size());
+            assertEquals(0, cluster.readIndexCount + cluster.confirmationCount);
         }
     }
 
     @Test
-    void shouldBackOffFromAMemberThatAnswersOnlyProbes() {
-        cluster.nodes.get(1).delayNs = MS;
+    void shouldAskTheLeaderWithoutDataWhileNoMajorityAnswers() {
         connect(cluster.context());
-        cluster.nodes.get(1).dropsReads = true;
+        cluster.nodes.subList(1, 3).forEach(node -> node.isMute = true);
 
-        assertEquals(Set.of(1L, 3L), readers(LINEARIZABLE));
-        assertEquals(4, cluster.readIndexCount, "at once, and after 1, 2 and 4 more seconds");
+        assertEquals(65 * MS, durationNs(LINEARIZABLE), "the first sweep, and a round trip through the quorum");
+        assertEquals(1, cluster.confirmationCount);
+        assertEquals(40 * MS, durationNs(LINEARIZABLE));
+        assertEquals(2, cluster.valueCount);
+
+        cluster.nodes.forEach(cluster::heal);
+        readers(LINEARIZABLE);
+        assertEquals(20 * MS, durationNs(LINEARIZABLE));
+        assertEquals(0, client.statistics().retries());
     }
 
     @Test
-    void shouldReportOnlyTheLeadersErrors() {
+    void shouldAskTheLeaderAtOnceForAGetWithAShortTimeout() {
         connect(cluster.context());
-        cluster.nodes.get(1).deniesReads = true;
-        assertEquals(Set.of(1L, 3L), readers(LINEARIZABLE));
+        cluster.nodes.subList(1, 3).forEach(node -> node.isMute = true);
+        long startNs = cluster.nanoTime();
 
-        cluster.nodes.forEach(node -> node.deniesReads = true);
+        cluster.join(client.kv().withTimeout(Duration.ofMillis(41)).get(KEY));
+
+        assertEquals(40 * MS, cluster.nanoTime() - startNs);
+    }
+
+    @Test
+    void shouldLeaveTheConfirmationToALeaderThatIsQuickerThanTheProbes() {
+        cluster.nodes.subList(1, 3).forEach(node -> node.delayNs = 100 * MS);
+        connect(cluster.context());
+        get(LINEARIZABLE);
+
+        for (int i = 0; i < 100; i++) {
+            assertEquals(40 * MS, durationNs(LINEARIZABLE));
+        }
+    }
+
+    @Test
+    void shouldFetchAgainOnlyAfterAChangeOfTheTerm() {
+        connect(cluster.context());
+        cluster.elect(1);
+        cluster.write();
+
+        assertEquals(cluster.leader.revision, get(LINEARIZABLE).revision());
+        assertEquals(2, cluster.valueCount);
+    }
+
+    @Test
+    void shouldLeaveADeposedLeaderThatAnswersOnlyOnItsIoThreads() {
+        connect(cluster.context());
+        cluster.leader.hangs = true;
+        cluster.elect(1);
+        List<CompletableFuture<GetResult>> gets = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            gets.add(client.kv().withTimeout(Duration.ofSeconds(1)).get(KEY));
+            cluster.park(10 * MS);
+        }
+
+        gets.forEach(get -> assertEquals(2, cluster.join(get).header().raftTerm()));
+    }
+
+    @Test
+    void shouldKeepSerializableGetsWithANearMemberThatHasTheClientsRevision() {
+        Node near = cluster.nodes.get(2);
+        near.delayNs = MS;
+        connect(cluster.context());
+        assertEquals(Set.of(3L), readers(SERIALIZABLE));
+        assertEquals(Set.of(1L), readers(LINEARIZABLE));
+
+        near.lags = true;
+        cluster.join(client.kv().put(KEY, KEY));
+        assertEquals(Set.of(1L), readers(SERIALIZABLE));
+        assertEquals(0, client.statistics().retries());
+
+        cluster.heal(near);
+        readers(SERIALIZABLE);
+        assertEquals(Set.of(3L), readers(SERIALIZABLE));
+    }
+
+    @Test
+    void shouldMoveSerializableGetsFromAMemberThatIsSlowOrBehindOrFails() {
+        List<Consumer<Node>> faults = List.of(
+                node -> node.isMute = true,
+                node -> node.lags = true,
+                node -> node.delayNs = 100 * MS,
+                node -> node.deniesReads = true);
+        for (Consumer<Node> fault : faults) {
+            cluster = new ModelCluster(3, 1);
+            cluster.nodes.get(2).delayNs = MS;
+            connect(cluster.context());
+            assertEquals(3, get(SERIALIZABLE).memberId());
+
+            fault.accept(cluster.nodes.get(2));
+            cluster.write();
+            readers(SERIALIZABLE);
+
+            assertEquals(Set.of(1L), readers(SERIALIZABLE));
+        }
+    }
+
+    @Test
+    void shouldReportAnErrorOnlyOnceItIsConfirmed() {
+        connect(cluster.context());
+        cluster.leader.deniesReads = true;
         assertEquals(
                 ErrorCode.PERMISSION_DENIED,
                 assertThrows(SteleException.class, () -> get(LINEARIZABLE)).code());
+        assertEquals(0, client.statistics().retries());
+
+        cluster.elect(1);
+        assertEquals(2, get(LINEARIZABLE).raftTerm());
     }
 
     @Test
@@ -149,7 +234,7 @@ final class SpreadReadsTest {
         cluster.nodes.get(1).wireVersion = 3;
         connect(cluster.context());
 
-        assertEquals(Set.of(1L, 3L), readers(LINEARIZABLE));
+        assertEquals(20 * MS, durationNs(LINEARIZABLE));
         assertEquals(0, cluster.nodes.get(1).probeCount + cluster.readIndexCount);
     }
 
@@ -209,7 +294,7 @@ final class SpreadReadsTest {
 
             assertTrue(checks.stream().allMatch(cluster::join), "seed " + seed);
             assertEquals(0, client.restoreCount(), "seed " + seed);
-            assertEquals(0, client.statistics().bytesInFlight(), "seed " + seed);
+            assertEquals(0, client.dispatcher.budget.usedBytes(), "seed " + seed);
         }
     }
 

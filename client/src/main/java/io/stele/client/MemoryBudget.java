@@ -1,0 +1,296 @@
+package io.stele.client;
+
+import io.stele.client.Request.Trait;
+import io.stele.client.SteleException.Reason;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Counts all that a client holds for its application, against {@link ClientContext#memoryMax}.
+ *
+ * <pre>
+ *   queued request ──► request in flight, and the expected length of its reply ──► result ──► consumed
+ * </pre>
+ *
+ * <p>What is in flight ends whatever the application does. A result stays until its callback has run or it is polled,
+ * so each caller has an {@link Account}, with two limits that follow the free memory. At its <em>share</em>, half of
+ * what is free, its further requests wait. At its <em>limit</em>, three times what is free, they and its long replies
+ * are refused. So callers that stop consuming always leave memory for the others, and no socket ever stops being read.
+ *
+ * <p>Each limit is checked before the charge, so a long request or reply neither starves nor needs a limit that fits
+ * it. This object's lock guards the accounts, the charges and the {@link CapacityQueue}.
+ */
+final class MemoryBudget {
+    static final String NO_MEMORY = "too many results wait for their callbacks or to be polled; see memoryMax";
+
+    /** What each result is charged, for its objects and the first half of that in bytes. */
+    private static final int RESULT_BYTES = 1024;
+
+    /** More results of one caller would delay the callbacks of the others for too long. */
+    private static final int RESULTS_MAX = 16 * 1024;
+
+    /** The expected length of a reply with pairs, until one has arrived. */
+    private static final int FIRST_REPLY_LENGTH = 1024 * 1024;
+
+    /** What the client holds for one consumer. */
+    final class Account {
+        private volatile int resultCount;
+        private long replyBytes;
+        private long queuedBytes;
+        private long consumedCount;
+
+        /** Whether the caller's further requests have to wait until it has consumed results. */
+        boolean isFull() {
+            synchronized (MemoryBudget.this) {
+                return resultCount > 0 && (isBacklogged() || replyBytes >= inFlightBytesMax || !isWithinShare());
+            }
+        }
+
+        boolean isBacklogged() {
+            return resultCount >= RESULTS_MAX;
+        }
+
+        boolean isWithinShare() {
+            synchronized (MemoryBudget.this) {
+                return bytes() < free() / 2;
+            }
+        }
+
+        boolean isWithinLimit() {
+            synchronized (MemoryBudget.this) {
+                return bytes() == 0 || bytes() < limit(free());
+            }
+        }
+
+        boolean mayQueue() {
+            synchronized (MemoryBudget.this) {
+                return queuedBytes < limit(free());
+            }
+        }
+
+        int resultCount() {
+            return resultCount;
+        }
+
+        long consumedCount() {
+            synchronized (MemoryBudget.this) {
+                return consumedCount;
+            }
+        }
+
+        /** A negative number frees bytes. */
+        void chargeQueued(long bytes) {
+            synchronized (MemoryBudget.this) {
+                queuedBytes += bytes;
+                allQueuedBytes += bytes;
+            }
+        }
+
+        /** Negative numbers free results and bytes. */
+        void charge(int results, long bytes) {
+            synchronized (MemoryBudget.this) {
+                resultCount += results;
+                replyBytes += bytes;
+                allResultBytes += (long) results * RESULT_BYTES + bytes;
+            }
+        }
+
+        /** The application has finished with a result of this {@link Charge#replyBytes}. */
+        void consume(long bytes) {
+            synchronized (MemoryBudget.this) {
+                charge(-1, -bytes);
+                consumedCount++;
+            }
+            onConsumed.run();
+        }
+
+        private long bytes() {
+            return (long) resultCount * RESULT_BYTES + replyBytes;
+        }
+    }
+
+    /** What one request is charged. */
+    static final class Charge {
+        /** Null for one of the client's own requests. */
+        private Account account;
+
+        private boolean isInFlight;
+        private long expectedBytes;
+        private long receivedBytes;
+        private long replyBytes;
+
+        void open(Account payer) {
+            account = payer;
+        }
+
+        void reset() {
+            account = null;
+            receivedBytes = 0;
+            replyBytes = 0;
+        }
+
+        Account account() {
+            return account;
+        }
+
+        long replyBytes() {
+            return replyBytes;
+        }
+    }
+
+    private final long memoryMax;
+    private final long countMax;
+    private final long inFlightBytesMax;
+    private final Runnable onConsumed;
+    private final Map<Reference<Object>, Account> accountsByOwner = new HashMap<>();
+    private final ReferenceQueue<Object> collectedOwners = new ReferenceQueue<>();
+    private int inFlightCount;
+    private long inFlightBytes;
+    private long expectedBytes;
+    private long allQueuedBytes;
+    private long allResultBytes;
+
+    /** The moving average of the length of replies with pairs; 0 before the first. */
+    private long meanReplyLength;
+
+    MemoryBudget(ClientContext context, Runnable onConsumed) {
+        memoryMax = context.memoryMax;
+        countMax = (long) context.inFlightMax * context.connectionCount;
+        inFlightBytesMax = Math.min(context.inFlightBytesMax, memoryMax / 2);
+        this.onConsumed = onConsumed;
+    }
+
+    Account newAccount() {
+        return new Account();
+    }
+
+    /** The account is emptied once its owner, which needs no closing, has been garbage collected. */
+    synchronized Account newAccount(Object owner) {
+        reclaim();
+        Account account = new Account();
+        accountsByOwner.put(new WeakReference<>(owner, collectedOwners), account);
+        return account;
+    }
+
+    synchronized void reclaim() {
+        for (Reference<?> owner = collectedOwners.poll(); owner != null; owner = collectedOwners.poll()) {
+            Account account = accountsByOwner.remove(owner);
+            account.charge(-account.resultCount, -account.replyBytes);
+        }
+    }
+
+    /** The limit that a request behind so many others would meet, whichever account pays; null if there is none. */
+    synchronized Reason shortage(int aheadCount, long aheadBytes) {
+        if (inFlightBytes + aheadBytes >= inFlightBytesMax) {
+            return Reason.TOO_MANY_BYTES_IN_FLIGHT;
+        }
+        if ((long) inFlightCount + aheadCount >= countMax) {
+            return Reason.TOO_MANY_IN_FLIGHT;
+        }
+        return free() + allQueuedBytes > 0 ? null : Reason.TOO_MANY_RESULTS;
+    }
+
+    String describe(Reason shortage) {
+        if (shortage == Reason.TOO_MANY_BYTES_IN_FLIGHT) {
+            return "too many bytes in flight: inFlightBytesMax is " + inFlightBytesMax;
+        }
+        if (shortage == Reason.BACKLOG_FULL) {
+            return "the requests that wait for capacity take too much memory; see awaitCapacity and memoryMax";
+        }
+        return shortage == Reason.TOO_MANY_RESULTS ? NO_MEMORY : "too many requests in flight";
+    }
+
+    /** Counts a request as in flight, if the limits allow it. Together, the expected replies have one share. */
+    synchronized boolean tryAcquire(Request request) {
+        boolean expectsPairs = request.body.returnsPairs() && !request.is(Trait.STREAMED);
+        boolean fits = request.is(Trait.PRIORITY)
+                ? inFlightCount < countMax + MemberConnection.RENEWALS_MAX
+                : shortage(0, 0) == null && (!expectsPairs || expectedBytes == 0 || expectedBytes < free() / 2);
+        if (fits) {
+            long length = Math.min(meanReplyLength == 0 ? FIRST_REPLY_LENGTH : meanReplyLength, memoryMax / 8);
+            request.charge.isInFlight = true;
+            request.charge.expectedBytes = expectsPairs ? length : 0;
+            inFlightCount++;
+            inFlightBytes += request.body.length();
+            expectedBytes += request.charge.expectedBytes;
+        }
+        return fits;
+    }
+
+    /**
+     * Charges a frame of a reply. Returns false if the account is at its limit without this reply, unless the reply was
+     * expected. Expected replies have half of the free memory, so they may be twice as long.
+     */
+    boolean tryCharge(Charge charge, int frameLength) {
+        charge.receivedBytes += frameLength;
+        if (charge.receivedBytes <= RESULT_BYTES / 2 || charge.account == null) {
+            return true;
+        }
+        synchronized (this) {
+            long otherBytes = charge.account.bytes() - charge.replyBytes;
+            if (charge.receivedBytes > 2 * charge.expectedBytes
+                    && otherBytes >= limit(free() + charge.replyBytes + charge.expectedBytes)) {
+                return false;
+            }
+            // One reply counts up to the limit of a sole account, so that it cannot stop the other callers.
+            setReplyBytes(charge, Math.min(charge.receivedBytes, limit(memoryMax / 4)));
+            return true;
+        }
+    }
+
+    /** The request starts over. */
+    synchronized void discardReply(Charge charge) {
+        charge.receivedBytes = 0;
+        setReplyBytes(charge, 0);
+    }
+
+    /** The request has ended. Its result or failure stays charged until {@link Account#consume}. */
+    synchronized void release(Request request, boolean hasFailed) {
+        Charge charge = request.charge;
+        if (charge.isInFlight) {
+            charge.isInFlight = false;
+            inFlightCount--;
+            inFlightBytes -= request.body.length();
+            expectedBytes -= charge.expectedBytes;
+            if (charge.expectedBytes > 0 && charge.receivedBytes > 0) {
+                meanReplyLength += (charge.receivedBytes - meanReplyLength) / (meanReplyLength == 0 ? 1 : 8);
+            }
+        }
+        if (hasFailed) {
+            setReplyBytes(charge, 0);
+        }
+        if (charge.account != null) {
+            charge.account.charge(1, 0);
+        }
+    }
+
+    synchronized int inFlightCount() {
+        return inFlightCount;
+    }
+
+    synchronized long inFlightBytes() {
+        return inFlightBytes;
+    }
+
+    synchronized long usedBytes() {
+        return memoryMax - free();
+    }
+
+    private static void setReplyBytes(Charge charge, long bytes) {
+        if (bytes != charge.replyBytes) {
+            charge.account.charge(0, bytes - charge.replyBytes);
+            charge.replyBytes = bytes;
+        }
+    }
+
+    private long free() {
+        return memoryMax - allQueuedBytes - inFlightBytes - expectedBytes - allResultBytes;
+    }
+
+    private static long limit(long freeBytes) {
+        return 3 * freeBytes;
+    }
+}

@@ -1,0 +1,54 @@
+package io.stele.client;
+
+import static io.stele.transport.codec.MessageHeaderDecoder.ENCODED_LENGTH;
+
+import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.ContinuationDecoder;
+import org.agrona.DirectBuffer;
+
+/** Joins the frames of one reply into one sequence of messages, without their Continuation headers. */
+final class ReplyFrames {
+    private final RequestPool pool;
+
+    /** Null until there is a frame to keep. */
+    private PooledBuffer memory;
+
+    private int length;
+    private boolean isComplete;
+
+    ReplyFrames(RequestPool pool) {
+        this.pool = pool;
+    }
+
+    /** Does nothing after the last frame, so a receiver may pass back what it was given. */
+    void add(DirectBuffer frame, int offset, int frameLength, boolean isLast) {
+        if (isComplete) {
+            return;
+        }
+        if (memory == null) {
+            memory = new PooledBuffer(pool);
+        }
+        boolean continues = RequestFrame.templateId(frame, offset) == ContinuationDecoder.TEMPLATE_ID;
+        int skipped = continues ? ENCODED_LENGTH + ContinuationDecoder.BLOCK_LENGTH : 0;
+        memory.reserve(length, frameLength - skipped);
+        memory.bytes.putBytes(length, frame, offset + skipped, frameLength - skipped);
+        length += frameLength - skipped;
+        isComplete = isLast;
+    }
+
+    void clear() {
+        if (length > 0) {
+            memory.release();
+        }
+        length = 0;
+        isComplete = false;
+    }
+
+    DirectBuffer bytes() {
+        return memory.bytes;
+    }
+
+    int length() {
+        return length;
+    }
+}

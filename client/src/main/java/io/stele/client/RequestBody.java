@@ -1,0 +1,125 @@
+package io.stele.client;
+
+import io.stele.transport.HeapBuffer;
+import io.stele.transport.MessageTable;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.TimingsFlag;
+
+/** The bytes of a {@link Request}, and what kind of request they make. They are kept for retries. */
+final class RequestBody {
+    private static final byte[] NO_BYTES = {};
+
+    // About what the objects of a queued request, and those of its writer, take on the heap:
+    private static final int OBJECT_BYTES = 576;
+    private static final int WRITER_BYTES = 1152;
+
+    /** Exactly the encoded request, from {@link #finishEncoding} on. */
+    final HeapBuffer frame = new HeapBuffer(NO_BYTES);
+
+    /** Null after {@link #shrink}. */
+    private OperationWriter writer;
+
+    private int length;
+    private boolean isWrite;
+    private boolean isPointRead;
+    private boolean isSerializable;
+    private boolean returnsPairs;
+    private boolean hasSelector;
+
+    RequestBody(RequestPool pool) {
+        writer = new OperationWriter(new PooledBuffer(pool));
+    }
+
+    OperationWriter writer() {
+        return writer;
+    }
+
+    /** Takes bytes that the {@link #writer} has not encoded. */
+    void wrap(byte[] encoded, boolean writes) {
+        frame.wrap(encoded);
+        length = encoded.length;
+        isWrite = writes;
+    }
+
+    /** Takes what the {@link #writer} has encoded. */
+    void seal() {
+        length = writer.seal(frame);
+        isWrite = writer.isWrite();
+        isPointRead = writer.isPointRead();
+        isSerializable = writer.isSerializable();
+        returnsPairs = writer.returnsPairs();
+        hasSelector = writer.hasSelector();
+    }
+
+    /** Timings describe the leader's own confirmation too, so the client does not confirm a timed get. */
+    void askForTimings() {
+        TimingsFlag.set(frame, 0);
+        isPointRead = false;
+    }
+
+    void finishEncoding() {
+        if (writer != null && writer.appendDeferredValue()) {
+            writer.seal(frame);
+        }
+    }
+
+    /** Prepares for a wait among any number of other requests: a short one keeps only its bytes. */
+    void shrink() {
+        if (length < WRITER_BYTES) {
+            finishEncoding();
+            byte[] bytes = new byte[length];
+            frame.getBytes(0, bytes);
+            frame.wrap(bytes);
+            writer = null;
+        }
+    }
+
+    /** Gives up the bytes. Returns whether the body can be used again. */
+    boolean reset() {
+        frame.wrap(NO_BYTES);
+        isPointRead = false;
+        isSerializable = false;
+        returnsPairs = false;
+        hasSelector = false;
+        if (writer != null) {
+            writer.reset();
+        }
+        return writer != null;
+    }
+
+    int length() {
+        return length;
+    }
+
+    /** About what the request takes on the heap while it is queued. */
+    int footprint() {
+        return length + OBJECT_BYTES + (writer == null ? 0 : WRITER_BYTES);
+    }
+
+    boolean isWrite() {
+        return isWrite;
+    }
+
+    /** Whether it reads only single keys, all with the same consistency. */
+    boolean isPointRead() {
+        return isPointRead;
+    }
+
+    boolean isSerializable() {
+        return isSerializable;
+    }
+
+    /** Whether the reply can have keys and values, and so any length. */
+    boolean returnsPairs() {
+        return returnsPairs;
+    }
+
+    boolean hasSelector() {
+        return hasSelector;
+    }
+
+    /** For example {@code DeleteRange}. */
+    String operation() {
+        return MessageTable.name(RequestFrame.templateId(frame, 0)).replace("Request", "");
+    }
+}
