@@ -11,9 +11,11 @@ import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Workload;
+import io.stele.transport.ReadConfirmation;
 import io.stele.transport.ReadQuorum;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.ProbeReplyDecoder;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +25,9 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A client that confirms its own reads with {@link ReadQuorum}, as the Java client does. Unlike that one, it reads at
- * any member, however unfit, and accepts a result that is older than one it has seen. So it tests the rule alone.
+ * A client that confirms its own reads by two rules: {@link ReadConfirmation}, as the Java client does, and {@link
+ * ReadQuorum}, as its release 0.7.0 does. A read stands by either. Unlike those clients, it reads at any member,
+ * however unfit, and accepts a result that is older than one it has seen. So it tests the rules alone.
  * Each probe arrives after its own delay. The client also writes the keys that it reads. While there is a deposed
  * leader, it writes through the new leader and often reads at the deposed one.
  */
@@ -42,6 +45,11 @@ final class ProbingClient {
     private final Workload workload;
     private final ClusterClient writer;
     private final Map<SimMember, Link> links = new HashMap<>();
+
+    /** The rounds whose reads have no verdict yet, and to which the answers of later rounds apply too. */
+    private final List<Round> open = new ArrayList<>();
+
+    private long roundCount;
 
     ProbingClient(ClusterWorld world) {
         this.world = world;
@@ -109,6 +117,8 @@ final class ProbingClient {
         private final SimMember reader;
         private final Call call;
         private final ReadQuorum quorum = new ReadQuorum();
+        private final long number = ++roundCount;
+        private Link readersLink;
         private int readersAnswer;
         private boolean isAtLeader;
 
@@ -129,14 +139,17 @@ final class ProbingClient {
             }
             link.send(
                     new RequestWriter().probe().call(world.nextCorrelationId(), "probe"),
-                    probe -> onProbeAnswered(link.member, probe.frames.get(0)));
+                    probe -> onProbeAnswered(link, probe.frames.get(0)));
             if (link.member == reader) {
+                readersLink = link;
+                open.add(this);
                 link.send(call, read -> onResult());
             }
             link.member.runIoThread();
         }
 
-        private void onProbeAnswered(SimMember member, byte[] frame) {
+        private void onProbeAnswered(Link link, byte[] frame) {
+            SimMember member = link.member;
             ProbeReplyDecoder reply = decode(frame, new ProbeReplyDecoder()::wrapAndApplyHeader);
             if (world.trace.isRead()) {
                 world.log(member + " answers the probe for #" + call.correlationId + ": " + reply);
@@ -154,7 +167,20 @@ final class ProbingClient {
             if (voters.capacity() > 0 && reply.commitIndex() < call.invokedAtIndex) {
                 world.coverage.note(Sometimes.DEPOSED_LEADER_PROBED);
             }
+            link.confirmation.onLeader(number, reply.memberId(), reply.origin(), reply.raftTerm(), confirms, voters);
+            for (Link other : links.values()) {
+                other.confirmation.onMember(number, reply.memberId(), reply.origin(), reply.raftTerm(), confirms);
+            }
             decide();
+            open.removeIf(Round::isDecidedByLaterAnswers);
+        }
+
+        private boolean isDecidedByLaterAnswers() {
+            ReadConfirmation.Verdict verdict = readersLink.confirmation.verdict(number);
+            if (verdict == ReadConfirmation.Verdict.STANDS) {
+                decide();
+            }
+            return verdict != ReadConfirmation.Verdict.OPEN || readersLink.connection == null;
         }
 
         private void onResult() {
@@ -167,7 +193,8 @@ final class ProbingClient {
                 return;
             }
             ReadQuorum.Verdict verdict = quorum.verdict(readersAnswer);
-            if (world.ports.letsReadStand(verdict)) {
+            if (world.ports.letsReadStand(verdict)
+                    || readersLink.confirmation.verdict(number) == ReadConfirmation.Verdict.STANDS) {
                 call.returnedNs = world.time.nanoTime();
                 world.answers.onConfirmed(call);
                 world.coverage.note(isAtLeader ? Sometimes.READ_STOOD_AT_LEADER : Sometimes.READ_STOOD_AT_FOLLOWER);
@@ -183,6 +210,7 @@ final class ProbingClient {
     private final class Link implements ConnectedClient {
         private final SimMember member;
         private final Map<Long, Pending> pending = new HashMap<>();
+        private final ReadConfirmation confirmation = new ReadConfirmation();
         private SimClient connection;
 
         Link(SimMember member) {

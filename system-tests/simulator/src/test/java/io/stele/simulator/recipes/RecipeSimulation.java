@@ -82,6 +82,7 @@ public final class RecipeSimulation implements LongUnaryOperator {
                 case 3 -> new Locks(events, store, holders, order, Locks.Use.READ_WRITE);
                 case 4 -> new Locks(events, store, holders, order, Locks.Use.SEMAPHORE);
                 case 5 -> new Views(events, store);
+                case 6 -> new Reads(events, store);
                 case 7 -> new Barriers(events, store);
                 case 8 -> new Values(events, store, order);
                 case 9 -> new Queues(events, store, holders);

@@ -27,6 +27,9 @@ final class SimProcess implements Scheduler {
     /** The longest pause before the client connects again, and its handshake. */
     private static final long RECONNECT_NS = 1300 * MS;
 
+    /** Of a client whose settings the seed chooses. */
+    static final long MEMORY_MAX = 1 << 20;
+
     final SteleClient client;
     final Contract contract;
     final long latencyNs;
@@ -41,6 +44,12 @@ final class SimProcess implements Scheduler {
     long pausedNs;
 
     long disturbedNs;
+    /** What each {@link Wire} carries to this process; 0 for no limit. */
+    long bytesPerSecond;
+
+    /** The long values that the wires have carried. */
+    int valueCount;
+
     boolean isDead;
     boolean isInterrupted;
 
@@ -89,7 +98,8 @@ final class SimProcess implements Scheduler {
         if (isVaried) {
             context.endpoints(events.oneIn(3) ? "127.0.0.1:2379,127.0.0.2:2379" : "127.0.0.1:2379")
                     .requestTimeout(Duration.ofMillis(events.oneIn(3) ? 2000 : 400))
-                    .inFlightMax(events.oneIn(8) ? 4 : 32);
+                    .inFlightMax(events.oneIn(8) ? 4 : 32)
+                    .memoryMax(MEMORY_MAX);
         } else {
             context.requestTimeout(timeout);
         }

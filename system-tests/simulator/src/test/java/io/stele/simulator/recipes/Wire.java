@@ -117,6 +117,10 @@ final class Wire implements Network.Link, Cable {
         for (byte[] frame = server.receive(); frame != null; frame = server.receive()) {
             UnsafeBuffer reply = new UnsafeBuffer(frame);
             countWatches(reply);
+            process.valueCount += frame.length / Reads.VALUE_LENGTH;
+            if (process.bytesPerSecond > 0) {
+                replyNs = Math.max(replyNs, events.now()) + frame.length * MS * 1000 / process.bytesPerSecond;
+            }
             toClient(() -> receiver.onReply(reply, 0, reply.capacity()));
         }
         if (server.isClosed()) {
