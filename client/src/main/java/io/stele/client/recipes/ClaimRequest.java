@@ -36,14 +36,18 @@ record ClaimRequest(
 
     /** A key on the claim's own lease that is written even if it exists. */
     static ClaimRequest replacing(ClientView client, long ttl, Bytes key, Bytes value) {
-        Creation creation = id -> client.kv()
-                .get(key)
-                .thenCompose(found -> Creation.put(
-                        client,
-                        key,
-                        value,
-                        id,
-                        found.first() == null ? 0 : found.first().modRevision()));
+        long restoreCount = client.restoreCount();
+        Creation creation = id -> client.kv().get(key).thenCompose(found -> {
+            if (client.restoreCount() != restoreCount) { // a restored lease is never revoked, so it fences no write
+                throw new Claim.LostException("the cluster was restored");
+            }
+            return Creation.put(
+                    client,
+                    key,
+                    value,
+                    id,
+                    found.first() == null ? 0 : found.first().modRevision());
+        });
         return onOwnLease(client, ttl, creation, value);
     }
 
