@@ -5,15 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
+import io.stele.backup.Claim;
 import io.stele.backup.DirectoryStore;
 import io.stele.backup.Point;
 import io.stele.backup.SegmentDescriptor;
 import io.stele.backup.Series;
 import io.stele.backup.restore.Catalog;
+import io.stele.backup.restore.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +53,44 @@ final class PruningTest {
         write(idle.idlePath(MEMBER), new byte[SegmentDescriptor.POINT_LENGTH]);
         assertEquals(List.of(), deleted(20, false));
         assertTrue(deleted(20, true).contains(idle.name()));
+    }
+
+    @Test
+    void shouldDeleteASeriesWithOnlyAClaimOnceThatIsADayOld() throws IOException {
+        Series restorable = claimed(1, 100);
+        snapshot(restorable, 10);
+        Series abandoned = claimed(2, 100);
+        Series renewed = claimed(3, 101);
+        Series uploading = claimed(4, 100);
+        write(uploading.partialPath(MEMBER, "log", 101), new byte[0]);
+        Series damaged = series(5, 0);
+        write(damaged.claimPath(), new byte[3]);
+        Series begun = claimed(6, 100); // its only segment has no state, so no timeline lists it
+        write(
+                BackupFile.segment(begun.groupPath(5), 5, new Point(5, 1, 0, 0, 5, 0), MEMBER, 1000)
+                        .path(),
+                new byte[0]);
+        long dayMs = TimeUnit.DAYS.toMillis(1);
+
+        assertEquals(names(restorable, abandoned, renewed, uploading, damaged, begun), leftAt(100 + dayMs));
+        assertEquals(names(restorable, renewed, uploading, damaged, begun), leftAt(101 + dayMs));
+        assertEquals(names(restorable, damaged, begun), leftAt(102 + dayMs));
+    }
+
+    private List<String> leftAt(long nowMs) throws IOException {
+        Catalog catalog = Catalog.read(store(), warning -> {});
+        new Pruning(catalog, catalog.timelines(), 0, false).deleteAbandoned(nowMs, Progress.NONE);
+        return store().list("");
+    }
+
+    private static List<String> names(Series... series) {
+        return Stream.of(series).map(Series::name).toList();
+    }
+
+    private Series claimed(long clusterId, long timeMs) throws IOException {
+        Series series = series(clusterId, 0);
+        write(series.claimPath(), new Claim(MEMBER, 1, timeMs, timeMs, 4).encode(clusterId));
+        return series;
     }
 
     private List<String> deleted(long beforeMs, boolean isForced) throws IOException {
