@@ -197,13 +197,29 @@ public final class BackupAgent {
             deleteOldFiles(isWriter, view.timeMs());
             verifier.onPoll(pollNs);
             // Two copies may inherit at the same moment. Reading the claim back stops the one that was overwritten.
-            hasJustInherited = ownership.keep(tail, view, isFinishing, pollNs) && !hasJustInherited;
+            hasJustInherited = keepClaim(view) && !hasJustInherited;
             if (hasJustInherited) {
                 nextPollNs = pollNs;
                 return;
             }
             considerSnapshot(isWriter, view);
             extendLog(isWriter, view);
+        }
+    }
+
+    /**
+     * Returns whether the member has just inherited the claim. A failure here does not hold up the log: a destination
+     * may accept new files while it refuses to replace one.
+     */
+    private boolean keepClaim(NodeView view) {
+        try {
+            boolean hasInherited = ownership.keep(tail, view, isFinishing, pollNs);
+            problems.onSuccess(Activity.CLAIM);
+            return hasInherited;
+        } catch (IOException | UnavailableException e) {
+            log.abort();
+            problems.onFailure(Activity.CLAIM, e, pollNs);
+            return false;
         }
     }
 
@@ -330,6 +346,7 @@ public final class BackupAgent {
             retention.deletePartials(tail, snapshots.partialPath(), nowMs);
             if (isWriter) {
                 retention.deleteExpired(tail, nowMs);
+                retention.deleteIdleMarks(tail, nowMs); // last, so that an unreadable mark does not keep the rest
             }
             problems.onSuccess(Activity.RETENTION);
         } catch (IOException | UnavailableException e) {

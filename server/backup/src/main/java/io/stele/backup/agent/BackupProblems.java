@@ -18,6 +18,7 @@ final class BackupProblems {
     /** What can fail, and recover, independently. */
     enum Activity {
         LOG,
+        CLAIM,
         SNAPSHOT,
         VERIFICATION,
         RETENTION

@@ -63,7 +63,6 @@ final class Retention {
         if (snapshots.isEmpty()) {
             return;
         }
-        deleteIdleMarks(own, nowMs);
         BackupFile oldestKept = snapshots.get(expiredCount(snapshots, nowMs));
         List<BackupFile> listed = own.listing().snapshots();
         if (listed.get(expiredCount(listed, nowMs)).index() < oldestKept.index()) {
@@ -93,7 +92,10 @@ final class Retention {
      * A member that is busy, stopped or removed does not replace its idle mark, which would need its key for ever. A
      * mark goes once it is older than every snapshot, and another member's also once it has expired.
      */
-    private void deleteIdleMarks(SeriesTail tail, long nowMs) throws IOException {
+    void deleteIdleMarks(SeriesTail tail, long nowMs) throws IOException {
+        if (tail.snapshots().isEmpty()) {
+            return;
+        }
         List<String> paths = tail.listing().idleFiles();
         idleTimesMs.keySet().retainAll(paths);
         for (String path : paths) {

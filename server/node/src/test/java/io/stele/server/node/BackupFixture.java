@@ -49,6 +49,7 @@ final class BackupFixture {
     String directoryName = "backup";
     boolean isShared = true;
     boolean isFull;
+    boolean refusesReplacement;
     boolean damagesSnapshots;
     long intervalMs = INTERVAL_MS;
     long snapshotIntervalMs = Long.MAX_VALUE;
@@ -251,6 +252,9 @@ final class BackupFixture {
 
                 @Override
                 public void publish(String file) throws IOException {
+                    if (refusesReplacement && Files.exists(Path.of(real.describe(file)))) {
+                        throw new IOException(file + " is locked");
+                    }
                     output.publish(file);
                     onChanged(file);
                     if (damagesSnapshots && file.endsWith(".snap")) {

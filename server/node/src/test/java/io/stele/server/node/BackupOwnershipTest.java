@@ -5,6 +5,7 @@ import static io.stele.server.node.BackupFixture.restore;
 import static io.stele.server.node.BackupFixture.verify;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.Claim;
@@ -173,6 +174,52 @@ final class BackupOwnershipTest {
 
         assertExpires(original);
         assertEquals(List.of(), files(original.directory(), mark));
+    }
+
+    @Test
+    void shouldExpireSnapshotsWhileAnIdleMarkIsUnreadable() throws IOException {
+        start(1, true);
+        Path series = original.directory().resolve(seriesInUse().iterator().next());
+        List<Path> before = files(series, ".snap");
+        assertFalse(before.isEmpty());
+        Path mark = Files.createDirectory(series.resolve("abc.idle")); // reading it is an I/O error
+
+        original.write("later", 2);
+        original.cluster.until(
+                "the snapshots have expired", () -> before.stream().noneMatch(Files::exists));
+        original.cluster.rounds(150);
+        assertNotNull(original.status(original.cluster.leader()).problem());
+        Files.delete(mark);
+        original.awaitBackedUp();
+    }
+
+    /** Some buckets lock their objects, or limit how often one may be replaced. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void shouldContinueTheLogWhileTheClaimCannotBeReplaced(int size) throws IOException {
+        start(size, true);
+        Set<String> series = seriesInUse();
+        original.refusesReplacement = true;
+
+        assertBacksUpDespiteTheLock("held");
+        running().forEach(Member::kill);
+        original.cluster.members.forEach(Member::start);
+        assertBacksUpDespiteTheLock("inherited");
+
+        original.refusesReplacement = false;
+        assertEquals(series, seriesInUse());
+    }
+
+    private void assertBacksUpDespiteTheLock(String prefix) throws IOException {
+        original.cluster.leader();
+        original.cluster.rounds(600);
+        original.write(prefix, 2);
+        original.cluster.rounds(600);
+        Member leader = original.cluster.leader();
+        assertEquals(
+                leader.machine().digestLow(),
+                restore(Target.latest(original.timeline())).digest());
+        assertTrue(original.status(leader).problem().contains("is locked"));
     }
 
     private void start(int size, boolean isShared) {
