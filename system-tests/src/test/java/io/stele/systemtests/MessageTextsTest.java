@@ -29,6 +29,7 @@ final class MessageTextsTest {
     private static final Map<String, Integer> ALLOWED = Map.ofEntries(
             // Texts of the operating system and of libraries, which give no code.
             Map.entry("Console.java", 1),
+            Map.entry("DiskFailures.java", 2),
             Map.entry("Main.java", 1),
             Map.entry("Surveyor.java", 1),
             Map.entry("Failure.java", 2),

@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.regex.Pattern;
 
 /**
- * Tells a full disk from a broken one. Java hides the error's number, and the system translates its text, so this
- * decides by the call that failed and by the state of the volume afterwards.
+ * Tells a full disk from a broken one. Java hides the error's number, and the system may translate its text. An
+ * English text is the better evidence: btrfs without room for metadata shows free space and refuses overwrites, as a
+ * broken disk does. For any other text, the call that failed and the state of the volume afterwards decide.
  *
  * <p>A failed allocation loses nothing. Free space alone cannot explain it: a quota or a lack of inodes does not show
  * there, and another thread may have freed space meanwhile. So it also counts as a full disk if the volume still does
@@ -17,6 +19,9 @@ import java.nio.file.NoSuchFileException;
 final class DiskFailures {
     /** A file system refuses a write while it still has a few blocks, because the write needs metadata too. */
     private static final long SLACK_BYTES = 1 << 20;
+
+    private static final Pattern FULL = Pattern.compile("No space left|quota exceeded");
+    private static final String BROKEN = "Input/output error";
 
     /** The state of the data directory's volume. */
     interface Volume {
@@ -51,11 +56,14 @@ final class DiskFailures {
     private StorageException classify(String what, long length, boolean isAllocation, IOException cause) {
         // The JDK has a subclass for a missing file, an existing one and a denied access.
         boolean hasOwnType = cause instanceof FileSystemException && cause.getClass() != FileSystemException.class;
-        if (hasOwnType || cause instanceof ClosedChannelException) {
+        if (hasOwnType
+                || cause instanceof ClosedChannelException
+                || reason(cause).contains(BROKEN)) {
             return io(what, cause);
         }
         try {
-            if (volume.writableBytes() >= length + SLACK_BYTES) {
+            if (volume.writableBytes() >= length + SLACK_BYTES
+                    && !FULL.matcher(reason(cause)).find()) {
                 if (!isAllocation) {
                     return io(what, cause);
                 }
@@ -70,11 +78,14 @@ final class DiskFailures {
     }
 
     private static StorageException failure(Kind kind, String what, IOException cause) {
+        return new StorageException(kind, what + ": " + reason(cause), cause);
+    }
+
+    private static String reason(IOException cause) {
         if (cause instanceof NoSuchFileException) {
-            return new StorageException(kind, what + ": no such file", cause);
+            return "no such file";
         }
         String given = cause instanceof FileSystemException failed ? failed.getReason() : cause.getMessage();
-        return new StorageException(
-                kind, what + ": " + (given == null ? cause.getClass().getSimpleName() : given), cause);
+        return given == null ? cause.getClass().getSimpleName() : given;
     }
 }

@@ -35,11 +35,30 @@ final class DiskFailuresTest implements DiskFailures.Volume {
         assertEquals(Kind.NO_SPACE, failures.ofAllocation("a", LENGTH, german).kind());
     }
 
+    /** btrfs without room for metadata, or a user's quota on a copy-on-write or network file system. */
+    @Test
+    void shouldBelieveTheSystemThatAVolumeWithFreeSpaceIsFull() {
+        refusesOverwrites = true;
+        for (IOException full : new IOException[] {english, new IOException("Disk quota exceeded")}) {
+            assertEquals(Kind.NO_SPACE, failures.ofAllocation("a", LENGTH, full).kind());
+            assertEquals(Kind.NO_SPACE, failures.ofOverwrite("a", LENGTH, full).kind());
+        }
+    }
+
+    @Test
+    void shouldBelieveTheSystemThatADiskHasFailed() {
+        IOException broken = new IOException("Input/output error");
+        assertEquals(Kind.IO, failures.ofAllocation("a", LENGTH, broken).kind());
+        freeBytes = 0;
+        assertEquals(Kind.IO, failures.ofOverwrite("a", LENGTH, broken).kind());
+    }
+
     @Test
     void shouldNotExcuseABrokenOrReadOnlyVolume() {
-        assertEquals(Kind.IO, failures.ofOverwrite("a", LENGTH, english).kind());
+        IOException broken = new IOException("Eingabe-/Ausgabefehler");
+        assertEquals(Kind.IO, failures.ofOverwrite("a", LENGTH, broken).kind());
         refusesOverwrites = true;
-        assertEquals(Kind.IO, failures.ofAllocation("a", LENGTH, english).kind());
+        assertEquals(Kind.IO, failures.ofAllocation("a", LENGTH, broken).kind());
         freeBytes = 0;
         isReadOnly = true;
         assertEquals(Kind.IO, failures.ofAllocation("a", LENGTH, english).kind());
