@@ -7,7 +7,7 @@ import io.stele.gateway.etcdserverpb.WatchResponse;
  * those prove nothing. Time is counted in the link's ticks, which stand still while a listener blocks the thread.
  */
 final class StreamLiveness {
-    private static final int PROBE_TICKS = 3;
+    private static final int CHECK_TICKS = 3;
     private static final int SILENT_TICKS_MAX = 6;
 
     private int silentTicks;
@@ -50,8 +50,8 @@ final class StreamLiveness {
         return !hasResponded && silentTicks > 1;
     }
 
-    boolean needsProbe() {
-        return silentTicks >= PROBE_TICKS;
+    boolean needsCheck() {
+        return silentTicks >= CHECK_TICKS;
     }
 
     boolean isDead() {

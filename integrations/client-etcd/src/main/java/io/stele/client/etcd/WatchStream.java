@@ -40,7 +40,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     private static final class Watcher {
         private final long watchId;
 
-        /** Null for a probe. */
+        /** Null for a liveness check. */
         private final Exchange creation;
 
         private final WatchCreateRequest request;
@@ -131,8 +131,8 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
             link.close("the watch stream's member stopped responding");
         } else if (liveness.isUnopened() && link.mayReachOtherMember()) {
             call.addCopy();
-        } else if (liveness.needsProbe() && creating.isEmpty()) {
-            probe();
+        } else if (liveness.needsCheck() && creating.isEmpty()) {
+            checkLiveness();
         }
     }
 
@@ -140,7 +140,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
      * Creates a watch without events on a key that the user may read, to be cancelled at once. That is the only request
      * that every release always answers, and that etcd's proxy passes on to the member that serves its watches.
      */
-    private void probe() {
+    private void checkLiveness() {
         WatchCreateRequest request = WatchCreateRequest.newBuilder()
                 .setKey(active.values().iterator().next().request.getKey())
                 .addFilters(WatchCreateRequest.FilterType.NOPUT)

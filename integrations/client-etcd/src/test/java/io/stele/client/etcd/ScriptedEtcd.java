@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.agrona.CloseHelper;
 
-/** A gRPC server that answers the handshake and the probes of watch streams, and leaves the other calls to the test. */
+/** A gRPC server that answers the handshake and watch streams' liveness checks, and leaves other calls to the test. */
 final class ScriptedEtcd implements AutoCloseable {
     /** One message that the client has sent. */
     record Received<Q, R>(Q request, Metadata metadata, ServerCall<Q, R> call) {

@@ -192,7 +192,7 @@ final class HealthChecks {
 
     // ---- requests to the node
 
-    /** Probes with a read, and calls back with the failure or null. */
+    /** Attempts a read, and calls back with the failure or null. */
     private void read(boolean serializable, Consumer<Status> done) {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(FIRST_KEY)
@@ -200,17 +200,17 @@ final class HealthChecks {
                 .setCountOnly(true)
                 .setSerializable(serializable)
                 .build();
-        probe(node.writer().range(request), failure -> {
+        attempt(node.writer().range(request), failure -> {
             if (failure != null && Statuses.is(failure, ApiError.NOT_FOR_LEARNER)) {
                 // A learner refuses linearizable reads but is not unhealthy. A member list also needs a read index.
-                probe(node.writer().memberList(true), done);
+                attempt(node.writer().memberList(true), done);
             } else {
                 done.accept(failure);
             }
         });
     }
 
-    private void probe(RequestWriter request, Consumer<Status> done) {
+    private void attempt(RequestWriter request, Consumer<Status> done) {
         var unused = node.connection().call(Caller.PROBE, request, new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
