@@ -387,6 +387,10 @@ final class MemberConnection implements ServerHandler {
         return occupy(true, false, handler, token);
     }
 
+    private synchronized boolean hasRequests() {
+        return requestCount > 0;
+    }
+
     private Pending occupy(boolean isProbe, boolean isWrite, ReplyHandler handler, long token) {
         Pending pending = freeSlots.isEmpty() ? newSlot() : freeSlots.pop();
         pending.isProbe = isProbe;
@@ -518,8 +522,8 @@ final class MemberConnection implements ServerHandler {
         if (pending == null) {
             return; // no request has had this ID
         }
-        // A member's I/O threads answer probes even while it hangs, so they do not show that it would take a write.
-        hasHeard |= pending != reserved && (!pending.isProbe || owner.isAuxiliary());
+        // A member's I/O threads answer probes even while it hangs, so they do not show that it serves requests.
+        hasHeard |= pending != reserved && (!pending.isProbe || (owner.isAuxiliary() && !hasRequests()));
         if (pending.correlationId != correlationId || !pending.isSent) {
             return; // the request has timed out or was abandoned
         }

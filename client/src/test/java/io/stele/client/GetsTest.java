@@ -203,6 +203,23 @@ final class GetsTest {
     }
 
     @Test
+    void shouldMoveSerializableGetsFromAMemberThatAnswersOnlyProbes() {
+        Node near = cluster.nodes.get(2);
+        near.delayNs = MS;
+        connect(cluster.context());
+        assertEquals(3, get(SERIALIZABLE).memberId());
+
+        near.dropsReads = true;
+        List<CompletableFuture<GetResult>> gets = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            gets.add(client.kv().withTimeout(Duration.ofSeconds(1)).get(KEY, SERIALIZABLE));
+            cluster.park(10 * MS);
+        }
+
+        gets.forEach(get -> assertEquals(1, cluster.join(get).header().memberId()));
+    }
+
+    @Test
     void shouldReportAnErrorOnlyOnceItIsConfirmed() {
         connect(cluster.context());
         cluster.leader.deniesReads = true;
