@@ -98,6 +98,12 @@ final class MemoryBudget {
             }
         }
 
+        /** The application has taken a reply, whose result still counts until {@link #consume}. */
+        void releaseReply(long bytes) {
+            charge(0, -bytes);
+            onConsumed.run();
+        }
+
         /** The application has finished with a result of this {@link Charge#replyBytes}. */
         void consume(long bytes) {
             synchronized (MemoryBudget.this) {

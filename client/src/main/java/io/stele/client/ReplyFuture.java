@@ -24,6 +24,7 @@ import java.util.function.Supplier;
 class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task {
     private static final VarHandle WAITER = handle("waiter", Thread.class);
     private static final VarHandle ACCOUNT = handle("account", MemoryBudget.Account.class);
+    private static final VarHandle REPLY_BYTES = handle("replyBytes", long.class);
 
     private final BooleanSupplier inProducerThread;
 
@@ -33,12 +34,14 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     private final boolean followsHandler;
 
     private long deadlineNs;
-    private long replyBytes;
     private T value;
     private Throwable failure;
 
     /** The account that is charged for the outcome until this future and its stages have run; or null. */
     private volatile MemoryBudget.Account account;
+
+    /** The bytes that the account is charged for the reply, until the stages begin. */
+    private volatile long replyBytes;
 
     /** Whether this future may be in the callback queue. */
     private volatile boolean isQueued;
@@ -114,6 +117,10 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         if (!hasOutcome) {
             return;
         }
+        MemoryBudget.Account charged = account;
+        if (charged != null && replyBytes > 0) { // first, because a stage may wait for a request of the same account
+            charged.releaseReply((long) REPLY_BYTES.getAndSet(this, 0L));
+        }
         if (failure == null) {
             complete(value);
         } else {
@@ -121,7 +128,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         }
         MemoryBudget.Account payer = (MemoryBudget.Account) ACCOUNT.getAndSet(this, (MemoryBudget.Account) null);
         if (payer != null) {
-            payer.consume(replyBytes);
+            payer.consume(0);
         }
     }
 

@@ -185,6 +185,22 @@ final class SlowConsumersTest {
     }
 
     @Test
+    void shouldLetTheCallbackOfALongReplyWaitForAnotherRequest() throws Exception {
+        context.inFlightBytesMax(LONG_LENGTH / 2);
+        connect(LONG_LENGTH);
+        BlockingClient blocking = client.blocking().withTimeout(Duration.ofSeconds(10));
+        CompletableFuture<CompletableFuture<Long>> chained = new CompletableFuture<>();
+
+        client.callbacks()
+                .execute(() -> chained.complete(client.kv()
+                        .get("k")
+                        .thenApply(first -> blocking.get("k").count())));
+
+        assertEquals(1, chained.join().join());
+        awaitEmptyBudget();
+    }
+
+    @Test
     void shouldRenewALeaseWhoseGrantWaitsForACallback() throws Exception {
         connect(1);
         blockCallbacks();
