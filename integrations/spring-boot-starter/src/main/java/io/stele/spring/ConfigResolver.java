@@ -39,9 +39,12 @@ final class ConfigResolver implements ConfigDataLocationResolver<ConfigResource>
         if (properties.config().defer() && !properties.config().refresh()) {
             throw new IllegalArgumentException("stele.config.defer needs stele.config.refresh");
         }
+        ClientProperties others = binder.bindOrCreate("stele", ClientProperties.class);
         Supplier<ClientContext> settings = properties.config().defer()
                 ? null
-                : () -> properties.toContext(name -> bundle(binder, name)).connectLazily(false);
+                : () -> properties
+                        .toContext(others, name -> bundle(binder, name))
+                        .connectLazily(false);
         String application =
                 binder.bind("spring.application.name", String.class).orElse("application");
         return binder

@@ -36,7 +36,7 @@ import org.springframework.integration.support.locks.LockRegistry;
             "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration"
         })
 @ConditionalOnProperty(name = "stele.enabled", matchIfMissing = true)
-@EnableConfigurationProperties(SteleProperties.class)
+@EnableConfigurationProperties({SteleProperties.class, ClientProperties.class})
 @Import({
     HealthConfiguration.Boot3.class,
     HealthConfiguration.Boot4.class,
@@ -49,9 +49,10 @@ public final class SteleAutoConfiguration {
     @ConditionalOnMissingBean
     SteleClient steleClient(
             SteleProperties properties,
+            ClientProperties others,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<SteleClientCustomizer> customizers) {
-        ClientContext context = properties.toContext(name -> reloading(bundles.getObject(), name));
+        ClientContext context = properties.toContext(others, name -> reloading(bundles.getObject(), name));
         customizers.orderedStream().forEach(customizer -> customizer.customize(context));
         return SteleClient.connect(context);
     }

@@ -91,7 +91,7 @@ public record SteleProperties(
     }
 
     /** {@code bundles} maps the name of an SSL bundle to the source of its current context. */
-    ClientContext toContext(Function<String, Supplier<SSLContext>> bundles) {
+    ClientContext toContext(ClientProperties others, Function<String, Supplier<SSLContext>> bundles) {
         ClientContext context = new ClientContext()
                 .endpoints(String.join(",", endpoints))
                 .connectLazily(connectLazily)
@@ -99,6 +99,7 @@ public record SteleProperties(
                 .requestTimeout(requestTimeout)
                 .inFlightMax(inFlightMax)
                 .failFast(failFast);
+        others.applyTo(context);
         if (cluster != null) {
             context.cluster(cluster);
         }
@@ -113,6 +114,9 @@ public record SteleProperties(
         if (passwordCount != (StringUtils.hasLength(username) ? 1 : 0)) {
             throw new IllegalArgumentException(
                     "set stele.username together with either stele.password or stele.password-file");
+        }
+        if (passwordCount > 0 && others.tokenFile() != null) {
+            throw new IllegalArgumentException("set either stele.username or stele.token-file, not both");
         }
         return passwordCount == 0 ? context : context.credentials(this::credentials);
     }
