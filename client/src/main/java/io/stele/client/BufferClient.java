@@ -11,7 +11,8 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * Gets, puts, deletes, transactions and watches without garbage. They have the same retries, failover, exactly-once
- * writes and reads as those of {@link KvClient}.
+ * writes and reads as those of {@link KvClient}. One that comes from a {@linkplain ClientView#namespace namespace} adds
+ * the prefix to the keys of requests, and hides it in replies and events.
  *
  * <p>One thread at a time uses an instance: it claims and sends requests, and polls for their replies. Only {@link
  * #await} blocks. A thread that stops polling holds up no other, and no keep-alive: see {@link
@@ -30,12 +31,13 @@ public final class BufferClient {
 
     private final SteleClient client;
     private final ClientContext context;
+    private final Namespace namespace;
     private final CapacityQueue queue;
     private final CapacityQueue.Caller caller;
     private final MemoryBudget.Account events;
     private final CapacityQueue.Place ticket = new CapacityQueue.Place(null, this::onTurn);
     private final BufferRequest claim;
-    private final BufferReply reply = new BufferReply();
+    private final BufferReply reply;
     private final ArrayDeque<Sent> unused = new ArrayDeque<>();
 
     /** The requests that have ended. Its lock guards the writes of the next field. */
@@ -57,13 +59,15 @@ public final class BufferClient {
     private int pendingCount;
     private boolean isPolling;
 
-    BufferClient(SteleClient client, ClientContext context) {
+    BufferClient(SteleClient client, ClientContext context, Namespace namespace) {
+        this.namespace = namespace;
         this.client = client;
         this.context = context;
         queue = client.dispatcher.queue;
         caller = new CapacityQueue.Caller(client.dispatcher.budget.newAccount(this), true);
         events = client.dispatcher.budget.newAccount(this);
-        claim = new BufferRequest(this, client.requests);
+        claim = new BufferRequest(this, client.requests, namespace.prefix());
+        reply = new BufferReply(namespace.prefix().length());
     }
 
     /** Returns a view of the array. Unlike Agrona's own buffers, which work too, it needs no JVM flag. */
@@ -161,8 +165,15 @@ public final class BufferClient {
 
     /** Starts a watch whose events this thread polls. See {@link WatchClient#watch}. */
     public BufferWatch watch(Bytes key, WatchOptions options) {
-        return new BufferWatch(
-                client.watch(), key, options, new EventBuffer(this::onWatchReady, events, client.requests));
+        int prefixLength = namespace.prefix().length();
+        EventBuffer buffer = new EventBuffer(this::onWatchReady, events, client.requests, options.startRevision());
+        Watch watch = prefixLength == 0
+                ? client.watch(key, options.withFragments(), buffer)
+                : client.watch(
+                        namespace.key(key, options.range()),
+                        namespace.options(options).withFragments(),
+                        buffer);
+        return new BufferWatch(watch, buffer, prefixLength);
     }
 
     void send(Request request, long token, long timeoutNs) {

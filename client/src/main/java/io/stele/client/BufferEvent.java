@@ -7,20 +7,23 @@ import java.util.NoSuchElementException;
 
 /** A {@link WatchEvent} that is read in place. It and its pairs are valid only during the handler's call. */
 public final class BufferEvent {
-    final PairView pair = new PairView();
-    final PairView previous = new PairView();
+    final PairView pair;
+    final PairView previous;
     boolean isLastOfRevision;
 
     private final WatchEventDecoder event = new WatchEventDecoder();
 
-    BufferEvent() {}
+    BufferEvent(int prefixLength) {
+        pair = new PairView(prefixLength);
+        previous = new PairView(prefixLength);
+    }
 
     /** Moves past the next event and its previous pair. */
     BufferEvent next(MessageSequence messages) {
         messages.next(WatchEventDecoder.TEMPLATE_ID);
         pair.wrap(messages.decode(event));
         if (hasPrevious()) {
-            previous.next(messages);
+            previous.nextPrevious(messages, pair);
         }
         return this;
     }

@@ -20,7 +20,7 @@ public final class BufferReply {
     private final PutReplyDecoder put = new PutReplyDecoder();
     private final DeleteRangeReplyDecoder delete = new DeleteRangeReplyDecoder();
     private final TxnReplyDecoder txn = new TxnReplyDecoder();
-    private final PairView pair = new PairView();
+    private final PairView pair;
     private long memberId;
     private long revision;
     private boolean succeeded;
@@ -29,7 +29,9 @@ public final class BufferReply {
     private long pairsLeft;
     private long resultsLeft;
 
-    BufferReply() {}
+    BufferReply(int prefixLength) {
+        pair = new PairView(prefixLength);
+    }
 
     BufferReply wrap(Request request) {
         memberId = request.attempts.server().memberId();

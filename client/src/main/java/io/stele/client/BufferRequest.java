@@ -25,6 +25,8 @@ public final class BufferRequest {
 
     private final BufferClient owner;
     private final RequestPool pool;
+    private final Bytes prefix;
+    private final Bytes prefixEnd;
     private Request request;
     private State state = State.UNCLAIMED;
     private long timeoutNs;
@@ -32,9 +34,11 @@ public final class BufferRequest {
     private int successCount;
     private int failureCount;
 
-    BufferRequest(BufferClient owner, RequestPool pool) {
+    BufferRequest(BufferClient owner, RequestPool pool, Bytes prefix) {
         this.owner = owner;
         this.pool = pool;
+        this.prefix = prefix;
+        prefixEnd = prefix.prefixEnd();
     }
 
     BufferRequest claim() {
@@ -43,6 +47,7 @@ public final class BufferRequest {
         } else {
             request.body.writer().reset();
         }
+        request.body.writer().enterNamespace(prefix, prefixEnd);
         timeoutNs = 0;
         compareCount = 0;
         successCount = 0;
@@ -189,7 +194,7 @@ public final class BufferRequest {
         require(state == State.COMPARING, "comparisons come after txn(), and before the operations");
         compareCount++;
         request.body.writer().beginCompare(target, relation.result(), number);
-        request.body.writer().field(key, offset, length);
+        request.body.writer().key(key, offset, length, KeyRange.ONE);
         request.body.writer().field(Bytes.EMPTY);
     }
 

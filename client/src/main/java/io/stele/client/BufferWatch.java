@@ -13,17 +13,36 @@ import java.util.function.Consumer;
  * ClientContext#memoryMax}, later events stay in the server's history.
  */
 public final class BufferWatch implements AutoCloseable {
+    /**
+     * Receives what a watch reports besides its events, on the thread that polls. {@link BufferClient#await} returns
+     * for each of these reports.
+     */
+    public interface Listener {
+        /** All events up to this revision have been polled. Notifications that wait together are reported once. */
+        default void onProgress(long revision) {}
+
+        /** The watch has no member, or its member has no leader. Events that arrived earlier can still be polled. */
+        default void onDisconnected() {}
+
+        /** A member has taken the watch over. Missed events follow. */
+        default void onReconnected() {}
+    }
+
+    private static final Listener NO_LISTENER = new Listener() {};
+
     private final EventBuffer buffer;
     private final Watch watch;
     private final MessageSequence messages = new MessageSequence();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final WatchEventDecoder following = new WatchEventDecoder();
-    private final BufferEvent event = new BufferEvent();
+    private final BufferEvent event;
+    private boolean isDisconnected;
     private boolean isClosed;
 
-    BufferWatch(WatchClient client, Bytes key, WatchOptions options, EventBuffer buffer) {
+    BufferWatch(Watch watch, EventBuffer buffer, int prefixLength) {
         this.buffer = buffer;
-        watch = client.watch(key, options.withFragments(), buffer);
+        this.watch = watch;
+        event = new BufferEvent(prefixLength);
     }
 
     /** See {@link Watch#created}. */
@@ -38,15 +57,25 @@ public final class BufferWatch implements AutoCloseable {
      * @throws SteleException after the last event of a watch that was compacted or refused, or whose client was closed
      */
     public int poll(Consumer<BufferEvent> handler, int limit) {
+        return poll(handler, NO_LISTENER, limit);
+    }
+
+    /**
+     * Like {@link #poll(Consumer, int)}, and also tells the listener of progress and of the connection. Those calls do
+     * not count as events.
+     */
+    public int poll(Consumer<BufferEvent> handler, Listener listener, int limit) {
         WatchEnd end = buffer.end(); // first, because events may arrive until then
         int count = 0;
-        for (; count < limit && !isClosed && (hasNext() || buffer.take(messages)); count++) {
+        while (true) {
+            boolean hasEvent = count < limit && !isClosed && (hasNext() || buffer.take(messages));
+            report(listener); // after the take, so that a reconnection precedes its events
+            if (!hasEvent || isClosed) {
+                break;
+            }
             long revision = event.next(messages).pair.modRevision();
-            event.isLastOfRevision = !hasNext()
-                    || following
-                                    .wrapAndApplyHeader(messages.buffer(), messages.position(), header)
-                                    .modRevision()
-                            != revision;
+            event.isLastOfRevision = !hasNext() || followingRevision() != revision;
+            count++;
             handler.accept(event);
         }
         if (count == 0 && limit > 0 && end != null && !isClosed) {
@@ -54,6 +83,28 @@ public final class BufferWatch implements AutoCloseable {
             throw end.toException();
         }
         return count;
+    }
+
+    /**
+     * Returns the first revision of which not all events have been polled. A watch that starts there misses nothing.
+     * It also advances while the keys do not change, and stays valid after the watch has ended. It is 0 until a watch
+     * without a start revision has been created.
+     */
+    public long nextRevision() {
+        return hasNext() ? followingRevision() : buffer.nextRevision();
+    }
+
+    /**
+     * Asks for a call of {@link Listener#onProgress}. There is none if the watch is paused, ended or disconnected, or
+     * if the member has not reached the watch's revision.
+     */
+    public void requestProgress() {
+        watch.requestProgress();
+    }
+
+    /** Whether the last poll has found the watch without a member, or its member without a leader. */
+    public boolean isDisconnected() {
+        return isDisconnected;
     }
 
     /** Why the watch has ended; empty while it lasts. */
@@ -67,6 +118,29 @@ public final class BufferWatch implements AutoCloseable {
         isClosed = true;
         buffer.close();
         watch.close();
+    }
+
+    private void report(Listener listener) {
+        while (!isClosed && buffer.takeConnectionChange()) {
+            isDisconnected = !isDisconnected;
+            if (isDisconnected) {
+                listener.onDisconnected();
+            } else {
+                listener.onReconnected();
+            }
+        }
+        if (!isClosed && buffer.hasProgress()) {
+            long next = nextRevision();
+            if (buffer.takeProgress(next)) {
+                listener.onProgress(next - 1);
+            }
+        }
+    }
+
+    private long followingRevision() {
+        return following
+                .wrapAndApplyHeader(messages.buffer(), messages.position(), header)
+                .modRevision();
     }
 
     private boolean hasNext() {

@@ -16,6 +16,11 @@ public interface ClientView {
         return prefix.isEmpty() ? this : new NamespacedView(this, new Namespace(prefix));
     }
 
+    /** Returns a new client for this view's keys that makes no garbage, for one thread. It needs no closing. */
+    default BufferClient newBufferClient() {
+        return lease().owner().newBufferClient(new Namespace(kv().prefix()));
+    }
+
     /** Label indexes. */
     default IndexClient index() {
         return kv().index();

@@ -22,12 +22,26 @@ final class EventBuffer implements WatchListener {
     private int limit;
     private int wholeLimit;
     private long lastRevision;
+
+    /** The revision of the first incoming event, if there is one. */
+    private long firstRevision;
+
+    /** The first revision that has not arrived whole. */
+    private long awaitedRevision;
+
+    /** The latest progress notification that has not been polled, or 0. */
+    private volatile long progressRevision;
+
+    /** The disconnections and reconnections that have not been polled. They alternate. */
+    private volatile int connectionChangeCount;
+
     private Watch paused;
     private boolean isClosed;
     private volatile boolean isReady;
     private volatile WatchEnd end;
 
-    EventBuffer(IntConsumer readiness, MemoryBudget.Account account, RequestPool pool) {
+    EventBuffer(IntConsumer readiness, MemoryBudget.Account account, RequestPool pool, long startRevision) {
+        awaitedRevision = startRevision;
         this.readiness = readiness;
         this.account = account;
         incoming = new PooledBuffer(pool);
@@ -56,9 +70,13 @@ final class EventBuffer implements WatchListener {
     }
 
     /** Copies the frame's events from this index on. */
-    synchronized void add(WatchFrames frame, int from) {
+    synchronized void add(WatchFrames frame, int from, long nextRevision) {
         if (isClosed) {
             return;
+        }
+        awaitedRevision = nextRevision;
+        if (limit == 0 && from < frame.eventCount()) {
+            firstRevision = frame.revision(from);
         }
         int start = frame.offset(from);
         int length = frame.offset(frame.eventCount()) - start;
@@ -78,6 +96,29 @@ final class EventBuffer implements WatchListener {
         }
     }
 
+    /** No further events precede this revision. */
+    synchronized void skipTo(long revision) {
+        if (!isClosed) {
+            awaitedRevision = revision;
+        }
+    }
+
+    @Override
+    public synchronized void onProgress(Header upTo) {
+        progressRevision = upTo.revision();
+        ready(true);
+    }
+
+    @Override
+    public void onDisconnected() {
+        countConnectionChanges(1);
+    }
+
+    @Override
+    public void onReconnected() {
+        countConnectionChanges(1);
+    }
+
     @Override
     public void onEvents(WatchEvents events) {
         throw new AssertionError("the watch passes its frames to add()");
@@ -92,6 +133,39 @@ final class EventBuffer implements WatchListener {
     /** Null until the watch has ended. */
     WatchEnd end() {
         return end;
+    }
+
+    /** The first revision of which {@link #take} has not returned all events. */
+    synchronized long nextRevision() {
+        return limit > 0 ? firstRevision : awaitedRevision;
+    }
+
+    boolean hasProgress() {
+        return progressRevision != 0;
+    }
+
+    /** Removes the progress notification if the polling thread has passed its revision, and returns whether it did. */
+    synchronized boolean takeProgress(long nextPolledRevision) {
+        if (!hasProgress() || progressRevision >= nextPolledRevision) {
+            return false;
+        }
+        progressRevision = 0;
+        updateReadiness();
+        return true;
+    }
+
+    /** Removes the oldest disconnection or reconnection. Returns false without any. */
+    boolean takeConnectionChange() {
+        if (connectionChangeCount == 0) {
+            return false;
+        }
+        countConnectionChanges(-1);
+        return true;
+    }
+
+    private synchronized void countConnectionChanges(int change) {
+        connectionChangeCount += change;
+        updateReadiness();
     }
 
     /** Points the sequence at the next events, which replace those of the last call. Returns false without any. */
@@ -112,12 +186,13 @@ final class EventBuffer implements WatchListener {
             incoming.bytes.putBytes(0, full.bytes, wholeLimit, limit);
             into.wrap(full.bytes, 0, wholeLimit);
             wholeLimit = 0;
+            firstRevision = lastRevision; // what remains is a part of the last revision
         }
         if (paused != null && hasSpace()) {
             paused.resume();
             paused = null;
         }
-        ready(polledLength > 0 || paused != null || end != null);
+        updateReadiness();
         return polledLength > 0;
     }
 
@@ -125,11 +200,17 @@ final class EventBuffer implements WatchListener {
     synchronized void close() {
         ready(false);
         isClosed = true;
+        awaitedRevision = nextRevision();
         account.charge(0, -(long) limit - polledLength);
         incoming.release();
         limit = 0;
         wholeLimit = 0;
         polledLength = 0;
+    }
+
+    private void updateReadiness() {
+        boolean hasNotice = hasProgress() || connectionChangeCount > 0 || end != null;
+        ready(wholeLimit > 0 || polledLength > 0 || paused != null || hasNotice);
     }
 
     private void ready(boolean value) {

@@ -64,6 +64,11 @@ public sealed class KvClient permits NamespacedKv {
         return key;
     }
 
+    /** What the enclosing namespaces together put before each key. */
+    Bytes prefix() {
+        return Bytes.EMPTY;
+    }
+
     <R> CompletableFuture<R> update(Bytes key, Function<KeyValue, Update.Change<R>> function) {
         return new Update<>(client, this, client.resolve(callOptions), key, function).start();
     }

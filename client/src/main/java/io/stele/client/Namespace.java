@@ -8,12 +8,16 @@ import java.util.List;
  * outside the namespace is ever selected.
  */
 record Namespace(Bytes prefix) {
-    /** Refuses an empty single key, which the server would see as the bare prefix. */
     Bytes key(Bytes key, KeyRange range) {
-        if (key.isEmpty() && (range == KeyRange.ONE || range == KeyRange.UNTIL)) {
+        checkKey(key.length(), range);
+        return prefix.plus(key);
+    }
+
+    /** Refuses an empty single key, which the server would see as the bare prefix. */
+    static void checkKey(int length, KeyRange range) {
+        if (length == 0 && (range == KeyRange.ONE || range == KeyRange.UNTIL)) {
             throw new IllegalArgumentException("a key must not be empty");
         }
-        return prefix.plus(key);
     }
 
     /** The prefixed range end. An open end, one zero byte, becomes the end of the namespace. */

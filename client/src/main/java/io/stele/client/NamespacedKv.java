@@ -33,6 +33,11 @@ final class NamespacedKv extends KvClient {
     }
 
     @Override
+    Bytes prefix() {
+        return whole.prefix().plus(namespace.prefix());
+    }
+
+    @Override
     IndexClient index() {
         return whole.index().inside(namespace.prefix());
     }

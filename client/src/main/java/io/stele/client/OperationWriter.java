@@ -29,6 +29,10 @@ final class OperationWriter extends RequestEncoder<Void> {
     /** The end of the request, which is not copied while the request waits for capacity; or null. */
     private Bytes deferredValue;
 
+    /** The namespace of a {@link BufferRequest}. The keys of a future's request have their prefix already. */
+    private Bytes prefix = Bytes.EMPTY;
+
+    private Bytes prefixEnd = Bytes.ZERO;
     private int txnCount;
     private boolean hasWrite;
     private boolean hasOnlySingleKeys = true;
@@ -52,6 +56,7 @@ final class OperationWriter extends RequestEncoder<Void> {
         view.wrap(NO_BYTES);
         limit = 0;
         deferredValue = null;
+        enterNamespace(Bytes.EMPTY, Bytes.ZERO);
         txnCount = 0;
         hasWrite = false;
         hasOnlySingleKeys = true;
@@ -59,6 +64,12 @@ final class OperationWriter extends RequestEncoder<Void> {
         hasSerializable = false;
         hasSelector = false;
         hasPrevious = false;
+    }
+
+    /** Until {@link #reset}, keys and ranges are translated as {@link Namespace} does it, but without garbage. */
+    void enterNamespace(Bytes start, Bytes end) {
+        prefix = start;
+        prefixEnd = end;
     }
 
     /** Points the frame at the encoded bytes. Returns their length, which includes a deferred value. */
@@ -170,7 +181,7 @@ final class OperationWriter extends RequestEncoder<Void> {
         hasPrevious |= options.previous();
         memory.reserve(limit, HEAD_LENGTH_MAX);
         appendPut(options.lease(), options.previous(), options.ignoreValue(), options.ignoreLease());
-        field(key, offset, length);
+        key(key, offset, length, KeyRange.ONE);
     }
 
     /** Appends a value of zeros, and returns a view of it that is valid until the next call. */
@@ -257,21 +268,48 @@ final class OperationWriter extends RequestEncoder<Void> {
 
     /** Appends a range's start and end. Only the end of a prefix depends on the key; see {@link Bytes#prefixEnd}. */
     private void range(DirectBuffer key, int offset, int length, KeyRange range, Bytes endOfEmptyKey) {
-        if (length == 0) {
+        if (length == 0 && prefix.isEmpty()) {
             field(range.start(Bytes.EMPTY));
         } else {
-            field(key, offset, length);
+            key(key, offset, length, range);
         }
         int endLength = range == KeyRange.PREFIX ? length : 0;
         while (endLength > 0 && key.getByte(offset + endLength - 1) == (byte) 0xFF) {
             endLength--;
         }
-        if (endLength == 0) {
-            field(endOfEmptyKey);
-        } else {
-            field(key, offset, endLength);
+        if (endLength > 0) {
+            prefixed(key, offset, endLength);
             buffer.putByte(limit - 1, (byte) (buffer.getByte(limit - 1) + 1));
+        } else if (range == KeyRange.ONE) {
+            field(Bytes.EMPTY);
+        } else if (endOfEmptyKey.equals(Bytes.ZERO)) {
+            field(prefixEnd);
+        } else {
+            int start = beginPrefixed(endOfEmptyKey.length());
+            buffer.putBytes(start, endOfEmptyKey.array());
         }
+    }
+
+    /** Appends a single key, or the start of a range. */
+    void key(DirectBuffer key, int offset, int length, KeyRange range) {
+        if (!prefix.isEmpty()) {
+            Namespace.checkKey(length, range);
+        }
+        prefixed(key, offset, length);
+    }
+
+    private void prefixed(DirectBuffer key, int offset, int length) {
+        key.boundsCheck(offset, length);
+        buffer.putBytes(beginPrefixed(length), key, offset, length);
+    }
+
+    /** Begins a field with the namespace's prefix. Returns the offset of the bytes that follow it. */
+    private int beginPrefixed(int length) {
+        int offset = beginField(Math.addExact(prefix.length(), length));
+        if (!prefix.isEmpty()) {
+            buffer.putBytes(offset, prefix.array());
+        }
+        return offset + prefix.length();
     }
 
     void field(Bytes bytes) {

@@ -11,14 +11,23 @@ final class PairView implements KeyValueView {
     private static final int LENGTH_LENGTH = KeyValueDecoder.keyHeaderLength();
 
     private final KeyValueDecoder pair = new KeyValueDecoder();
+
+    /** The bytes at the start of each key that belong to a namespace, and are hidden. */
+    private final int prefixLength;
+
     private DirectBuffer buffer;
     private int keyOffset;
     private int keyLength;
+    private int valueOffset;
     private int valueLength;
     private long createRevision;
     private long modRevision;
     private long version;
     private long lease;
+
+    PairView(int prefixLength) {
+        this.prefixLength = prefixLength;
+    }
 
     /** Moves to the next message, which must be a pair. */
     PairView next(MessageSequence messages) {
@@ -29,10 +38,18 @@ final class PairView implements KeyValueView {
         modRevision = pair.modRevision();
         version = pair.version();
         lease = pair.lease();
-        keyOffset = pair.limit() + LENGTH_LENGTH;
-        keyLength = pair.skipKey();
+        keyOffset = pair.limit() + LENGTH_LENGTH + prefixLength;
+        keyLength = pair.skipKey() - prefixLength;
+        valueOffset = pair.limit() + LENGTH_LENGTH;
         valueLength = pair.valueLength();
         return this;
+    }
+
+    /** Moves to the next message, which must be the previous pair of this event. The two have the same key. */
+    void nextPrevious(MessageSequence messages, PairView event) {
+        next(messages);
+        keyOffset = event.keyOffset;
+        keyLength = event.keyLength;
     }
 
     PairView wrap(WatchEventDecoder event) {
@@ -41,8 +58,9 @@ final class PairView implements KeyValueView {
         modRevision = event.modRevision();
         version = event.version();
         lease = event.lease();
-        keyOffset = event.limit() + LENGTH_LENGTH;
-        keyLength = event.skipKey();
+        keyOffset = event.limit() + LENGTH_LENGTH + prefixLength;
+        keyLength = event.skipKey() - prefixLength;
+        valueOffset = event.limit() + LENGTH_LENGTH;
         valueLength = event.valueLength();
         return this;
     }
@@ -89,7 +107,7 @@ final class PairView implements KeyValueView {
 
     @Override
     public int valueOffset() {
-        return keyOffset + keyLength + LENGTH_LENGTH;
+        return valueOffset;
     }
 
     @Override

@@ -56,7 +56,7 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
     }
 
     private final MessageSequence messages = new MessageSequence();
-    private final PairView pair = new PairView();
+    private final PairView pair = new PairView(0);
     private final Headers headers;
     private ServerIdentity identity;
     private Optional<Timings> timings;

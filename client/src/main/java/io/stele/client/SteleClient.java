@@ -247,8 +247,13 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     /** Returns a new client for requests and watches without garbage, for one thread. It needs no closing. */
+    @Override
     public BufferClient newBufferClient() {
-        return new BufferClient(this, context);
+        return newBufferClient(new Namespace(Bytes.EMPTY));
+    }
+
+    BufferClient newBufferClient(Namespace namespace) {
+        return new BufferClient(this, context, namespace);
     }
 
     /**

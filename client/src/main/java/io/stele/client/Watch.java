@@ -133,7 +133,7 @@ public final class Watch implements AutoCloseable {
         state = State.ACTIVE;
         tokenRefreshCount = 0;
         if (nextRevision == 0) {
-            nextRevision = revision + 1;
+            skipTo(revision + 1);
         }
         if (created.complete(revision)) {
             listener.onCreated(revision);
@@ -237,7 +237,7 @@ public final class Watch implements AutoCloseable {
         deliveredCount = frame.isFragment() ? before + count - firstOfLast : 0;
         nextRevision = frame.isFragment() ? last : last + 1;
         if (listener instanceof EventBuffer buffer) {
-            buffer.add(frame, repeated);
+            buffer.add(frame, repeated, nextRevision);
         } else {
             WatchEvents batch = frame.events(options.selector() != null);
             notifyListener(batch.header(), last, batch.events().subList(repeated, count), frame.isFragment());
@@ -275,8 +275,16 @@ public final class Watch implements AutoCloseable {
     /** No events up to this revision are outstanding, so after a reconnection the watch resumes beyond it. */
     void onBookmark(long revision) {
         if (isDelivering() && !isWithinRevision() && revision >= nextRevision) {
-            nextRevision = revision + 1;
+            skipTo(revision + 1);
         }
+    }
+
+    /** The watch has no undelivered event before this revision. */
+    private void skipTo(long revision) {
+        if (listener instanceof EventBuffer buffer) {
+            buffer.skipTo(revision);
+        }
+        nextRevision = revision;
     }
 
     void onEnd(WatchEnd end) {

@@ -17,7 +17,7 @@ import org.agrona.collections.LongArrayList;
 final class WatchFrames {
     private final MessageSequence sequence = new MessageSequence();
     private final WatchEventsDecoder head = new WatchEventsDecoder();
-    private final BufferEvent event = new BufferEvent();
+    private final BufferEvent event = new BufferEvent(0);
     private final IntArrayList offsets = new IntArrayList();
     private final LongArrayList revisions = new LongArrayList();
     private ServerIdentity server;

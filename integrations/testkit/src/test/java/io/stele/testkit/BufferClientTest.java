@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.BufferClient;
 import io.stele.client.BufferCodec;
+import io.stele.client.BufferEvent;
 import io.stele.client.BufferReply;
 import io.stele.client.BufferRequest;
 import io.stele.client.BufferWatch;
 import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
 import io.stele.client.ClientStatistics;
+import io.stele.client.ClientView;
 import io.stele.client.CodecException;
 import io.stele.client.Compare.Relation;
 import io.stele.client.DeleteOptions;
@@ -30,12 +32,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.CloseHelper;
@@ -72,7 +76,7 @@ final class BufferClientTest {
     private final Proxy proxy = new Proxy(stele.endpoints());
     private final SteleClient client = SteleClient.connect(
             new ClientContext().endpoints(proxy.endpoint()).inFlightMax(16).requestTimeout(Duration.ofMinutes(1)));
-    private final BufferClient buffers = client.newBufferClient();
+    private BufferClient buffers = client.newBufferClient();
 
     BufferClientTest() throws IOException {}
 
@@ -113,21 +117,21 @@ final class BufferClientTest {
     /** Returns the token. */
     private long pollOne(Consumer<BufferReply> reader) {
         AtomicLong polled = new AtomicLong();
-        assertTrue(buffers.await(1, TimeUnit.MINUTES));
-        buffers.poll(
-                new BufferClient.Handler() {
-                    @Override
-                    public void onReply(long token, BufferReply reply) {
-                        polled.set(token);
-                        reader.accept(reply);
-                    }
+        BufferClient.Handler handler = new BufferClient.Handler() {
+            @Override
+            public void onReply(long token, BufferReply reply) {
+                polled.set(token);
+                reader.accept(reply);
+            }
 
-                    @Override
-                    public void onFailure(long token, SteleException failure) {
-                        throw failure;
-                    }
-                },
-                1);
+            @Override
+            public void onFailure(long token, SteleException failure) {
+                throw failure;
+            }
+        };
+        do {
+            assertTrue(buffers.await(1, TimeUnit.MINUTES)); // also returns for a watch
+        } while (buffers.poll(handler, 1) == 0);
         return polled.get();
     }
 
@@ -193,6 +197,163 @@ final class BufferClientTest {
         swap.putInPlace(key, 0, 1, 3, PutOptions.DEFAULT).putByte(1, (byte) 'x');
         assertTrue(call(swap, BufferReply::succeeded));
         assertEquals(Optional.of("\0x\0"), client.kv().typed(ASCII).get("t").join());
+    }
+
+    @Test
+    void shouldCompareTheCreateRevisionAndTheLease() {
+        DirectBuffer key = text("c");
+        long lease = client.blocking().grant(600).leaseId();
+        long created = client.blocking().put("c", "1").header().revision();
+        client.blocking().put(Bytes.of("c"), Bytes.of("2"), PutOptions.DEFAULT.withLease(lease));
+        for (long difference = -1; difference <= 1; difference++) {
+            BufferRequest txn =
+                    buffers.tryClaim().txn().ifCreateRevision(key, 0, 1, Relation.EQUAL, created + difference);
+            assertEquals(difference == 0, call(txn, BufferReply::succeeded));
+            txn = buffers.tryClaim().txn().ifLease(key, 0, 1, Relation.LESS, lease + difference);
+            assertEquals(difference > 0, call(txn, BufferReply::succeeded));
+        }
+    }
+
+    @Test
+    void shouldSelectTheKeysOfANamespaceLikeTheFutures() {
+        List<Bytes> keys = new ArrayList<>(List.of(Bytes.EMPTY));
+        for (byte[] key : new byte[][] {{0}, {'a'}, {'a', -1}, {'b'}, {-1}, {-1, -1}}) {
+            keys.add(Bytes.of(key));
+        }
+        client.blocking().put("m", "before the namespaces");
+        client.blocking().put("o", "after the namespaces");
+        ClientView outer = client.namespace(Bytes.of("n"));
+        for (ClientView view : List.of(outer.namespace(Bytes.of(new byte[] {-1})), outer.namespace(Bytes.of("a")))) {
+            buffers = view.newBufferClient();
+            for (Bytes key : keys.subList(1, keys.size())) {
+                DirectBuffer bytes = BufferClient.wrap(key.toArray());
+                call(buffers.tryClaim().put(bytes, 0, key.length(), bytes, 0, key.length()), BufferReply::revision);
+                assertEquals(key, view.blocking().get(key).pairs().get(0).value());
+            }
+            for (Bytes key : keys) {
+                List<GetOptions> ranges =
+                        new ArrayList<>(List.of(GetOptions.DEFAULT.withPrefix(), GetOptions.DEFAULT.withFromKey()));
+                if (!key.isEmpty()) {
+                    ranges.add(GetOptions.DEFAULT);
+                    keys.subList(1, keys.size()).forEach(end -> ranges.add(GetOptions.DEFAULT.withRange(end)));
+                }
+                DirectBuffer bytes = BufferClient.wrap(Bytes.of("x").plus(key).toArray());
+                for (GetOptions range : ranges) {
+                    assertEquals(
+                            view.blocking().get(key, range).pairs(),
+                            call(buffers.tryClaim().get(bytes, 1, key.length(), range), BufferClientTest::pairs));
+                }
+            }
+        }
+        DeleteOptions all = DeleteOptions.DEFAULT.withFromKey();
+        assertEquals(6, call(buffers.tryClaim().delete(text(""), 0, 0, all), BufferReply::count));
+        assertEquals(
+                6,
+                outer.blocking()
+                        .get(Bytes.EMPTY, GetOptions.DEFAULT.withPrefix())
+                        .count());
+        assertTrue(client.blocking().value("o").isPresent(), "a future's request has no namespace of a buffer's");
+    }
+
+    @Test
+    void shouldHideTheNamespaceInTransactionsAndEvents() {
+        buffers = client.namespace(Bytes.of("app/")).newBufferClient();
+        BufferWatch watch =
+                buffers.watch(Bytes.EMPTY, WatchOptions.DEFAULT.withFromKey().withPrevious());
+        watch.created().join();
+        client.blocking().put("app0", "outside");
+        client.blocking().put("app/k", "old");
+        DirectBuffer key = text("k");
+        List<String> seen = new ArrayList<>();
+        Consumer<BufferEvent> events = event -> seen.add(describe(event.pair().copy())
+                + (event.hasPrevious() ? " after " + describe(event.previous().copy()) : ""));
+        assertThrows(IllegalArgumentException.class, () -> buffers.tryClaim().get(key, 0, 0));
+        assertThrows(IllegalArgumentException.class, () -> buffers.tryClaim().put(key, 0, 0, key, 0, 1));
+        assertThrows(
+                IllegalArgumentException.class, () -> buffers.tryClaim().txn().ifLease(key, 0, 0, Relation.EQUAL, 0));
+        assertThrows(IllegalArgumentException.class, () -> buffers.watch(Bytes.EMPTY, WatchOptions.DEFAULT));
+
+        BufferRequest txn = buffers.tryClaim()
+                .txn()
+                .ifValue(key, 0, 1, Relation.EQUAL, text("old"), 0, 3)
+                .put(key, 0, 1, "new", ASCII, PutOptions.DEFAULT.withPrevious())
+                .get(key, 0, 1);
+        call(txn, reply -> {
+            while (reply.nextResult()) {
+                seen.add(describe(reply.nextPair().copy()));
+            }
+            return seen;
+        });
+        pollUntil(() -> seen.size() == 4, () -> watch.poll(events, 1));
+        assertEquals(List.of("k=old", "k=new", "k=old", "k=new after k=old"), seen);
+    }
+
+    private static String describe(KeyValue pair) {
+        return pair.key() + "=" + pair.value();
+    }
+
+    private void pollUntil(BooleanSupplier isDone, Runnable poll) {
+        while (!isDone.getAsBoolean()) {
+            assertTrue(buffers.await(1, TimeUnit.MINUTES));
+            poll.run();
+        }
+    }
+
+    @Test
+    void shouldReportProgressAndTheConnectionInOrderWithTheEvents() throws InterruptedException {
+        Set<String> seen = new LinkedHashSet<>();
+        BufferWatch.Listener listener = new BufferWatch.Listener() {
+            @Override
+            public void onProgress(long revision) {
+                seen.add("progress " + revision);
+            }
+
+            @Override
+            public void onDisconnected() {
+                seen.add("disconnected");
+            }
+
+            @Override
+            public void onReconnected() {
+                seen.add("reconnected");
+            }
+        };
+        BufferWatch watch = buffers.watch(Bytes.of("p"), WatchOptions.DEFAULT.withPrefix());
+        Runnable poll =
+                () -> watch.poll(event -> seen.add(event.pair().copy().key().utf8()), listener, 1);
+        long first = watch.created().join() + 1;
+        assertEquals(first, watch.nextRevision());
+        watch.requestProgress();
+        pollUntil(() -> seen.remove("progress " + (first - 1)), poll);
+        assertFalse(buffers.await(0, TimeUnit.SECONDS));
+
+        client.kv().txn().then(Op.put("p1", ""), Op.put("p2", "")).commit().join();
+        client.blocking().put("q", "");
+        assertTrue(buffers.await(1, TimeUnit.MINUTES));
+        do {
+            watch.requestProgress();
+            Thread.sleep(1);
+        } while (client.statistics().watchLag() > 0);
+        assertEquals(first, watch.nextRevision(), "the events have arrived, but have not been polled");
+        poll.run();
+        assertEquals(Set.of("p1"), seen);
+        assertEquals(first, watch.nextRevision(), "a part of the revision has been polled");
+        pollUntil(() -> seen.size() == 3, poll);
+        assertEquals(first + 2, watch.nextRevision());
+
+        proxy.cut();
+        pollUntil(watch::isDisconnected, poll);
+        try (SteleClient other = SteleClient.connect(stele.endpoints())) {
+            other.blocking().put("p3", "");
+            other.blocking().put("p4", "");
+        }
+        proxy.forwardTo(stele.endpoints());
+        pollUntil(() -> seen.contains("p3"), poll);
+        assertEquals(
+                List.of("p1", "p2", "progress " + (first + 1), "disconnected", "reconnected", "p3"), List.copyOf(seen));
+        assertFalse(watch.isDisconnected());
+        watch.close();
+        assertEquals(first + 3, watch.nextRevision(), "closing has dropped the last event");
     }
 
     @Test

@@ -51,7 +51,7 @@ final class GarbageTest implements BufferClient.Handler {
                 SteleClient client = SteleClient.connect(new ClientContext()
                         .endpoints(stele.endpoints())
                         .tls(ClientTls.DEFAULT.withTrustedCa(ca.certFile()).withNativeProvider()))) {
-            BufferClient buffers = client.newBufferClient();
+            BufferClient buffers = client.namespace(Bytes.of("app/")).newBufferClient();
             BufferWatch watch = buffers.watch(Bytes.of(new byte[8]), WatchOptions.DEFAULT);
             watch.created().join();
             for (int inFlight : new int[] {64, 1}) {
