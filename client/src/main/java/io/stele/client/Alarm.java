@@ -1,8 +1,16 @@
 package io.stele.client;
 
-/** An active alarm of one member. */
+/**
+ * An active alarm of one member.
+ *
+ * @since 0.1.0
+ */
 public record Alarm(long memberId, Kind kind) {
-    /** The alarm type. */
+    /**
+     * The alarm type.
+     *
+     * @since 0.1.0
+     */
     public enum Kind {
         /** The data exceeds the quota. Writes that add data fail until space is freed and the alarm is disarmed. */
         NOSPACE(1),

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>{@link #addUser} and {@link #changePassword} hash the password with bcrypt on the calling thread and send only the
  * hash.
+ *
+ * @since 0.1.0
  */
 public final class AuthClient {
 
@@ -28,7 +30,11 @@ public final class AuthClient {
         this.callOptions = callOptions;
     }
 
-    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
+    /**
+     * Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}.
+     *
+     * @since 0.5.0
+     */
     public AuthClient withTimeout(Duration timeout) {
         return new AuthClient(client, callOptions.withTimeout(timeout));
     }
@@ -38,7 +44,11 @@ public final class AuthClient {
         return ask(AuthQuestion.STATUS, "");
     }
 
-    /** Checks a password and returns a token for {@link ClientContext#token}. This client's user does not change. */
+    /**
+     * Checks a password and returns a token for {@link ClientContext#token}. This client's user does not change.
+     *
+     * @since 0.2.0
+     */
     public CompletableFuture<String> authenticate(String user, String password) {
         return client.start(login(user, password), callOptions);
     }
@@ -55,30 +65,37 @@ public final class AuthClient {
         return change(AuthChange.ENABLE, "", "");
     }
 
+    /** Turns authentication off, so that every client may do everything. Users and roles stay. */
     public CompletableFuture<AuthResult> disable() {
         return change(AuthChange.DISABLE, "", "");
     }
 
+    /** Creates a user without roles. Fails if the name is taken. */
     public CompletableFuture<AuthResult> addUser(String name, String password) {
         return withPassword(AuthChange.USER_ADD, name, password);
     }
 
+    /** Creates a user that cannot log in with a password, such as one that a client certificate identifies. */
     public CompletableFuture<AuthResult> addUserWithoutPassword(String name) {
         return change(client.writer().authChange(AuthChange.USER_ADD, name, "", "", true));
     }
 
+    /** Replaces the password that the user's later logins need. */
     public CompletableFuture<AuthResult> changePassword(String name, String password) {
         return withPassword(AuthChange.USER_PASSWORD, name, password);
     }
 
+    /** Deletes the user. The user {@code root} cannot be deleted while authentication is enabled. */
     public CompletableFuture<AuthResult> deleteUser(String name) {
         return change(AuthChange.USER_DELETE, name, "");
     }
 
+    /** Gives the user all permissions of an existing role. */
     public CompletableFuture<AuthResult> grantRole(String user, String role) {
         return change(AuthChange.USER_GRANT, user, role);
     }
 
+    /** Takes the role from the user. Fails if the user does not have it. */
     public CompletableFuture<AuthResult> revokeRole(String user, String role) {
         return change(AuthChange.USER_REVOKE, user, role);
     }
@@ -88,14 +105,17 @@ public final class AuthClient {
         return ask(AuthQuestion.USER, name);
     }
 
+    /** Returns the names of all users in {@link AuthResult#names}. */
     public CompletableFuture<AuthResult> users() {
         return ask(AuthQuestion.USERS, "");
     }
 
+    /** Creates a role without permissions. Fails if the name is taken. */
     public CompletableFuture<AuthResult> addRole(String name) {
         return change(AuthChange.ROLE_ADD, name, "");
     }
 
+    /** Deletes the role, and takes it from all users. */
     public CompletableFuture<AuthResult> deleteRole(String name) {
         return change(AuthChange.ROLE_DELETE, name, "");
     }
@@ -105,10 +125,12 @@ public final class AuthClient {
         return ask(AuthQuestion.ROLE, name);
     }
 
+    /** Returns the names of all roles in {@link AuthResult#names}. */
     public CompletableFuture<AuthResult> roles() {
         return ask(AuthQuestion.ROLES, "");
     }
 
+    /** Lets the role's users read or write a range. Replaces the role's permission for exactly that range. */
     public CompletableFuture<AuthResult> grantPermission(String role, Permission permission) {
         PermissionType type = switch (permission.type()) {
             case READ -> PermissionType.READ;

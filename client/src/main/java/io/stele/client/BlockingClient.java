@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 /**
  * Blocking forms of the {@link KvClient}, {@link LeaseClient} and {@link IndexClient} calls. They throw {@link
  * SteleException} directly. Use {@link #await} for any other call or recipe.
+ *
+ * @since 0.2.0
  */
 public final class BlockingClient {
     private final ClientView client;
@@ -29,7 +31,11 @@ public final class BlockingClient {
         this.timeout = timeout;
     }
 
-    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
+    /**
+     * Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}.
+     *
+     * @since 0.5.0
+     */
     public BlockingClient withTimeout(Duration value) {
         return new BlockingClient(client, Objects.requireNonNull(value));
     }
@@ -71,38 +77,59 @@ public final class BlockingClient {
         return Optional.ofNullable(get(key).first()).map(pair -> pair.value().utf8());
     }
 
+    /** Stores the text as UTF-8 without a lease, and waits until the write is durable. */
     public PutResult put(String key, String value) {
         return await(kv().put(key, value));
     }
 
+    /** Stores the value without a lease, and waits until the write is durable. */
     public PutResult put(Bytes key, Bytes value) {
         return await(kv().put(key, value));
     }
 
+    /** Stores the value, for example with a lease, and waits until the write is durable. */
     public PutResult put(Bytes key, Bytes value, PutOptions options) {
         return await(kv().put(key, value, options));
     }
 
+    /** Waits for a linearizable read of one UTF-8 key. The result has no pair if the key does not exist. */
     public GetResult get(String key) {
         return await(kv().get(key));
     }
 
+    /** Waits for a linearizable read of one key. The result has no pair if the key does not exist. */
     public GetResult get(Bytes key) {
         return await(kv().get(key));
     }
 
+    /** Waits for the key or the range that the options select. For a large range, use {@link #pages}. */
     public GetResult get(Bytes key, GetOptions options) {
         return await(kv().get(key, options));
     }
 
+    /**
+     * Reads the UTF-8 keys at one revision, and leaves out those that do not exist.
+     *
+     * @since 0.7.0
+     */
     public GetAllResult getAll(String... keys) {
         return await(kv().getAll(keys));
     }
 
+    /**
+     * Reads the keys at one revision, and leaves out those that do not exist.
+     *
+     * @since 0.7.0
+     */
     public GetAllResult getAll(Collection<Bytes> keys) {
         return await(kv().getAll(keys));
     }
 
+    /**
+     * Waits for {@link KvClient#getAll(Collection, GetOptions)}, which reads all the keys at one revision.
+     *
+     * @since 0.7.0
+     */
     public GetAllResult getAll(Collection<Bytes> keys, GetOptions options) {
         return await(kv().getAll(keys, options));
     }
@@ -114,54 +141,67 @@ public final class BlockingClient {
                 .iterator();
     }
 
+    /** Deletes one UTF-8 key, and waits for the result. A key that does not exist is no error. */
     public DeleteResult delete(String key) {
         return await(kv().delete(key));
     }
 
+    /** Deletes one key, and waits for the result. A key that does not exist is no error. */
     public DeleteResult delete(Bytes key) {
         return await(kv().delete(key));
     }
 
+    /** Deletes the key or the range that the options select at one revision, and waits for the result. */
     public DeleteResult delete(Bytes key, DeleteOptions options) {
         return await(kv().delete(key, options));
     }
 
+    /** Runs the transaction atomically, and waits for its result. A comparison that does not hold is no error. */
     public TxnResult commit(Op.Txn txn) {
         return await(kv().commit(txn));
     }
 
+    /** Discards the history before the revision, so that reads and watches can no longer start there. */
     public CompactResult compact(long revision, boolean physical) {
         return await(kv().compact(revision, physical));
     }
 
+    /** Creates a label index, which may still be building when this returns. See {@link #awaitIndexReady}. */
     public IndexResult createIndex(IndexDefinition index) {
         return await(index().create(index));
     }
 
+    /** Waits until the index has added all existing keys. Fails if it does not exist. */
     public IndexResult awaitIndexReady(String name) {
         return await(index().awaitReady(name));
     }
 
+    /** Returns the definition and the state of each label index. */
     public IndexResult listIndexes() {
         return await(index().list());
     }
 
+    /** Removes a label index. The keys that it covered stay. */
     public IndexResult dropIndex(String name) {
         return await(index().drop(name));
     }
 
+    /** Creates a lease that expires after {@code ttl} seconds unless it is renewed. This call does not renew it. */
     public LeaseGrantResult grant(long ttl) {
         return await(lease().grant(ttl));
     }
 
+    /** Ends the lease now, and deletes the keys that are attached to it. */
     public LeaseRevokeResult revoke(long leaseId) {
         return await(lease().revoke(leaseId));
     }
 
+    /** Restarts the lease's timer once. {@link LeaseClient#keepAlive} does so in the background. */
     public LeaseKeepAliveResult keepAliveOnce(long leaseId) {
         return await(lease().keepAliveOnce(leaseId));
     }
 
+    /** Returns the seconds that the lease has left and, if {@code keys} is true, the keys that are attached to it. */
     public LeaseTimeToLiveResult timeToLive(long leaseId, boolean keys) {
         return await(lease().timeToLive(leaseId, keys));
     }

@@ -17,10 +17,16 @@ import org.agrona.MutableDirectBuffer;
  * <p>One thread at a time uses an instance: it claims and sends requests, and polls for their replies. Only {@link
  * #await} blocks. A thread that stops polling holds up no other, and no keep-alive: see {@link
  * ClientContext#memoryMax}.
+ *
+ * @since 0.7.0
  */
 public final class BufferClient {
 
-    /** Receives the end of each request, on the thread that polls. It may send further requests. */
+    /**
+     * Receives the end of each request, on the thread that polls. It may send further requests.
+     *
+     * @since 0.7.0
+     */
     public interface Handler {
         /** The reply is valid only during the call. */
         void onReply(long token, BufferReply reply);

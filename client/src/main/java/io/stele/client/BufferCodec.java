@@ -10,6 +10,8 @@ import org.agrona.MutableDirectBuffer;
 /**
  * A codec that writes straight into a request and reads in place, so that a value needs no array of its own. The
  * buffers are valid only during the call.
+ *
+ * @since 0.7.0
  */
 public interface BufferCodec<T> extends Codec<T> {
     /** The most bytes that the value may take. The client reserves that many. */
@@ -25,6 +27,7 @@ public interface BufferCodec<T> extends Codec<T> {
         return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
     }
 
+    /** Reads a value in place. The result must not refer to the buffer, which is reused after the call. */
     T decode(DirectBuffer buffer, int offset, int length) throws IOException;
 
     @Override

@@ -5,7 +5,11 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.WatchEventDecoder;
 import java.util.NoSuchElementException;
 
-/** A {@link WatchEvent} that is read in place. It and its pairs are valid only during the handler's call. */
+/**
+ * A {@link WatchEvent} that is read in place. It and its pairs are valid only during the handler's call.
+ *
+ * @since 0.7.0
+ */
 public final class BufferEvent {
     final PairView pair;
     final PairView previous;
@@ -48,6 +52,7 @@ public final class BufferEvent {
         return event.flags().previous();
     }
 
+    /** The pair before this event. Throws {@link NoSuchElementException} unless {@link #hasPrevious} is true. */
     public KeyValueView previous() {
         if (!hasPrevious()) {
             throw new NoSuchElementException("the event has no previous pair");

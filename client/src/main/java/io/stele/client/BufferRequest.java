@@ -12,6 +12,8 @@ import org.agrona.MutableDirectBuffer;
  * operations, and optionally {@link #orElse} and more operations. Keys and values are copied at once.
  *
  * <p>It is valid from {@link BufferClient#tryClaim} until {@link #send}, or until one of its methods throws.
+ *
+ * @since 0.7.0
  */
 public final class BufferRequest {
     private enum State {
@@ -62,21 +64,25 @@ public final class BufferRequest {
         return enter(next);
     }
 
+    /** Adds a linearizable get of one key. */
     public BufferRequest get(DirectBuffer key, int offset, int length) {
         return get(key, offset, length, GetOptions.DEFAULT);
     }
 
+    /** Adds a get of the key or the range that the options select. Keep the options, so that they make no garbage. */
     public BufferRequest get(DirectBuffer key, int offset, int length, GetOptions options) {
         State next = beginOperation();
         request.body.writer().get(key, offset, length, options);
         return enter(next);
     }
 
+    /** Adds a put without a lease. Both buffers can be reused as soon as this returns. */
     public BufferRequest put(
             DirectBuffer key, int offset, int length, DirectBuffer value, int valueOffset, int valueLength) {
         return put(key, offset, length, value, valueOffset, valueLength, PutOptions.DEFAULT);
     }
 
+    /** Adds a put, for example with a lease. Both buffers can be reused as soon as this returns. */
     public BufferRequest put(
             DirectBuffer key,
             int offset,
@@ -119,10 +125,12 @@ public final class BufferRequest {
         return value;
     }
 
+    /** Adds a delete of one key. {@link BufferReply#count} tells whether it existed. */
     public BufferRequest delete(DirectBuffer key, int offset, int length) {
         return delete(key, offset, length, DeleteOptions.DEFAULT);
     }
 
+    /** Adds a delete of the key or the range that the options select. */
     public BufferRequest delete(DirectBuffer key, int offset, int length, DeleteOptions options) {
         State next = beginOperation();
         request.body.writer().delete(key, offset, length, options);
@@ -136,22 +144,27 @@ public final class BufferRequest {
         return enter(State.COMPARING);
     }
 
+    /** Adds a comparison of the number of puts since the key was created, which is 0 if it does not exist. */
     public BufferRequest ifVersion(DirectBuffer key, int offset, int length, Relation relation, long version) {
         return compare(CompareTarget.VERSION, key, offset, length, relation, version);
     }
 
+    /** Adds a comparison of the revision that created the key, which is 0 if it does not exist. */
     public BufferRequest ifCreateRevision(DirectBuffer key, int offset, int length, Relation relation, long revision) {
         return compare(CompareTarget.CREATE, key, offset, length, relation, revision);
     }
 
+    /** Adds a comparison of the revision of the key's last change, which is 0 if it does not exist. */
     public BufferRequest ifModRevision(DirectBuffer key, int offset, int length, Relation relation, long revision) {
         return compare(CompareTarget.MOD, key, offset, length, relation, revision);
     }
 
+    /** Adds a comparison of the ID of the key's lease, which is 0 if it has none. */
     public BufferRequest ifLease(DirectBuffer key, int offset, int length, Relation relation, long leaseId) {
         return compare(CompareTarget.LEASE, key, offset, length, relation, leaseId);
     }
 
+    /** Adds a comparison of the key's value, byte by byte. It never holds if the key does not exist. */
     public BufferRequest ifValue(
             DirectBuffer key,
             int offset,

@@ -4,7 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
 
-/** An immutable byte string: a key or a value. Ordered as the server orders keys: byte by byte, unsigned. */
+/**
+ * An immutable byte string: a key or a value. Ordered as the server orders keys: byte by byte, unsigned.
+ *
+ * @since 0.1.0
+ */
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
     /** As a range's end, an open end. As its start, the first key. */
@@ -31,16 +35,19 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.length == 0 ? EMPTY : new Bytes(bytes);
     }
 
+    /** Returns these bytes followed by the others. */
     public Bytes plus(Bytes other) {
         byte[] joined = Arrays.copyOf(bytes, bytes.length + other.bytes.length);
         System.arraycopy(other.bytes, 0, joined, bytes.length, other.bytes.length);
         return wrap(joined);
     }
 
+    /** Returns these bytes followed by the text in UTF-8. */
     public Bytes plus(String text) {
         return plus(of(text));
     }
 
+    /** Whether the first bytes equal the prefix, which is always so for an empty one. */
     public boolean startsWith(Bytes prefix) {
         return length() >= prefix.length()
                 && Arrays.equals(bytes, 0, prefix.length(), prefix.bytes, 0, prefix.length());
@@ -51,10 +58,12 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(Arrays.copyOfRange(bytes, offset, bytes.length));
     }
 
+    /** The number of bytes, which for text can exceed the number of characters. */
     public int length() {
         return bytes.length;
     }
 
+    /** Whether there are no bytes. A value may be empty, but a stored key never is. */
     public boolean isEmpty() {
         return bytes.length == 0;
     }
@@ -73,6 +82,7 @@ public final class Bytes implements Comparable<Bytes> {
         return number;
     }
 
+    /** Returns a copy that the caller may modify. */
     public byte[] toArray() {
         return bytes.clone();
     }
@@ -82,6 +92,7 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes;
     }
 
+    /** Decodes the bytes as UTF-8, with a replacement character for each malformed sequence. */
     public String utf8() {
         return new String(bytes, UTF_8);
     }

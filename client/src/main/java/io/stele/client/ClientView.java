@@ -3,12 +3,19 @@ package io.stele.client;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Access to the whole key space or to a namespace of it. Recipes accept either. */
+/**
+ * Access to the whole key space or to a namespace of it. Recipes accept either.
+ *
+ * @since 0.1.0
+ */
 public interface ClientView {
+    /** Returns the gets, puts, deletes and transactions on this view's keys, as futures. */
     KvClient kv();
 
+    /** Returns the calls that grant, renew and revoke leases, which all views of a client share. */
     LeaseClient lease();
 
+    /** Starts a watch and returns at once. Wait for {@link Watch#created} before writes that it must see. */
     Watch watch(Bytes key, WatchOptions options, WatchListener listener);
 
     /** Returns a view that adds the prefix to keys in requests and strips it from results. Leases are shared. */
@@ -16,17 +23,29 @@ public interface ClientView {
         return prefix.isEmpty() ? this : new NamespacedView(this, new Namespace(prefix));
     }
 
-    /** Returns a new client for this view's keys that makes no garbage, for one thread. It needs no closing. */
+    /**
+     * Returns a new client for this view's keys that makes no garbage, for one thread. It needs no closing.
+     *
+     * @since 0.8.0
+     */
     default BufferClient newBufferClient() {
         return lease().owner().newBufferClient(new Namespace(kv().prefix()));
     }
 
-    /** Label indexes. */
+    /**
+     * Label indexes.
+     *
+     * @since 0.2.0
+     */
     default IndexClient index() {
         return kv().index();
     }
 
-    /** Returns blocking forms of the key-value, lease and index calls. */
+    /**
+     * Returns blocking forms of the key-value, lease and index calls.
+     *
+     * @since 0.2.0
+     */
     default BlockingClient blocking() {
         return new BlockingClient(this);
     }
@@ -34,6 +53,8 @@ public interface ClientView {
     /**
      * Returns how often the client has found the cluster restored or replaced. Revisions and fencing tokens that were
      * obtained under different counts cannot be compared.
+     *
+     * @since 0.3.0
      */
     default long restoreCount() {
         return lease().owner().restoreCount();
@@ -47,6 +68,7 @@ public interface ClientView {
      * <p>The client may not wait for work that registers after the close has begun. So a recipe registers first, and
      * then acquires nothing if {@link #isClosed} is true.
      *
+     * @since 0.4.0
      * @deprecated Internal to the recipes. Finish your own work before you close the client.
      */
     @Deprecated
@@ -54,7 +76,11 @@ public interface ClientView {
         lease().owner().releases.add(stop, finished);
     }
 
-    /** Returns the client's {@link ClientContext#requestTimeout}. */
+    /**
+     * Returns the client's {@link ClientContext#requestTimeout}.
+     *
+     * @since 0.6.0
+     */
     default Duration requestTimeout() {
         return lease().owner().requestTimeout();
     }
@@ -62,6 +88,7 @@ public interface ClientView {
     /**
      * For recipes: the client's clock, timers and background threads.
      *
+     * @since 0.5.0
      * @deprecated Internal to the recipes. Use an executor of your own.
      */
     @Deprecated
@@ -69,7 +96,11 @@ public interface ClientView {
         return lease().owner().scheduler();
     }
 
-    /** Returns whether the client was closed, or is closing. */
+    /**
+     * Returns whether the client was closed, or is closing.
+     *
+     * @since 0.3.0
+     */
     default boolean isClosed() {
         return lease().owner().isClosed();
     }

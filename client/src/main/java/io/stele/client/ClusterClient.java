@@ -5,7 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Lists and changes the members of the cluster. */
+/**
+ * Lists and changes the members of the cluster.
+ *
+ * @since 0.1.0
+ */
 public final class ClusterClient {
 
     private final SteleClient client;
@@ -20,7 +24,11 @@ public final class ClusterClient {
         this.callOptions = callOptions;
     }
 
-    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
+    /**
+     * Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}.
+     *
+     * @since 0.5.0
+     */
     public ClusterClient withTimeout(Duration timeout) {
         return new ClusterClient(client, callOptions.withTimeout(timeout));
     }
@@ -43,6 +51,8 @@ public final class ClusterClient {
     /**
      * Adds a learner that the leader promotes once it has caught up; start its process afterwards. Needs feature level
      * 3.
+     *
+     * @since 0.3.0
      */
     public CompletableFuture<MemberListResult> addAutoPromoted(List<String> peerUrls) {
         return change(MemberOperation.ADD_AUTO_PROMOTED, 0, peerUrls);
@@ -56,6 +66,7 @@ public final class ClusterClient {
      * @param peerUrls of the new member; may be those of the old one
      * @param clientUrls listed for the new member until it has started and published its own; may be empty
      * @return a result whose {@link MemberListResult#changed} is the new member
+     * @since 0.3.0
      */
     public CompletableFuture<MemberListResult> replace(long memberId, List<String> peerUrls, List<String> clientUrls) {
         return change(MemberOperation.REPLACE, memberId, peerUrls, clientUrls);
@@ -66,6 +77,7 @@ public final class ClusterClient {
         return change(MemberOperation.PROMOTE, memberId, List.of());
     }
 
+    /** Removes a voter or a learner from the cluster permanently. The result lists the remaining members. */
     public CompletableFuture<MemberListResult> remove(long memberId) {
         return change(MemberOperation.REMOVE, memberId, List.of());
     }

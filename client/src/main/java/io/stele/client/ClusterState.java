@@ -1,6 +1,10 @@
 package io.stele.client;
 
-/** Whether a client's requests can be served. See {@link SteleClient#clusterState}. */
+/**
+ * Whether a client's requests can be served. See {@link SteleClient#clusterState}.
+ *
+ * @since 0.3.0
+ */
 public enum ClusterState {
     /** A member is connected, and it knows a leader. */
     CONNECTED,

@@ -1,6 +1,10 @@
 package io.stele.client;
 
-/** A {@link Codec} could not convert a value, and nothing was written. The message names the key. */
+/**
+ * A {@link Codec} could not convert a value, and nothing was written. The message names the key.
+ *
+ * @since 0.5.0
+ */
 public final class CodecException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,10 @@
 package io.stele.client;
 
-/** Whether a client has a connection for its requests. See {@link ClientContext#connectionListener}. */
+/**
+ * Whether a client has a connection for its requests. See {@link ClientContext#connectionListener}.
+ *
+ * @since 0.2.0
+ */
 public enum ConnectionState {
     /** At least one member is connected. This does not imply that the cluster has a leader. */
     CONNECTED,

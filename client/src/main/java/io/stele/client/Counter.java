@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
  * A 64-bit number that many clients change atomically. It is stored in decimal digits, and a missing key counts as 0.
  * Changes have the guarantees of {@link TypedKv#update(Bytes, Object, java.util.function.UnaryOperator)}.
  * A client stores its concurrent additions in one write.
+ *
+ * @since 0.5.0
  */
 public final class Counter {
     private final KvClient kv;
@@ -16,6 +18,7 @@ public final class Counter {
         this.key = key;
     }
 
+    /** Reads the current count, which is 0 if the key does not exist. */
     public CompletableFuture<Long> get() {
         return kv.typed(Codec.LONG).get(key).thenApply(number -> number.orElse(0L));
     }

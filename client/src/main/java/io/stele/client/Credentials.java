@@ -2,8 +2,13 @@ package io.stele.client;
 
 import java.util.Objects;
 
-/** A user name and its password. See {@link ClientContext#credentials(java.util.function.Supplier)}. */
+/**
+ * A user name and its password. See {@link ClientContext#credentials(java.util.function.Supplier)}.
+ *
+ * @since 0.3.0
+ */
 public record Credentials(String user, String password) {
+    /** Refuses an empty user name. */
     public Credentials {
         if (user.isEmpty()) {
             throw new IllegalArgumentException("the user name is empty");

@@ -1,6 +1,10 @@
 package io.stele.client;
 
-/** Options of a delete. Immutable: each {@code with} method returns a modified copy. */
+/**
+ * Options of a delete. Immutable: each {@code with} method returns a modified copy.
+ *
+ * @since 0.1.0
+ */
 public final class DeleteOptions {
     public static final DeleteOptions DEFAULT = new DeleteOptions(KeyRange.ONE, Bytes.EMPTY, false);
 

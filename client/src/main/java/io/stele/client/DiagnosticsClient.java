@@ -9,10 +9,15 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads the data behind a member's status page. With authentication enabled, it requires the {@code root} role. */
+/**
+ * Reads the data behind a member's status page. With authentication enabled, it requires the {@code root} role.
+ *
+ * @since 0.3.0
+ */
 public final class DiagnosticsClient {
     private final SteleClient client;
 
+    /** Sends its requests over this client's connections, and needs no closing. */
     public DiagnosticsClient(SteleClient client) {
         this.client = client;
     }

@@ -3,7 +3,11 @@ package io.stele.client;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 
-/** Options of a get. Immutable: each {@code with} method returns a modified copy. */
+/**
+ * Options of a get. Immutable: each {@code with} method returns a modified copy.
+ *
+ * @since 0.1.0
+ */
 public final class GetOptions {
     public static final GetOptions DEFAULT = new GetOptions();
 
@@ -81,7 +85,11 @@ public final class GetOptions {
         return copy;
     }
 
-    /** What the pairs of a range can be sorted by. */
+    /**
+     * What the pairs of a range can be sorted by.
+     *
+     * @since 0.7.0
+     */
     public enum SortBy {
         KEY(SortTarget.KEY),
         VERSION(SortTarget.VERSION),
@@ -96,10 +104,20 @@ public final class GetOptions {
         }
     }
 
+    /**
+     * Sorts the pairs by this field, with the lowest first.
+     *
+     * @since 0.7.0
+     */
     public GetOptions withAscending(SortBy field) {
         return withSort(field.target, SortOrder.ASCEND);
     }
 
+    /**
+     * Sorts the pairs by this field, with the highest first.
+     *
+     * @since 0.7.0
+     */
     public GetOptions withDescending(SortBy field) {
         return withSort(field.target, SortOrder.DESCEND);
     }
@@ -128,12 +146,14 @@ public final class GetOptions {
         return copy;
     }
 
+    /** Returns the pairs with empty values, which saves their transfer. */
     public GetOptions withKeysOnly() {
         GetOptions copy = copy();
         copy.keysOnly = true;
         return copy;
     }
 
+    /** Returns no pairs, only their number in {@link GetResult#count}. */
     public GetOptions withCountOnly() {
         GetOptions copy = copy();
         copy.countOnly = true;
@@ -151,6 +171,8 @@ public final class GetOptions {
      * Keeps only the keys whose labels match a Kubernetes label selector, such as {@code app=web,!canary}. The
      * count is then that of the matches. One {@link IndexClient index} must cover the whole range. A selector cannot
      * be used in a transaction, with revision bounds or with another order than ascending keys.
+     *
+     * @since 0.2.0
      */
     public GetOptions withSelector(String value) {
         GetOptions copy = copy();

@@ -13,7 +13,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Reads, writes and transactions. Futures fail with a {@link SteleException}. */
+/**
+ * Reads, writes and transactions. Futures fail with a {@link SteleException}.
+ *
+ * @since 0.1.0
+ */
 public sealed class KvClient permits NamespacedKv {
     private final SteleClient client;
     private final CallOptions callOptions;
@@ -40,17 +44,26 @@ public sealed class KvClient permits NamespacedKv {
      * this one's connections, and is cheap enough to create for one call.
      *
      * @throws IllegalArgumentException unless the timeout is positive
+     * @since 0.5.0
      */
     public KvClient withTimeout(Duration timeout) {
         return with(callOptions.withTimeout(timeout));
     }
 
-    /** Returns a client for values of one type, with atomic updates. */
+    /**
+     * Returns a client for values of one type, with atomic updates.
+     *
+     * @since 0.5.0
+     */
     public <T> TypedKv<T> typed(Codec<T> codec) {
         return new TypedKv<>(this, Objects.requireNonNull(codec));
     }
 
-    /** Returns the counter that is stored under this key. */
+    /**
+     * Returns the counter that is stored under this key.
+     *
+     * @since 0.5.0
+     */
     public Counter counter(String key) {
         return new Counter(this, Bytes.of(key));
     }
@@ -96,14 +109,17 @@ public sealed class KvClient permits NamespacedKv {
         this(other.client, other.timed, other.callOptions);
     }
 
+    /** Stores the text as UTF-8 without a lease. The future completes when the write is durable. */
     public CompletableFuture<PutResult> put(String key, String value) {
         return put(Bytes.of(key), Bytes.of(value), PutOptions.DEFAULT);
     }
 
+    /** Stores the value without a lease. The future completes when the write is durable. */
     public CompletableFuture<PutResult> put(Bytes key, Bytes value) {
         return put(key, value, PutOptions.DEFAULT);
     }
 
+    /** Stores the value, for example with a lease. The future completes when the write is durable. */
     public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
         return put(key, value, OperationWriter::deferValue, options, UnaryOperator.identity());
     }
@@ -127,10 +143,12 @@ public sealed class KvClient permits NamespacedKv {
         return start(call);
     }
 
+    /** Reads one UTF-8 key linearizably. The result has no pair if the key does not exist. */
     public CompletableFuture<GetResult> get(String key) {
         return get(Bytes.of(key), GetOptions.DEFAULT);
     }
 
+    /** Reads one key linearizably. The result has no pair if the key does not exist. */
     public CompletableFuture<GetResult> get(Bytes key) {
         return get(key, GetOptions.DEFAULT);
     }
@@ -144,6 +162,7 @@ public sealed class KvClient permits NamespacedKv {
      * Reads the first page of a range, with or without a selector. The limit is the page size.
      *
      * @throws IllegalArgumentException unless the options have a limit and return pairs in ascending key order
+     * @since 0.2.0
      */
     public CompletableFuture<Page> page(Bytes key, GetOptions options) {
         return Page.first(this, key, options);
@@ -177,10 +196,20 @@ public sealed class KvClient permits NamespacedKv {
         return start(call);
     }
 
+    /**
+     * Reads the UTF-8 keys at one revision, and leaves out those that do not exist.
+     *
+     * @since 0.7.0
+     */
     public CompletableFuture<GetAllResult> getAll(String... keys) {
         return getAll(Arrays.stream(keys).map(Bytes::of).toList());
     }
 
+    /**
+     * Reads the keys at one revision, and leaves out those that do not exist.
+     *
+     * @since 0.7.0
+     */
     public CompletableFuture<GetAllResult> getAll(Collection<Bytes> keys) {
         return getAll(keys, GetOptions.DEFAULT);
     }
@@ -190,6 +219,7 @@ public sealed class KvClient permits NamespacedKv {
      * timeout covers all requests.
      *
      * @throws IllegalArgumentException if the options have a range or a selector, or only count
+     * @since 0.7.0
      */
     public CompletableFuture<GetAllResult> getAll(Collection<Bytes> keys, GetOptions options) {
         return new GetAll(client, this, client.resolve(callOptions), List.copyOf(keys), options).start();
@@ -225,14 +255,17 @@ public sealed class KvClient permits NamespacedKv {
         return start(call);
     }
 
+    /** Deletes one UTF-8 key. A key that does not exist is no error. */
     public CompletableFuture<DeleteResult> delete(String key) {
         return delete(Bytes.of(key), DeleteOptions.DEFAULT);
     }
 
+    /** Deletes one key. A key that does not exist is no error. */
     public CompletableFuture<DeleteResult> delete(Bytes key) {
         return delete(key, DeleteOptions.DEFAULT);
     }
 
+    /** Deletes the key or the range that the options select, at one revision. */
     public CompletableFuture<DeleteResult> delete(Bytes key, DeleteOptions options) {
         return delete(key, options, UnaryOperator.identity());
     }

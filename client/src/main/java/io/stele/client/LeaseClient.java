@@ -6,7 +6,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Grants, renews and revokes leases. Keys attached to a lease are deleted when it expires or is revoked. */
+/**
+ * Grants, renews and revokes leases. Keys attached to a lease are deleted when it expires or is revoked.
+ *
+ * @since 0.1.0
+ */
 public sealed class LeaseClient permits NamespacedLease {
     private final SteleClient client;
     private final CallOptions callOptions;
@@ -29,7 +33,11 @@ public sealed class LeaseClient permits NamespacedLease {
         renewals = other.renewals;
     }
 
-    /** Returns a client whose calls, but not background renewals, have this timeout. */
+    /**
+     * Returns a client whose calls, but not background renewals, have this timeout.
+     *
+     * @since 0.5.0
+     */
     public LeaseClient withTimeout(Duration timeout) {
         return new LeaseClient(this, callOptions.withTimeout(timeout));
     }

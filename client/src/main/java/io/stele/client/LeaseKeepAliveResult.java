@@ -1,4 +1,8 @@
 package io.stele.client;
 
-/** A renewed lease. The TTL is in seconds; 0 means that the lease does not exist. */
+/**
+ * A renewed lease. The TTL is in seconds; 0 means that the lease does not exist.
+ *
+ * @since 0.1.0
+ */
 public record LeaseKeepAliveResult(Header header, long leaseId, long ttl) {}

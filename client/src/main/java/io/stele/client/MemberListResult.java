@@ -7,13 +7,19 @@ import java.util.Optional;
  * The members of the cluster.
  *
  * @param changedId the ID of the member that the request changed, or 0
+ * @since 0.1.0
  */
 public record MemberListResult(Header header, List<Member> members, long changedId) {
+    /** Keeps an unmodifiable copy of the list. */
     public MemberListResult {
         members = List.copyOf(members);
     }
 
-    /** Returns the changed member, unless it was removed or nothing changed. */
+    /**
+     * Returns the changed member, unless it was removed or nothing changed.
+     *
+     * @since 0.7.0
+     */
     public Optional<Member> findChanged() {
         return Optional.ofNullable(changed());
     }

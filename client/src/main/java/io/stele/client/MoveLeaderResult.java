@@ -1,4 +1,8 @@
 package io.stele.client;
 
-/** The result of {@link MaintenanceClient#moveLeader}. */
+/**
+ * The result of {@link MaintenanceClient#moveLeader}.
+ *
+ * @since 0.1.0
+ */
 public record MoveLeaderResult(Header header) {}

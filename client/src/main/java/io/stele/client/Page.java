@@ -4,7 +4,11 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 
-/** One page of a range, in key order. All pages show the store at one revision. See {@link KvClient#page}. */
+/**
+ * One page of a range, in key order. All pages show the store at one revision. See {@link KvClient#page}.
+ *
+ * @since 0.2.0
+ */
 public final class Page {
     private final KvClient kv;
     private final GetOptions options;
@@ -26,6 +30,7 @@ public final class Page {
         return kv.get(key, options.withoutCount(), result -> new Page(kv, range.withoutCount(), result));
     }
 
+    /** The pairs of this page only. All pages of a range show one revision. */
     public List<KeyValue> pairs() {
         return result.pairs();
     }
@@ -35,6 +40,7 @@ public final class Page {
         return options.revision();
     }
 
+    /** Whether the range has keys beyond this page. */
     public boolean hasNext() {
         return result.more();
     }

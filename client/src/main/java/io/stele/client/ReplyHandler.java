@@ -3,7 +3,11 @@ package io.stele.client;
 import io.stele.transport.codec.ErrorCode;
 import org.agrona.DirectBuffer;
 
-/** Receives the outcome of raw requests on a network thread. It must not block or throw. */
+/**
+ * Receives the outcome of raw requests on a network thread. It must not block or throw.
+ *
+ * @since 0.1.0
+ */
 public interface ReplyHandler {
 
     /**

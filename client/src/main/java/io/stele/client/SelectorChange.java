@@ -1,6 +1,10 @@
 package io.stele.client;
 
-/** What an event of a selector watch does to the selection. See {@link WatchEvent#selectorChange}. */
+/**
+ * What an event of a selector watch does to the selection. See {@link WatchEvent#selectorChange}.
+ *
+ * @since 0.2.0
+ */
 public enum SelectorChange {
     /** A put created a matching key, or made an existing one match. */
     ENTERED,

@@ -25,6 +25,8 @@ import org.agrona.DirectBuffer;
  * <p>Stages attached to a future run on a callback thread, one at a time and in the order of the replies. A stage may
  * wait for another request. One that blocks delays later stages, but not beyond their request timeout: they then run
  * beside it. See {@link ClientContext#callbackExecutor}.
+ *
+ * @since 0.1.0
  */
 public final class SteleClient implements ClientView, AutoCloseable {
     static final String CLOSED = "the client was closed";
@@ -224,10 +226,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return lease;
     }
 
+    /** Returns the calls for operators, such as status, alarms and snapshots. */
     public MaintenanceClient maintenance() {
         return maintenance;
     }
 
+    /** Returns the calls that list, add, promote and remove members. */
     public ClusterClient cluster() {
         return cluster;
     }
@@ -237,6 +241,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return auth;
     }
 
+    /** Returns the calls that start watches and ask for their progress. */
     public WatchClient watch() {
         return watch;
     }
@@ -246,7 +251,11 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return watch.watch(key, options, listener);
     }
 
-    /** Returns a new client for requests and watches without garbage, for one thread. It needs no closing. */
+    /**
+     * Returns a new client for requests and watches without garbage, for one thread. It needs no closing.
+     *
+     * @since 0.7.0
+     */
     @Override
     public BufferClient newBufferClient() {
         return newBufferClient(new Namespace(Bytes.EMPTY));
@@ -260,11 +269,18 @@ public final class SteleClient implements ClientView, AutoCloseable {
      * Waits in the queue for capacity without blocking. The future completes like a callback when it is this call's
      * turn, or when the client is closed. One request is then neither refused for the limits nor blocked: the first
      * that a stage of the future starts, or else the next one of the thread that has called this method.
+     *
+     * @since 0.7.0
      */
     public CompletableFuture<Void> awaitCapacity() {
         return dispatcher.queue.waiters().await();
     }
 
+    /**
+     * Returns the client's load at this moment, without a request to the cluster.
+     *
+     * @since 0.7.0
+     */
     public ClientStatistics statistics() {
         MemoryBudget budget = dispatcher.budget;
         return new ClientStatistics(
@@ -330,7 +346,11 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
     }
 
-    /** Returns whether a member is connected at the moment. */
+    /**
+     * Returns whether a member is connected at the moment.
+     *
+     * @since 0.2.0
+     */
     public ConnectionState connectionState() {
         if (dispatcher.isClosed) {
             return ConnectionState.CLOSED;
@@ -341,6 +361,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
     /**
      * Like {@link #connectionState}, but also tells whether the connected member knows a leader. From the first call
      * on, which waits for the member's answer, the client asks once a second.
+     *
+     * @since 0.3.0
      */
     public ClusterState clusterState() {
         leaderMonitor.start();

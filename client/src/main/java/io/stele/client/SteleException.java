@@ -8,11 +8,17 @@ import java.util.Objects;
 /**
  * A request failed. If the server rejected it, the message is the server's error text. Decide by {@link #status},
  * {@link #reason} and {@link #outcome}: a later release may reword a message.
+ *
+ * @since 0.1.0
  */
 public class SteleException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** The kinds of failure, which are gRPC's status codes. */
+    /**
+     * The kinds of failure, which are gRPC's status codes.
+     *
+     * @since 0.7.0
+     */
     public enum Status {
         OK,
         CANCELLED,
@@ -117,7 +123,11 @@ public class SteleException extends RuntimeException {
         this.outcome = outcome;
     }
 
-    /** Creates a failure as the client does, for an application's tests. */
+    /**
+     * Creates a failure as the client does, for an application's tests.
+     *
+     * @since 0.7.0
+     */
     public static SteleException of(Status status, Outcome outcome, String message) {
         return of(status, Reason.ofServerError(message), outcome, message);
     }
@@ -137,6 +147,11 @@ public class SteleException extends RuntimeException {
                 : new SteleException(code, reason, outcome, message);
     }
 
+    /**
+     * The kind of failure, named like the gRPC status that etcd would return.
+     *
+     * @since 0.7.0
+     */
     public Status status() {
         return Status.of(code);
     }
@@ -160,11 +175,16 @@ public class SteleException extends RuntimeException {
         return outcome;
     }
 
+    /** Whether the write may have taken effect, or still may, so that repeating it could apply it twice. */
     public boolean isOutcomeUnknown() {
         return outcome == Outcome.UNKNOWN;
     }
 
-    /** Whether the failure is about availability or load, not the request. A write may still have been applied. */
+    /**
+     * Whether the failure is about availability or load, not the request. A write may still have been applied.
+     *
+     * @since 0.3.0
+     */
     public boolean isTransient() {
         return code == ErrorCode.UNAVAILABLE
                 || code == ErrorCode.DEADLINE_EXCEEDED

@@ -1,4 +1,8 @@
 package io.stele.client;
 
-/** The end of a streamed range. The fields mean the same as in {@link GetResult}. */
+/**
+ * The end of a streamed range. The fields mean the same as in {@link GetResult}.
+ *
+ * @since 0.1.0
+ */
 public record StreamResult(Header header, long count, boolean more) {}

@@ -15,6 +15,8 @@ import java.util.function.UnaryOperator;
 /**
  * Reads, writes and atomically updates values of one type. It has the namespace and the timeout of the {@link KvClient}
  * that it came from. Values are never null.
+ *
+ * @since 0.5.0
  */
 public final class TypedKv<T> {
     private final KvClient kv;
@@ -25,6 +27,7 @@ public final class TypedKv<T> {
         this.codec = codec;
     }
 
+    /** Reads and decodes the value of a UTF-8 key. The result is empty if the key does not exist. */
     public CompletableFuture<Optional<T>> get(String key) {
         return get(Bytes.of(key));
     }
@@ -35,11 +38,20 @@ public final class TypedKv<T> {
                 .thenApply(result -> Optional.ofNullable(result.first()).map(this::decode));
     }
 
+    /**
+     * Reads and decodes the UTF-8 keys at one revision, and leaves out those that do not exist.
+     *
+     * @since 0.7.0
+     */
     public CompletableFuture<Map<String, T>> getAll(String... keys) {
         return kv.getAll(keys).thenApply(result -> decodeAll(result, Bytes::utf8));
     }
 
-    /** Reads the values of many keys at one revision. The map lacks the keys that do not exist. */
+    /**
+     * Reads the values of many keys at one revision. The map lacks the keys that do not exist.
+     *
+     * @since 0.7.0
+     */
     public CompletableFuture<Map<Bytes, T>> getAll(Collection<Bytes> keys) {
         return kv.getAll(keys).thenApply(result -> decodeAll(result, Function.identity()));
     }
@@ -50,10 +62,12 @@ public final class TypedKv<T> {
         return Collections.unmodifiableMap(values);
     }
 
+    /** Encodes the value, and stores it under a UTF-8 key without a lease. */
     public CompletableFuture<PutResult> put(String key, T value) {
         return put(Bytes.of(key), value, PutOptions.DEFAULT);
     }
 
+    /** Encodes and stores the value. If the codec fails, the future fails with a {@link CodecException}. */
     public CompletableFuture<PutResult> put(Bytes key, T value, PutOptions options) {
         try {
             return kv.put(key, value, (writer, same) -> write(key, same, writer), options, UnaryOperator.identity());
@@ -62,6 +76,7 @@ public final class TypedKv<T> {
         }
     }
 
+    /** Like {@link #update(Bytes, Object, UnaryOperator)}, for a UTF-8 key. */
     public CompletableFuture<T> update(String key, T initial, UnaryOperator<T> function) {
         return update(Bytes.of(key), initial, function);
     }
@@ -86,6 +101,7 @@ public final class TypedKv<T> {
         });
     }
 
+    /** Like {@link #compute(Bytes, UnaryOperator)}, for a UTF-8 key. */
     public CompletableFuture<Optional<T>> compute(String key, UnaryOperator<Optional<T>> function) {
         return compute(Bytes.of(key), function);
     }

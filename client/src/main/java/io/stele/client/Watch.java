@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** An open watch. After a lost connection it resumes on any member at the first undelivered revision. */
+/**
+ * An open watch. After a lost connection it resumes on any member at the first undelivered revision.
+ *
+ * @since 0.1.0
+ */
 public final class Watch implements AutoCloseable {
     /** The watch's state on the server. Used only by the watch thread. */
     enum State {
@@ -77,6 +81,7 @@ public final class Watch implements AutoCloseable {
     /**
      * Whether the caller is the thread that delivers this watch's events, and so must not wait for them.
      *
+     * @since 0.3.0
      * @deprecated Internal to the recipes.
      */
     @Deprecated
@@ -105,6 +110,8 @@ public final class Watch implements AutoCloseable {
     /**
      * Asks for a call of this watch's {@link WatchListener#onProgress}. There is none if the watch is paused, ended or
      * disconnected, or if the member has not reached the watch's revision.
+     *
+     * @since 0.2.0
      */
     public void requestProgress() {
         client.requestProgress(this);
@@ -114,6 +121,7 @@ public final class Watch implements AutoCloseable {
      * Whether {@link #requestProgress} may report an old revision although the watch has caught up. That is so on etcd,
      * which does not answer every progress request, and whose older releases can answer before they send the events.
      *
+     * @since 0.5.0
      * @deprecated Internal to the recipes.
      */
     @Deprecated

@@ -10,9 +10,14 @@ import io.stele.transport.ErrorTexts;
  * @param compactRevision for {@link Cause#COMPACTED}, the oldest revision that can still be watched; 0 after a
  *     restore
  * @param status the code of the cause, which tells refusals apart; since 0.8.0
+ * @since 0.1.0
  */
 public record WatchEnd(Cause cause, String text, long compactRevision, Status status) {
-    /** The category of the reason. */
+    /**
+     * The category of the reason.
+     *
+     * @since 0.1.0
+     */
     public enum Cause {
         /** The watch was closed, or its listener threw an exception. */
         CANCELED,
@@ -44,12 +49,20 @@ public record WatchEnd(Cause cause, String text, long compactRevision, Status st
         return new WatchEnd(Cause.REFUSED, text, 0, status);
     }
 
-    /** Whether the cluster was restored or replaced, so that delivered events may have been undone. */
+    /**
+     * Whether the cluster was restored or replaced, so that delivered events may have been undone.
+     *
+     * @since 0.3.0
+     */
     public boolean isRestore() {
         return cause == Cause.COMPACTED && compactRevision == 0;
     }
 
-    /** Returns the reason as an exception with the matching error code. */
+    /**
+     * Returns the reason as an exception with the matching error code.
+     *
+     * @since 0.3.0
+     */
     public SteleException toException() {
         return SteleException.of(status, Outcome.NOT_APPLIED, text);
     }

@@ -6,7 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/** Blocks any number of waiters until it is released. It has no lease, so it outlives the process that holds it. */
+/**
+ * Blocks any number of waiters until it is released. It has no lease, so it outlives the process that holds it.
+ *
+ * @since 0.1.0
+ */
 public final class Barrier {
     private final ClientView client;
     private final Bytes key;
@@ -15,6 +19,7 @@ public final class Barrier {
     private final AtomicReference<Supplier<CompletableFuture<Void>>> settled =
             new AtomicReference<>(() -> CompletableFuture.completedFuture(null));
 
+    /** Refers to the barrier that all clients with this key share, without raising it. */
     public Barrier(ClientView client, String key) {
         this.client = client;
         this.key = Bytes.of(key);

@@ -11,6 +11,8 @@ import java.util.function.Function;
  * The values of a {@link PrefixCache} as objects. The first read of a value decodes it, and the cache keeps the object
  * until the key changes. All readers share that object, so they must not modify it. If the decoder throws, so do the
  * reads of that value.
+ *
+ * @since 0.7.0
  */
 public final class DecodedCache<T> {
     private final CacheFollower cache;
@@ -29,6 +31,7 @@ public final class DecodedCache<T> {
         return pair == null ? Optional.empty() : pair.decode(decoder);
     }
 
+    /** Like {@link #get(Bytes)}, for a UTF-8 key. */
     public Optional<T> get(String key) {
         return get(Bytes.of(key));
     }

@@ -23,6 +23,8 @@ import java.util.function.Function;
  * <p>Acquiring waits through an outage. It throws {@link RecipeException} if the session has expired, and {@link
  * io.stele.client.SteleException} if the cluster refuses a request or the client is closed. The {@code tryLock} methods
  * return in time even if the cluster does not answer: see {@link Mutex#tryLock(Duration)}.
+ *
+ * @since 0.2.0
  */
 public final class DistributedLock implements Lock {
     private final String name;
@@ -48,6 +50,8 @@ public final class DistributedLock implements Lock {
     /**
      * A lock that takes a new lease for each acquisition, so it survives outages and restores. {@link #lock} waits
      * until the cluster is back. The TTL is in whole seconds.
+     *
+     * @since 0.3.0
      */
     public DistributedLock(ClientView client, String name, Duration ttl) {
         this.name = name;
@@ -97,7 +101,11 @@ public final class DistributedLock implements Lock {
         var unused = release(false);
     }
 
-    /** Like {@link #unlock}, but returns false if the lock had been lost, so that another process may have held it. */
+    /**
+     * Like {@link #unlock}, but returns false if the lock had been lost, so that another process may have held it.
+     *
+     * @since 0.4.0
+     */
     public boolean release() {
         return release(true);
     }
@@ -130,7 +138,11 @@ public final class DistributedLock implements Lock {
         return hold;
     }
 
-    /** See {@link Mutex.Held#isValid}. Only the holding thread may call this. */
+    /**
+     * See {@link Mutex.Held#isValid}. Only the holding thread may call this.
+     *
+     * @since 0.3.0
+     */
     public boolean isValid() {
         requireOwner();
         return hold.isValid();

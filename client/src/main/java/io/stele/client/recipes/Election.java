@@ -8,21 +8,31 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Leader election among sessions, compatible with etcd's. The oldest candidate leads and publishes a value. */
+/**
+ * Leader election among sessions, compatible with etcd's. The oldest candidate leads and publishes a value.
+ *
+ * @since 0.1.0
+ */
 public final class Election {
     private final ClientView client;
     private final Bytes prefix;
 
+    /** Like {@link #Election(ClientView, Bytes)}, for a UTF-8 name. */
     public Election(ClientView client, String name) {
         this(client, Bytes.of(name));
     }
 
+    /** Refers to the election whose candidates have keys under {@code name/}, without campaigning. */
     public Election(ClientView client, Bytes name) {
         this.client = client;
         prefix = name.plus("/");
     }
 
-    /** One term as leader. It lasts until it is resigned, its key is deleted or the session ends. */
+    /**
+     * One term as leader. It lasts until it is resigned, its key is deleted or the session ends.
+     *
+     * @since 0.1.0
+     */
     @SuppressWarnings("ClassCanBeStatic") // it was released as an inner class
     public final class Leadership {
         private final Share share;
@@ -31,6 +41,7 @@ public final class Election {
             this.share = share;
         }
 
+        /** The leader's key in the election, whose value is what it has proclaimed. */
         public Bytes key() {
             return share.claim.key();
         }
@@ -45,12 +56,20 @@ public final class Election {
             return share.claim.isOwned();
         }
 
-        /** Whether the term is believed to last still. See {@link Mutex.Held#isValid}. */
+        /**
+         * Whether the term is believed to last still. See {@link Mutex.Held#isValid}.
+         *
+         * @since 0.5.0
+         */
         public boolean isValid() {
             return share.isValid();
         }
 
-        /** Completes with the reason if the term ends other than by this object's {@link #resign}. */
+        /**
+         * Completes with the reason if the term ends other than by this object's {@link #resign}.
+         *
+         * @since 0.5.0
+         */
         public CompletableFuture<String> lost() {
             return share.lost.copy();
         }
@@ -96,7 +115,11 @@ public final class Election {
                 .thenApply(turn -> new Leadership(share));
     }
 
-    /** Returns the leader's key and value, if there is a leader. */
+    /**
+     * Returns the leader's key and value, if there is a leader.
+     *
+     * @since 0.7.0
+     */
     public CompletableFuture<Optional<KeyValue>> findLeader() {
         return new WaitQueue(client, prefix).first().thenApply(Optional::ofNullable);
     }

@@ -20,13 +20,20 @@ import java.util.concurrent.CompletableFuture;
  * its term is over before the cluster can elect another. A pause can still fall between a check of {@link Term#isValid}
  * and the action that follows: guard writes to Stele with {@link Term#isStillLeading}, and pass {@link Term#token} to
  * other systems.
+ *
+ * @since 0.3.0
  */
 public final class LeaderLatch implements AutoCloseable {
     private static final int MARGINS_PER_TTL = 5;
     private static final String NOT_RENEWED = "lease not renewed in time";
 
-    /** Calls alternate and never overlap. They run on a background thread, and blocking delays only the next call. */
+    /**
+     * Calls alternate and never overlap. They run on a background thread, and blocking delays only the next call.
+     *
+     * @since 0.3.0
+     */
     public interface Listener {
+        /** This instance has become the leader, and may do the leader's work while the term is valid. */
         void onGranted(Term term);
 
         /** The term is already invalid. The latch gives up its key, and campaigns again, after this returns. */
@@ -38,10 +45,15 @@ public final class LeaderLatch implements AutoCloseable {
      *
      * @param id as given to {@link #start}
      * @param token the fencing token that its term has or will have
+     * @since 0.6.0
      */
     public record Participant(String id, long token, boolean isLeader) {}
 
-    /** One period as leader. */
+    /**
+     * One period as leader.
+     *
+     * @since 0.3.0
+     */
     public static final class Term {
         private final Claim claim;
         private final CompletableFuture<String> end;
@@ -142,11 +154,16 @@ public final class LeaderLatch implements AutoCloseable {
         return Optional.ofNullable(term).filter(Term::isValid);
     }
 
+    /** Whether this instance has a valid term at this moment. It can lose the term right after the call. */
     public boolean isLeader() {
         return term().isPresent();
     }
 
-    /** Reads the leader, followed by those who wait, in their order. A dead process is listed until its TTL ends. */
+    /**
+     * Reads the leader, followed by those who wait, in their order. A dead process is listed until its TTL ends.
+     *
+     * @since 0.6.0
+     */
     public CompletableFuture<List<Participant>> participants() {
         GetOptions byAge = GetOptions.DEFAULT.withPrefix().withSort(SortTarget.CREATE, SortOrder.ASCEND);
         return client.kv()
@@ -156,7 +173,11 @@ public final class LeaderLatch implements AutoCloseable {
                         .toList());
     }
 
-    /** Reads the first of the {@link #participants}. To decide whether this process may act, use {@link #term}. */
+    /**
+     * Reads the first of the {@link #participants}. To decide whether this process may act, use {@link #term}.
+     *
+     * @since 0.6.0
+     */
     public CompletableFuture<Optional<Participant>> leader() {
         return queue.first().thenApply(first -> Optional.ofNullable(first).map(pair -> participant(pair, true)));
     }

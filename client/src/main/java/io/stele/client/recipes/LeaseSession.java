@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A lease that is renewed in the background, on which locks and elections put their keys. If the process dies or is cut
  * off, they are released when the TTL runs out.
+ *
+ * @since 0.1.0
  */
 public final class LeaseSession implements AutoCloseable {
     /** etcd's default session TTL, in seconds. */
@@ -121,6 +123,8 @@ public final class LeaseSession implements AutoCloseable {
     /**
      * Declares that this session serves one lock or candidacy and ends with it, also if the call fails or is given up.
      * The lease can then fence that call by itself, which saves three writes. Returns this session.
+     *
+     * @since 0.5.0
      */
     public LeaseSession singleUse() {
         isSingleUse = true;
@@ -131,10 +135,12 @@ public final class LeaseSession implements AutoCloseable {
         return isSingleUse;
     }
 
+    /** The client or namespace in which this session's recipes keep their keys. */
     public ClientView client() {
         return client;
     }
 
+    /** The ID of the session's lease. A key that is put with it is deleted when the session ends. */
     public long leaseId() {
         return keeping.leaseId();
     }

@@ -26,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>A holder that is paused for longer than its TTL loses the lock before it can notice. Make writes to Stele
  * conditional on {@link Held#isStillHeld}. Pass {@link Held#revision} to other systems, and have them reject a token
  * lower than one they have seen.
+ *
+ * @since 0.1.0
  */
 public final class Mutex {
     private final LeaseSession session;
@@ -38,6 +40,10 @@ public final class Mutex {
         this(session, Bytes.of(name));
     }
 
+    /**
+     * Refers to the lock that all clients with this name share, without acquiring it. It is held on the session's
+     * lease.
+     */
     public Mutex(LeaseSession session, Bytes name) {
         this(session, name, "");
     }
@@ -54,6 +60,7 @@ public final class Mutex {
      *
      * @param key exists while the lock is held
      * @param revision the fencing token, greater than that of every earlier holder
+     * @since 0.1.0
      */
     public record Held(Bytes key, long revision, ClientView client) {
         static Held of(Share share) {
@@ -75,6 +82,7 @@ public final class Mutex {
          * another client has deleted the key or revoked the lease.
          *
          * @throws IllegalStateException if this object was constructed by the application, not by a lock
+         * @since 0.5.0
          */
         public boolean isValid() {
             return share().isValid();
@@ -84,6 +92,7 @@ public final class Mutex {
          * Completes with the reason if the lock is lost before it is unlocked.
          *
          * @throws IllegalStateException if this object was constructed by the application, not by a lock
+         * @since 0.5.0
          */
         public CompletableFuture<String> lost() {
             return share().lost.copy();
@@ -168,6 +177,8 @@ public final class Mutex {
      * Waits up to the timeout for other holders and for the cluster, and then leaves the queue and returns empty. If
      * the cluster does not answer, the result comes 250 ms after the timeout but no sooner than a second after the
      * call, so a free lock is acquired even with a zero timeout. The queue is then left in the background.
+     *
+     * @since 0.2.0
      */
     public CompletableFuture<Optional<Held>> tryLock(Duration timeout) {
         Objects.requireNonNull(timeout);

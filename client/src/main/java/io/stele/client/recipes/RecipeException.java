@@ -1,10 +1,18 @@
 package io.stele.client.recipes;
 
-/** A recipe failed because of the state of its lock, election or barrier. */
+/**
+ * A recipe failed because of the state of its lock, election or barrier.
+ *
+ * @since 0.1.0
+ */
 public final class RecipeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Why the recipe failed. */
+    /**
+     * Why the recipe failed.
+     *
+     * @since 0.1.0
+     */
     public enum Reason {
         /** Another session holds the lock. */
         LOCKED("mutex: Locked by another session"),
@@ -42,6 +50,7 @@ public final class RecipeException extends RuntimeException {
         this.reason = reason;
     }
 
+    /** The cause as a constant, so that a caller need not examine the message. */
     public Reason reason() {
         return reason;
     }

@@ -26,9 +26,15 @@ import java.util.function.Function;
 /**
  * Software transactional memory. A function's writes are buffered and committed in one transaction. On a conflict the
  * function runs again after a random pause, so it should have no other side effects.
+ *
+ * @since 0.1.0
  */
 public final class Stm {
-    /** The isolation level, as in etcd's STM. */
+    /**
+     * The isolation level, as in etcd's STM.
+     *
+     * @since 0.1.0
+     */
     public enum Isolation {
         /** Like {@link #SERIALIZABLE}, and also retries if a written key changed since the first read. */
         SERIALIZABLE_SNAPSHOT,
@@ -69,6 +75,7 @@ public final class Stm {
      * is random, and its limit grows up to a second. After five seconds of pauses it is 100 ms.
      *
      * @throws RecipeException with {@link RecipeException.Reason#CONFLICT} if no attempt committed
+     * @since 0.5.0
      */
     public static <T> T run(ClientView client, Isolation isolation, int attemptsMax, Function<Stm, T> function) {
         if (attemptsMax < 1) {
@@ -104,7 +111,11 @@ public final class Stm {
         return run(client, Isolation.SERIALIZABLE_SNAPSHOT, function);
     }
 
-    /** Returns the value of a key, if it exists. */
+    /**
+     * Returns the value of a key, if it exists.
+     *
+     * @since 0.7.0
+     */
     public Optional<Bytes> find(Bytes key) {
         return Optional.ofNullable(get(key));
     }
@@ -118,11 +129,13 @@ public final class Stm {
         return pair == null ? null : pair.value();
     }
 
+    /** Buffers a put until the commit. This transaction's later reads see the value. */
     public void put(Bytes key, Bytes value) {
         written.put(key, Op.put(key, value));
         values.put(key, value);
     }
 
+    /** Buffers a delete until the commit. This transaction's later reads do not find the key. */
     public void delete(Bytes key) {
         written.put(key, Op.delete(key, DeleteOptions.DEFAULT));
         values.put(key, null);

@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * least once.
  *
  * <p>The threads of a process should share one object, which lets them wait with a single watch.
+ *
+ * @since 0.1.0
  */
 public final class WorkQueue {
     private static final int PRIORITY_MAX = 99_999;
@@ -37,7 +39,11 @@ public final class WorkQueue {
     /** The revision in the key of the latest put. */
     private volatile CompletableFuture<Long> putRevision = CompletableFuture.completedFuture(0L);
 
-    /** An item that no other consumer gets until this one releases it or loses its lease. */
+    /**
+     * An item that no other consumer gets until this one releases it or loses its lease.
+     *
+     * @since 0.5.0
+     */
     public static final class Reservation implements AutoCloseable {
         private final ReservedItem reserved;
 
@@ -54,11 +60,14 @@ public final class WorkQueue {
         /**
          * Returns how often a worker has got the item, starting with 1. That includes workers that died, but not those
          * of release 0.5.0.
+         *
+         * @since 0.6.0
          */
         public long attempts() {
             return reserved.attempts;
         }
 
+        /** The bytes that the producer has put into the queue. */
         public Bytes item() {
             return reserved.item.value();
         }
@@ -89,6 +98,8 @@ public final class WorkQueue {
         /**
          * Like {@link #acknowledge}, but moves the item to {@link WorkQueue#deadLetters} in the same step. An item that
          * nearly fills a request is copied first, so a failure can leave it in both queues.
+         *
+         * @since 0.6.0
          */
         public CompletableFuture<Boolean> deadLetter() {
             return reserved.deadLetter();
@@ -106,6 +117,8 @@ public final class WorkQueue {
          * Like {@link #release()}, but no consumer gets the item before the delay has passed. A lease times the delay,
          * so it is rounded up to whole seconds, and a change of the leader can prolong it. If the call fails, the item
          * may return at once.
+         *
+         * @since 0.6.0
          */
         public CompletableFuture<Void> release(Duration delay) {
             if (delay.isNegative() || delay.compareTo(DELAY_MAX) > 0) {
@@ -140,6 +153,7 @@ public final class WorkQueue {
         }
     }
 
+    /** Refers to the queue whose keys are under {@code name/}, without sending a request. */
     public WorkQueue(ClientView client, String name) {
         this(new QueueKeys(client, Bytes.of(name + "/")), Long.MAX_VALUE);
     }
@@ -155,6 +169,8 @@ public final class WorkQueue {
     /**
      * Returns a handle on the same queue that moves an item to {@link #deadLetters} once workers have got it this many
      * times without an acknowledgement. The limit is not stored, so give it to every consumer.
+     *
+     * @since 0.6.0
      */
     public WorkQueue withMaxAttempts(int attempts) {
         if (attempts < 1) {
@@ -163,11 +179,16 @@ public final class WorkQueue {
         return new WorkQueue(keys, attempts);
     }
 
-    /** Returns the queue of the items that consumers have given up on. They keep their priority and order. */
+    /**
+     * Returns the queue of the items that consumers have given up on. They keep their priority and order.
+     *
+     * @since 0.6.0
+     */
     public WorkQueue deadLetters() {
         return new WorkQueue(new QueueKeys(client, keys.prefix.plus(QueueKeys.DEAD_LETTERS)), Long.MAX_VALUE);
     }
 
+    /** Adds an item with the priority 0, which is served first. */
     public CompletableFuture<Void> put(Bytes item) {
         return put(item, 0);
     }
@@ -231,6 +252,8 @@ public final class WorkQueue {
      * Removes and returns the next item, or returns empty in time, like {@link Mutex#tryLock(Duration)}. An item whose
      * removal is confirmed only after that is put back. Fails with {@link io.stele.client.UnknownOutcomeException} if
      * the reply to a removal is lost; after an empty result, that is logged with the item's key.
+     *
+     * @since 0.2.0
      */
     public CompletableFuture<Optional<Bytes>> poll(Duration timeout) {
         return Acquisition.optional(client, QueueTaker::mayRetry, taker::take).start(timeout);
@@ -241,6 +264,7 @@ public final class WorkQueue {
      * the queue must be of release 0.5.0 or newer.
      *
      * @param ttl whole seconds; the item of a dead consumer returns after this time
+     * @since 0.5.0
      */
     public CompletableFuture<Reservation> reserve(Duration ttl) {
         long seconds = LeaseSession.seconds(ttl);
@@ -248,7 +272,11 @@ public final class WorkQueue {
                 .start();
     }
 
-    /** Like {@link #reserve(Duration)}, but returns empty in time, like {@link Mutex#tryLock(Duration)}. */
+    /**
+     * Like {@link #reserve(Duration)}, but returns empty in time, like {@link Mutex#tryLock(Duration)}.
+     *
+     * @since 0.5.0
+     */
     public CompletableFuture<Optional<Reservation>> tryReserve(Duration ttl, Duration timeout) {
         long seconds = LeaseSession.seconds(ttl);
         return Acquisition.optional(client, Failures::isUnavailable, attempt -> reserve(attempt, seconds))

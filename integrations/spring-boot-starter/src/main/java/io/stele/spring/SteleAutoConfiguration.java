@@ -26,7 +26,11 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Configures a {@link SteleClient}, and its integrations with the libraries that the application has. */
+/**
+ * Configures a {@link SteleClient}, and its integrations with the libraries that the application has.
+ *
+ * @since 0.3.0
+ */
 @AutoConfiguration(
         beforeName = {
             "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration",

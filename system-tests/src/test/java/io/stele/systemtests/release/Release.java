@@ -24,6 +24,10 @@ enum Release {
         this.featureLevel = featureLevel;
     }
 
+    String version() {
+        return version;
+    }
+
     int featureLevel() {
         return featureLevel;
     }

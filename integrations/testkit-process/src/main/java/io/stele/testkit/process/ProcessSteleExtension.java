@@ -9,6 +9,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * ProcessStele} and its data, and stopped members are restarted before each test.
  *
  * <p>The cluster starts on first use, so a {@code @DynamicPropertySource} method can refer to {@link #endpoints}.
+ *
+ * @since 0.3.0
  */
 public final class ProcessSteleExtension implements BeforeEachCallback, AfterAllCallback {
     private final int members;
@@ -26,6 +28,7 @@ public final class ProcessSteleExtension implements BeforeEachCallback, AfterAll
         this.flags = flags.clone();
     }
 
+    /** Returns the members that the tests share, and starts them if they have not been started. */
     public synchronized ProcessStele cluster() {
         if (cluster == null) {
             cluster = ProcessStele.start(members, flags);
