@@ -41,7 +41,7 @@
   THE STATE'S DIGEST is compared at equal log indexes, with the heartbeats while entries are applied. A member that differs
   from a majority is told so, verifies that, stops serving and requests a snapshot:
       leader                                        member
-        | DigestProbe{logIndex, digest}              ====> |
+        | LeaderDigest{logIndex, digest}             ====> |
         | <====            DigestReply{logIndex, digest}   |    once it has applied the entry
         | DigestVerdict{logIndex, digest}            ====> |    to members that differ: the majority's digest
         | <====                 StateRequest{logIndex}     |    repeated until a snapshot starts
@@ -222,7 +222,7 @@
         <field name="outcome" id="3" type="int8" description="0: continue; 1: installed, or no longer needed; 2: no disk space; 3: verification failed"/>
     </sbe:message>
 
-    <sbe:message name="DigestProbe" id="10" description="The leader's state as of an entry">
+    <sbe:message name="LeaderDigest" id="10" description="The leader's state as of an entry">
         <field name="term" id="1" type="int64"/>
         <field name="logIndex" id="2" type="int64"/>
         <field name="digestLow" id="3" type="int64"/>

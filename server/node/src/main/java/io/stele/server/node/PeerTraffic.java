@@ -25,7 +25,7 @@ import io.stele.server.node.snapshot.SnapshotSenders;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.PeerHandler;
-import io.stele.transport.peer.codec.DigestProbeDecoder;
+import io.stele.transport.peer.codec.LeaderDigestDecoder;
 import io.stele.transport.peer.codec.DigestReplyDecoder;
 import io.stele.transport.peer.codec.DigestVerdictDecoder;
 import io.stele.transport.peer.codec.ForwardedReplyDecoder;
@@ -199,7 +199,7 @@ final class PeerTraffic implements PeerHandler {
                 monitor.onProgress(from, nowNs);
                 snapshots.onAck(from, buffer, offset, length, nowNs);
             }
-            case DigestProbeDecoder.TEMPLATE_ID -> corruptionCheck.onLeaderDigest(from, buffer, offset, length);
+            case LeaderDigestDecoder.TEMPLATE_ID -> corruptionCheck.onLeaderDigest(from, buffer, offset, length);
             case DigestReplyDecoder.TEMPLATE_ID -> corruptionCheck.onReply(from, buffer, offset, length);
             case DigestVerdictDecoder.TEMPLATE_ID -> corruptionCheck.onVerdict(from, buffer, offset, length);
             case IntroductionDecoder.TEMPLATE_ID -> handshake.onHandshake(from, buffer, offset, length, nowNs);

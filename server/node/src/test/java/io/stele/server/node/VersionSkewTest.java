@@ -11,7 +11,7 @@ import io.stele.server.node.peer.MessageReader;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.MemberOperation;
-import io.stele.transport.peer.codec.DigestProbeDecoder;
+import io.stele.transport.peer.codec.LeaderDigestDecoder;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.RaftAppendDecoder;
@@ -185,7 +185,7 @@ final class VersionSkewTest {
     void shouldStopAtANewerDigestVersion() {
         cluster = new SimCluster(3);
         cluster.garbler = frame ->
-                put(frame, DigestProbeDecoder.TEMPLATE_ID, DigestProbeDecoder.digestVersionEncodingOffset(), 9);
+                put(frame, LeaderDigestDecoder.TEMPLATE_ID, LeaderDigestDecoder.digestVersionEncodingOffset(), 9);
         assertStops("digest version is 9, but this release supports at most 2");
     }
 

@@ -7,7 +7,7 @@ import io.stele.consensus.Role;
 import io.stele.server.node.Node;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.cluster.check.TrackedMember;
-import io.stele.transport.peer.codec.DigestProbeDecoder;
+import io.stele.transport.peer.codec.LeaderDigestDecoder;
 import io.stele.transport.peer.codec.ForwardedReplyDecoder;
 import io.stele.transport.peer.codec.ForwardedRequestDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
@@ -97,7 +97,7 @@ final class BugSituations {
                         reply.wrapAndApplyHeader(buffer, offset, header).bootId());
                 noteIf(receiver.isUp() && receiver.bootNumber() != bootNumber, Sometimes.REPLY_TO_RESTARTED_FORWARDER);
             }
-            case DigestProbeDecoder.TEMPLATE_ID -> {
+            case LeaderDigestDecoder.TEMPLATE_ID -> {
                 SimMember receiver = world.memberById(receiverId);
                 noteIf(
                         receiver != null

@@ -10,8 +10,8 @@ import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.SendResult;
 import io.stele.transport.peer.StreamKind;
-import io.stele.transport.peer.codec.DigestProbeDecoder;
-import io.stele.transport.peer.codec.DigestProbeEncoder;
+import io.stele.transport.peer.codec.LeaderDigestDecoder;
+import io.stele.transport.peer.codec.LeaderDigestEncoder;
 import io.stele.transport.peer.codec.DigestReplyDecoder;
 import io.stele.transport.peer.codec.DigestReplyEncoder;
 import io.stele.transport.peer.codec.DigestVerdictDecoder;
@@ -65,8 +65,8 @@ public final class CorruptionCheck {
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
-    private final DigestProbeDecoder leaderDigest = new DigestProbeDecoder();
-    private final DigestProbeEncoder leaderDigestEncoder = new DigestProbeEncoder();
+    private final LeaderDigestDecoder leaderDigest = new LeaderDigestDecoder();
+    private final LeaderDigestEncoder leaderDigestEncoder = new LeaderDigestEncoder();
     private final DigestReplyDecoder reply = new DigestReplyDecoder();
     private final DigestReplyEncoder replyEncoder = new DigestReplyEncoder();
     private final DigestVerdictDecoder verdict = new DigestVerdictDecoder();
@@ -177,7 +177,7 @@ public final class CorruptionCheck {
                 .corrupt((byte) (state.isClusterCorrupt() ? 1 : 0));
         for (int i = 0; i < round.count(); i++) {
             if (!round.isAnswered(i)) {
-                send(round.member(i), DigestProbeEncoder.BLOCK_LENGTH);
+                send(round.member(i), LeaderDigestEncoder.BLOCK_LENGTH);
             }
         }
     }
@@ -256,7 +256,7 @@ public final class CorruptionCheck {
     // The follower
 
     public void onLeaderDigest(long memberId, DirectBuffer source, int offset, int length) {
-        int at = blockAt(source, offset, length, DigestProbeDecoder.BLOCK_LENGTH);
+        int at = blockAt(source, offset, length, LeaderDigestDecoder.BLOCK_LENGTH);
         leaderDigest.wrap(source, at, header.blockLength(), header.version());
         if (!isFromLeader(memberId, leaderDigest.term())) {
             return;
