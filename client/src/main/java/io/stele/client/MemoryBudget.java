@@ -18,7 +18,7 @@ import java.util.Map;
  * <p>What is in flight ends whatever the application does. A result stays until its callback has run or it is polled,
  * so each caller has an {@link Account}, with two limits that follow the free memory. At its <em>share</em>, half of
  * what is free, its further requests wait. At its <em>limit</em>, three times what is free, they and its long replies
- * are refused. So callers that stop consuming always leave memory for the others, and no socket ever stops being read.
+ * are refused. So a caller that stops consuming leaves memory for the others, and no socket ever stops being read.
  *
  * <p>Each limit is checked before the charge, so a long request or reply neither starves nor needs a limit that fits
  * it. This object's lock guards the accounts, the charges and the {@link CapacityQueue}.
