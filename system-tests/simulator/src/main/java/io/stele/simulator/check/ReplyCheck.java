@@ -27,8 +27,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <ul>
  *   <li>A write's reply equals the model's at its entry, which follows every entry applied before the request was sent.
  *   <li>A linearizable read shows the state at the time of its reply, and so every write acknowledged before it was
- *       sent.
- *   <li>A serializable read may also show the state at the start of the duty cycle that served it.
+ *       sent. A hit is answered before the applies of its duty cycle, and a miss after them. The state before them
+ *       counts only if it is current, since no request is sent within a cycle.
+ *   <li>A serializable read may always show the state at the start of the duty cycle that served it.
  *   <li>A refused write never becomes an entry, and no request becomes two.
  * </ul>
  */
@@ -83,7 +84,8 @@ public final class ReplyCheck {
             return;
         }
         begun.add(call);
-        answersBefore.add(isSerializable(call) ? model.read(call.request) : null);
+        boolean isValidRead = model.isRead(call.request) && model.refusal(call.request) == null;
+        answersBefore.add(isSerializable(call) || (isValidRead && wasCurrent) ? model.read(call.request) : null);
     }
 
     /** An entry is applied for the first time. */
