@@ -89,7 +89,9 @@ final class ModulePathTest {
     void shouldLinkARuntimeImage() throws Exception {
         String modulePath = String.join(
                 File.pathSeparator,
-                Path.of("../../transport/protocol/target/modules").toAbsolutePath().toString(),
+                Path.of("../../transport/protocol/target/modules")
+                        .toAbsolutePath()
+                        .toString(),
                 compile("io.stele.client", MAIN),
                 "out");
         Program.jdk("jlink").in(directory).output("-p", modulePath, "--add-modules", "app", "--output", "image");
