@@ -112,11 +112,6 @@ public final class LogSurvey {
         return !state.isFenced() && state.machine().members().wasRemoved(memberId);
     }
 
-    /** A member that this one has heard of, but has no link to; 0 if there is none. */
-    private long strangerId() {
-        return peers.unlistedIds().filter(id -> peers.version(id) == null).min().orElse(0);
-    }
-
     /** The answers so far, and this member's own as of now. */
     ContinueRule result() {
         List<MemberReport> all = new ArrayList<>(List.of(ownReport()));
@@ -165,9 +160,13 @@ public final class LogSurvey {
                 .floorTerm(own.floor().term())
                 .floorIndex(own.floor().index())
                 .mayLead((byte) (own.mayLead() ? 1 : 0))
-                .hasLeader((byte) (own.hasLeader() ? 1 : 0))
-                .unlistedId(strangerId());
-        send(fromId, report.limit());
+                .hasLeader((byte) (own.hasLeader() ? 1 : 0));
+        // The asker may be unknown to the unlisted members, even to those that this member has a link to. A report
+        // names only one, so it is repeated for each.
+        long[] heardOf = peers.unlistedIds().filter(id -> id != fromId).sorted().toArray();
+        for (long unlistedId : heardOf.length == 0 ? new long[] {0} : heardOf) {
+            send(fromId, report.unlistedId(unlistedId).limit());
+        }
     }
 
     public void onReport(long fromId, DirectBuffer source, int offset, int length) {
