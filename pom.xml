@@ -615,6 +615,7 @@
                   <excludes>
                     <exclude>**/sim/**</exclude>
                     <exclude>**/SimEncryption*</exclude>
+                    <exclude>**/SimOlderRelease*</exclude>
                   </excludes>
                 </configuration>
               </execution>
@@ -628,6 +629,7 @@
                   <includes>
                     <include>**/sim/**</include>
                     <include>**/SimEncryption*</include>
+                    <include>**/SimOlderRelease*</include>
                   </includes>
                 </configuration>
               </execution>

@@ -41,6 +41,8 @@ class ArchitectureTest {
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(
                     location -> !location.contains("-tests.jar") && !location.contains("/io/stele/server/sim/"))
+            .withImportOption(location ->
+                    !location.contains("-sim.jar") && !location.contains("/target/classes/io/stele/server/node/Sim"))
             .importPackages("io.stele.server", "io.stele.machine", "io.stele.backup", "io.stele.storage.wal");
 
     private static final Set<Class<?>> MUTABLE_STATE = Set.of(
@@ -55,7 +57,7 @@ class ArchitectureTest {
 
     /** The state's owner and its parts, start-up code, and the code that builds a state from a snapshot. */
     private static final String STATE_WRITERS =
-            "StateStore|BackgroundWork|StorageRecovery|ForceNewCluster|SnapshotInstall|SnapshotReceiver";
+            "StateStore|BackgroundWork|StorageRecovery|ForceNewCluster|LogReplay|SnapshotInstall|SnapshotReceiver";
 
     @Test
     void shouldHaveNoCycles() {
@@ -156,7 +158,7 @@ class ArchitectureTest {
                 .and()
                 .doNotHaveSimpleName("StateStore")
                 .and()
-                .doNotHaveSimpleName("ForceNewCluster")
+                .doNotHaveSimpleName("LogReplay")
                 .should()
                 .callMethodWhere(DescribedPredicate.describe(
                         "StateMachine.apply",
@@ -187,7 +189,9 @@ class ArchitectureTest {
         onlyCalledBy("fence|unfence", "StateIntegrity");
         onlyCalledBy("(raise|stage)FeatureLevel", "MemberLevel");
         onlyCalledBy("(save|stage)Origin", "OriginCheck");
-        onlyCalledBy("begin.*|reset.*|stage.*Incarnation|recordPeer|publishStaged", "IncarnationHandshake");
+        onlyCalledBy("begin.*|reset.*|stage.*Incarnation", "OwnIncarnation");
+        onlyCalledBy("recordPeer", "PeerIncarnations");
+        onlyCalledBy("publishStaged", "IncarnationHandshake");
         onlyCalledBy("saveStaged", "(Space|Sync)Agent");
     }
 
@@ -215,7 +219,8 @@ class ArchitectureTest {
 
     /** Start-up code opens the resources before their owners exist. */
     private static void onlyUsedBy(Class<?> resource, String owners) {
-        String startUp = "Node|NodeContext|StorageRecovery.*|DirectoryVersions|ForceNewCluster|ClusterBootstrap";
+        String startUp =
+                "Node|NodeContext|StorageRecovery.*|DirectoryVersions|ForceNewCluster|LogReplay|ClusterBootstrap";
         noClasses()
                 .that()
                 .resideInAPackage("io.stele.server.node..")

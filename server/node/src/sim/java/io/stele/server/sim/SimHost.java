@@ -7,7 +7,7 @@ import io.stele.server.config.MemberRules;
 import io.stele.server.node.Joining;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
-import io.stele.server.node.OlderRelease;
+import io.stele.server.node.SimOlderRelease;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.lineage.LineageReport;
 import io.stele.server.node.lineage.LineageRequestDescriptor;
@@ -49,7 +49,7 @@ public final class SimHost {
     private long clientQueueBytes = 16 * 1024 * 1024;
     private long memberId;
     private Node node;
-    private OlderRelease release;
+    private SimOlderRelease release;
     private SimClientLink clients;
 
     SimHost(InitialMember self, List<InitialMember> initialCluster, Joining joining, SimPeerNetwork network) {
@@ -99,7 +99,7 @@ public final class SimHost {
     /** Starts a process. The context has its settings, clock and seed; the host adds the disk and the links. */
     public Node start(NodeContext context, Wiring wiring) {
         clients = new SimClientLink(clientInFlightMax, clientQueueBytes);
-        release = new OlderRelease(context);
+        release = new SimOlderRelease(context);
         node = Node.open(withStorage(context, wiring)
                 .peers(identity -> release.peers(wiring.peers(bind(identity)), identity.bootId()))
                 .clients(identity -> wiring.clients(clients)));

@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * level 5 a release knows no lineages. Before level 4 it has no origin, its handshake ends before the origin's fields,
  * and it always tells an incarnation number.
  */
-public final class OlderRelease {
+public final class SimOlderRelease {
     /** The number that such a release has on a new directory. */
     private static final long NEW_DIRECTORY = 1;
 
@@ -30,7 +30,7 @@ public final class OlderRelease {
     private Node node;
 
     /** Call before the node is opened with this context. */
-    public OlderRelease(NodeContext context) {
+    public SimOlderRelease(NodeContext context) {
         knowsOrigins = context.featureLevel >= FeatureLevel.CLUSTER_ORIGIN;
         knowsLineages = context.featureLevel >= FeatureLevel.LINEAGE;
         seed = context.seed;
