@@ -29,6 +29,7 @@ class RecipeFailuresTest {
     private final FakeServer server = new FakeServer();
 
     @Test
+    @Tag("slow")
     void shouldReportAnUnrenewedLeaseLostAtItsDeadline() throws Exception {
         try (SteleClient client = SteleClient.connect(server.endpoint())) {
             server.swallows.set(Integer.MAX_VALUE);

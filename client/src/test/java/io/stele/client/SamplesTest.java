@@ -53,6 +53,7 @@ class SamplesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRunWithoutJvmFlags() throws Exception {
         try (FakeServer server = new FakeServer()) {
             String output = Program.jdk("java")

@@ -166,6 +166,7 @@ class SteleClientTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldPipelineFromManyThreads() throws Exception {
         try (SteleClient client = SteleClient.connect(new ClientContext()
                 .endpoints(server.endpoint())
@@ -219,6 +220,7 @@ class SteleClientTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBlockCallersWhileDisconnected() {
         try (SteleClient client = SteleClient.connect(new ClientContext()
                 .endpoints(server.endpoint())

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -128,6 +129,7 @@ final class ElectionTimeoutTest {
     /** Every running member is needed for a quorum, so both candidates wait for the slow one's pre-vote. */
     @ParameterizedTest
     @CsvSource({"4,2700,550", "5,1000,550", "5,2700,100", "7,2700,550"})
+    @Tag("slow")
     void shouldNotRepeatASplitVoteBesideASlowVoter(int voters, long syncMs, int roundTripMs) {
         forSeeds(seed -> {
             TimedCluster timed = new TimedCluster(voters, seed, new Pace(20 * roundTripMs, 3_000, 0));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,6 +18,7 @@ final class HeartbeatTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 20, 50, 80, 100})
+    @Tag("slow")
     void shouldSendAHeartbeatAtEachDeadlineWhateverIsWritten(int writePercent) {
         timed.awaitLeader(5000);
         timed.run(500);

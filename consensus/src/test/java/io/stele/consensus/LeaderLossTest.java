@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.consensus.TimedCluster.Pace;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -40,6 +41,7 @@ final class LeaderLossTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFailOverInOneElectionWhenTheLeaderFallsSilent() {
         expect(gaps(3, QUIET, timed -> {}), 350, 520);
         expect(gaps(5, QUIET, timed -> {}), 320, 520);
@@ -53,6 +55,7 @@ final class LeaderLossTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotWaitForALeaderWhoseProcessHasEnded() {
         expect(gaps(3, QUIET, TimedCluster::reportStoppedPeers), 120, 200);
         expect(gaps(5, QUIET, TimedCluster::reportStoppedPeers), 120, 200);

@@ -18,6 +18,7 @@ final class SlowElectionTest {
 
     @ParameterizedTest
     @CsvSource({"100,0", "300,0", "3000,0", "0,200", "0,400", "0,1500", "300,400", "3000,400"})
+    @Tag("slow")
     void shouldElectTransferAndRead(int syncMs, int roundTripMs) {
         TimedCluster.forSeeds(SEEDS, seed -> run(seed, syncMs, roundTripMs));
     }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The Chronicle index on one thread: its entries against a model, its memory, and which keys it keeps. */
@@ -23,6 +24,7 @@ class KeyIndexTest {
     private static final int LENGTH = 300;
 
     @Test
+    @Tag("slow")
     void shouldNeverReturnAStaleEntryWhileItGrowsEvictsAndShrinks() {
         for (long seed = 1; seed <= 3; seed++) {
             try (ChronicleKeyIndex index = new ChronicleKeyIndex(small())) {
@@ -98,6 +100,7 @@ class KeyIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepHotKeysDuringAScanAndThenFollowTheDemand() {
         try (KeyIndex index = new ChronicleKeyIndex(small())) {
             IndexDriver driver = new IndexDriver(index);

@@ -7,10 +7,12 @@ import io.stele.harness.Program;
 import java.io.IOException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyIndexWithoutCompilerTest {
     @Test
+    @Tag("slow")
     void shouldHoldKeysOnARuntimeWithoutACompiler() throws IOException, InterruptedException {
         Program.Result result = Program.java(
                         Lookup.class.getName(), "--limit-modules=java.se,jdk.management,jdk.unsupported")

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,7 @@ final class ScriptTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
+    @Tag("slow")
     void shouldMatchEtcdctlsOutput(String name) throws IOException {
         CTL.discard();
         Header header = CTL.client().get("k").header();

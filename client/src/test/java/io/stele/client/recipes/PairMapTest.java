@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the cache's map, and views of views of it, with a {@link TreeMap}. */
@@ -22,6 +23,7 @@ final class PairMapTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldActLikeATreeMapAndNeverChange() {
         TreeMap<Bytes, KeyValue> model = new TreeMap<>();
         PairTree tree = PairTree.EMPTY;

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -158,6 +159,7 @@ final class SelectorsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWatchTheSelectionWithoutGaps(EmbeddedStele stele, SteleClient client) throws Exception {
         ClientView view = client.namespace(Bytes.of("watched/"));
         BlockingClient kv = indexed(view, "watch");

@@ -28,6 +28,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,6 +133,7 @@ class AuthServiceTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldPersistUsersAndRolesWithoutPlaintextPasswords() throws IOException {
         addUser("u", "correct horse battery");
         call("UserAdd", "name: 'cert' options {no_password: true}");

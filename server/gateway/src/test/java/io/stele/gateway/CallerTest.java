@@ -104,6 +104,7 @@ final class CallerTest {
 
     /** CVE-2018-16886 and CVE-2018-1098. */
     @Test
+    @Tag("slow")
     void shouldNotLendTheCertificateToJsonOrCrossOriginRequests() throws Exception {
 
         HttpRequest.Builder json = https("/v3/auth/user/list").POST(HttpRequest.BodyPublishers.noBody());

@@ -22,6 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -69,6 +70,7 @@ class EtcdSnapshotFormatTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRestoreIt(@TempDir Path directory) throws IOException {
         String file = Files.write(directory.resolve("etcd.db"), overGrpc).toString();
         assertEquals(0, stele("snapshot", "status", file));

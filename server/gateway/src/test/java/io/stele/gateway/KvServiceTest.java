@@ -49,6 +49,7 @@ class KvServiceTest {
 
     /** The value was stored under a higher limit, or through a member that has one. */
     @Test
+    @Tag("slow")
     void shouldReadAValueThatIsLongerThanRequestsMayBe(@TempDir Path directory) {
         String value = "v".repeat(2_600_000);
         try (TestNode generous = new TestNode(directory, "--max-request-bytes=3145728")) {
@@ -200,6 +201,7 @@ class KvServiceTest {
 
     /** Long requests are parsed in buffers that the next ones overwrite, unless they wait for a leader check. */
     @Test
+    @Tag("slow")
     void shouldStoreTheValuesOfPipelinedPutsAndTransactions() throws Exception {
         KVGrpc.KVFutureStub future = KVGrpc.newFutureStub(node.channel());
 

@@ -130,6 +130,7 @@ final class PermissionMatrixTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEnforcePermissionsOverV2AndOnPages() throws Exception {
         checkHttp(Role.WRITER, "PUT", "/v2/keys/a?value=1", "/v2/keys/t?value=1&ttl=900", "/v2/keys/{user}?dir=true");
         checkHttp(Role.WRITER, "POST", "/v2/keys/queue?value=1");

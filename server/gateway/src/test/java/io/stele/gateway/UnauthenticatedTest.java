@@ -33,6 +33,7 @@ import org.agrona.CloseHelper;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -212,6 +213,7 @@ class UnauthenticatedTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCloseIdleMetricsConnectionsForANewOne() throws Exception {
         List<Socket> idle = new ArrayList<>();
         try {

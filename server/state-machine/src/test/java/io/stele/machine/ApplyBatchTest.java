@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,7 @@ class ApplyBatchTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 40})
+    @Tag("slow")
     void shouldGiveTheSameRepliesAndDigests(int sessionCount) {
         Random random = new Random(sessionCount);
         RequestGenerator generator = new RequestGenerator(sessionCount, 50, 4);

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The authorizer against a model that tests every key of a small universe against every permission. */
@@ -41,6 +42,7 @@ class AuthorizerModelTest {
     private record Span(String role, String key, String end) {}
 
     @Test
+    @Tag("slow")
     void shouldAgreeWithTheModel() {
         int[] outcomes = new int[2];
         try (MachineFixture fixture = new MachineFixture().withAuth()) {

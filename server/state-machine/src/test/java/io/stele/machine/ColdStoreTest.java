@@ -39,6 +39,7 @@ final class ColdStoreTest {
     private long blockingReads;
 
     @Test
+    @Tag("slow")
     void shouldReadNoBlockThatItsDryRunHasNotFetched() {
         fill();
         long old = cold.machine().revision() - KEYS / 2;

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Measured ranges lend the places that their first pass has found, as far as those fit and are still right. */
@@ -42,6 +43,7 @@ final class LentRangeTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindAValueAgainThatHasMovedSinceItWasMeasured() {
         for (int i = 0; i < 60; i++) {
             fixture.ask(Request.put("filler", "f".repeat(500_000)));

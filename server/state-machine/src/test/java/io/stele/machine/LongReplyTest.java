@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ final class LongReplyTest {
     /** Each seed's requests run on a machine that never cuts a reply, and on one that is read slowly. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @Tag("slow")
     void shouldExpandAnOutlineToTheWholeReplyDespiteLaterWritesAndCompactions(long seed) {
         Random random = new Random(seed);
         RequestGenerator generator = new RequestGenerator(seed, 20 + random.nextInt(100), 5);

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A repeated write of a session gets the stored reply and is not applied again. */
@@ -202,6 +203,7 @@ class SessionTableTest {
 
     /** Only one machine has a waiting client. Writes arrive once, twice or late, and both machines restart at times. */
     @Test
+    @Tag("slow")
     void shouldKeepMembersEqualUnderAnyRepetition() {
         try (MachineFixture heard = new MachineFixture(new MachineLimits().sessionsMax(30));
                 MachineFixture unheard = new MachineFixture(new MachineLimits().sessionsMax(30))) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** etcd's transactions, one test for each row of the feature table (KV-22 to KV-34). */
@@ -34,6 +35,7 @@ class TxnSemanticsTest {
     private final MachineFixture fixture = new MachineFixture();
 
     @Test
+    @Tag("slow")
     void shouldYieldWhileScanningManyKeys() {
         int keys = 3000;
         for (int i = 0; i < keys; i++) {

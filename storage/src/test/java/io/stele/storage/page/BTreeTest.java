@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the tree with {@code java.util.TreeMap} on seeded operations, and checks every page along the way. */
@@ -19,6 +20,7 @@ final class BTreeTest {
     private static final int OPERATIONS = 3_000;
 
     @Test
+    @Tag("slow")
     void shouldAgreeWithTreeMap() {
         for (int seed = 0; seed < SEEDS; seed++) {
             run(seed);
@@ -27,6 +29,7 @@ final class BTreeTest {
 
     /** Whole ranges are inserted and removed, in and out of order, so that branches split and merge on every level. */
     @Test
+    @Tag("slow")
     void shouldKeepItsOrderWhileRangesAreInsertedAndRemoved() {
         for (int seed = 0; seed < WAVE_SEEDS; seed++) {
             Random random = new Random(seed);

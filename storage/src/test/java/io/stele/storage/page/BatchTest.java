@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,7 @@ final class BatchTest {
     private final Slice slice = new Slice();
 
     @Test
+    @Tag("slow")
     void shouldGiveTheSameTreeAsSingleChanges() {
         Random random = new Random(7);
         for (int round = 0; round < 200; round++) {
@@ -53,6 +55,7 @@ final class BatchTest {
     /** As an apply does: a key is sought, another tree is appended to, and then the key is put. */
     @ParameterizedTest
     @ValueSource(ints = {20, 300, 5000})
+    @Tag("slow")
     void shouldKeepChecksumsRightWhateverHappensBetweenChanges(int keyCount) {
         Random random = new Random(keyCount);
         ModelTree appended = new ModelTree();
@@ -103,6 +106,7 @@ final class BatchTest {
     /** Mostly ascending keys, between which everything happens that moves the path, freezes or verifies a page. */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void shouldBulkLoadTheSameTreeAsSingleChanges(int seed) {
         Random random = new Random(seed);
         store.expectBulkLoad();
@@ -134,6 +138,7 @@ final class BatchTest {
     /** Neighbours differ only in their last bytes, so separators are long, and some need longer branches. */
     @ParameterizedTest
     @ValueSource(ints = {1, 100, 700, 3000})
+    @Tag("slow")
     void shouldBulkLoadKeysOfAnyLength(int paddingMax) {
         Random random = new Random(paddingMax);
         store.expectBulkLoad();

@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs checkpoints and view readers on their own threads while the node thread keeps modifying the store. */
@@ -18,6 +19,7 @@ final class ConcurrentCheckpointTest {
     private static final int ROUNDS = 40;
 
     @Test
+    @Tag("slow")
     void shouldSealFrozenPagesWhileTheirCopiesAreWritten() throws Exception {
         Random random = new Random(21);
         HeapFileStore files = new HeapFileStore(64 << 20);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bit rot, lost writes and misdirected writes: a read returns correct data or an error naming file and position. */
@@ -56,6 +57,7 @@ final class CorruptionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNeverServeFlippedBits() {
         byte[] good = disk.bytes("pages");
         int detected = 0;
@@ -102,6 +104,7 @@ final class CorruptionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNeverServeAPageThatWasNotWritten() {
         byte[] good = disk.bytes("pages");
         BitSet live = liveBlocks();
@@ -125,6 +128,7 @@ final class CorruptionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNeverServeAMisdirectedWrite() {
         byte[] good = disk.bytes("pages");
         BitSet live = liveBlocks();

@@ -26,6 +26,7 @@ import java.util.function.IntConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -227,6 +228,7 @@ final class DryRunTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReadAheadOfALongScanWithinABound() {
         int length = 50_000;
         store.tree(2).useExtents((key, value, into) -> 0);
@@ -263,6 +265,7 @@ final class DryRunTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100, 3000, 40_000, 400_000})
+    @Tag("slow")
     void shouldScanColdValuesOfAnyLengthAndPlace(int lengthMax) {
         List<byte[]> values = putRandomValues(lengthMax);
 
@@ -368,6 +371,7 @@ final class DryRunTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {0.01, 0.1, 0.5, 1})
+    @Tag("slow")
     void shouldScrubEvictedNeighboursWithoutASystemCallForEach(double evictedShare) {
         long bytes = scrub();
         for (int seed = 0; seed < 10; seed++) {
@@ -384,6 +388,7 @@ final class DryRunTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11})
+    @Tag("slow")
     void shouldScrubADamagedValueAmongEvictedNeighbours(int seed) {
         Cursor victim = tree.cursor();
         assertTrue(victim.seek(key(new SplittableRandom(seed).nextInt(KEYS)), 0, Integer.BYTES));

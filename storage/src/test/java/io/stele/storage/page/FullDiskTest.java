@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On a full disk a put fails and changes nothing. Removals and checkpoints still work, and free space. */
@@ -61,6 +62,7 @@ final class FullDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLetPutsThatRecordRemovalsUseTheirHeadroom() {
         HeapFileStore files = new HeapFileStore(4 << 20);
         files.lengthMax = 2 << 20;
@@ -92,6 +94,7 @@ final class FullDiskTest {
 
     /** Otherwise the first large entry would stop a node whose disk has long had free space again. */
     @Test
+    @Tag("slow")
     void shouldGrowWhenSpaceReturnsAfterOpeningOnAFullDisk() {
         HeapFileStore files = new HeapFileStore(4 << 20);
         ModelTree model = new ModelTree();

@@ -14,6 +14,7 @@ import io.stele.storage.page.layout.Slice;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A byte changes under an open store: every result is right until an operation reports corruption. */
@@ -32,6 +33,7 @@ final class LiveCorruptionTest {
     private Scrubber scrubber;
 
     @Test
+    @Tag("slow")
     void shouldNeitherReturnNorSealAChangedByte() {
         int detected = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
@@ -43,6 +45,7 @@ final class LiveCorruptionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRaiseNoFalseAlarm() {
         for (int seed = 0; seed < 12; seed++) {
             fill(seed);

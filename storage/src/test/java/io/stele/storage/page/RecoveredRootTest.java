@@ -13,6 +13,7 @@ import io.stele.storage.file.sim.SimCrash;
 import io.stele.storage.file.sim.SimDisk;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** After a process crash, the root found at start-up may be in the page cache but not on the disk. */
@@ -22,6 +23,7 @@ class RecoveredRootTest {
     private static final PageStoreContext CONTEXT = Stores.context(512, 128 * 1024, 1024);
 
     @Test
+    @Tag("slow")
     void shouldKeepTheOpenedRootAfterALaterPowerFailure() {
         int interrupted = 0;
         for (DiskFault fault : new DiskFault[] {DiskFault.CRASH_BEFORE, DiskFault.CRASH_AFTER, DiskFault.EIO}) {

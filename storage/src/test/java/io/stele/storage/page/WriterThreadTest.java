@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ final class WriterThreadTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    @Tag("slow")
     void shouldKeepEveryValueHoweverLateItIsWritten(int seed) {
         Random random = new Random(seed);
         store.useWriterThread(() -> {});
@@ -159,6 +161,7 @@ final class WriterThreadTest {
     @Test
     @Timeout(120)
     @SuppressWarnings("try") // the load works on its own threads
+    @Tag("slow")
     void shouldSyncALongLoadInTheBackground(@TempDir Path directory) throws Exception {
         AtomicLong syncedEnd = new AtomicLong();
         Random random = new Random(1);

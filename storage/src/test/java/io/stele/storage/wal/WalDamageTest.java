@@ -114,6 +114,7 @@ class WalDamageTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldDetectCorruptionBeforeTheLastGroupWithoutTheHeaderRing() {
         SimDisk intact = log(true);
         intact.lose(HeaderRing.NAME);
@@ -134,6 +135,7 @@ class WalDamageTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTreatTruncationAsATornTailUnlessSynced() {
         for (boolean ring : new boolean[] {true, false}) {
             SimDisk intact = log(false);
@@ -159,6 +161,7 @@ class WalDamageTest {
 
     /** Only the first group was synced, so any truncation is a torn tail and the log recovers by itself. */
     @Test
+    @Tag("slow")
     void shouldRecoverFromAnyTruncationOfUnsyncedRecords() {
         SimDisk disk = new SimDisk();
         Wal wal = Wal.open(disk.mount(), CONTEXT);

@@ -18,6 +18,7 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -104,6 +105,7 @@ class WalTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldContinueAfterAShortFirstSegment() {
         SimDisk disk = new SimDisk();
         context.segmentLength(20 << 20);

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ class WalThreadsTest {
     private volatile boolean done;
 
     @Test
+    @Tag("slow")
     void shouldAgreeAcrossThreads(@TempDir Path directory) throws InterruptedException {
         try (FileStore store = DiskFileStore.open(directory)) {
             Wal wal = Wal.open(store, CONTEXT);

@@ -36,6 +36,7 @@ import javax.net.ssl.SSLSocket;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +96,7 @@ class TlsListenerTest {
 
     @ParameterizedTest
     @EnumSource(TlsProvider.class)
+    @Tag("slow")
     void shouldDeliverTheCertificateNameAndTheCurrentToken(TlsProvider provider) {
         context.useEpoll(provider == TlsProvider.NATIVE);
         listen(provider, ca.settings(server).clientCertAuth(true));
@@ -113,6 +115,7 @@ class TlsListenerTest {
 
     @ParameterizedTest
     @EnumSource(TlsProvider.class)
+    @Tag("slow")
     void shouldNameTheCauseOfAFailureOnBothEnds(TlsProvider provider) {
         listen(provider, ca.settings(server).allowedCommonNames(List.of("alice")));
         CertificateAuthority other = CertificateAuthority.create(directory, "other");
@@ -186,6 +189,7 @@ class TlsListenerTest {
     /** GHSA-3wh4-j44w-pg92. */
     @ParameterizedTest
     @EnumSource(TlsProvider.class)
+    @Tag("slow")
     void shouldEnforceRevocationOnEveryListenerAndOnOpenConnections(TlsProvider provider) {
         PortSecurity security = security(provider, ca.settings(server).crlFile(ca.revoke()));
         Stream.of(PortUse.values()).forEach(use -> context.address(ANY_PORT, use, List.of(), security));
@@ -248,6 +252,7 @@ class TlsListenerTest {
 
     /** CVE-2026-73500. */
     @Test
+    @Tag("slow")
     void shouldCloseSilentAndStalledConnections() throws IOException {
         context.tlsTimeoutNs(TimeUnit.MILLISECONDS.toNanos(100));
         listen(TlsProvider.NATIVE, ca.settings(server));

@@ -85,6 +85,7 @@ final class BufferBackingTest {
     /** Touching a page beyond the reserve stops the process if the file system has none left. */
     @ParameterizedTest
     @ValueSource(ints = {1000, 20_000, 100_000, BufferBacking.RESERVE_BYTES})
+    @Tag("slow")
     void shouldSendNoMoreThanTheReserveUntilTheBuffersHaveLeftFullSharedMemory(int length) throws IOException {
         int[] ports = FreePorts.find(3);
         try (AeronPeerLink one = open(1, ports[0]);

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ class DatagramWriterTest {
 
     @ParameterizedTest
     @CsvSource({"false, 0", "true, 0", "false, 3", "true, 3"})
+    @Tag("slow")
     void shouldSendTheSameDatagramsInOrderThroughFullBuffersAndRefusals(boolean isTagged, int troubleIn10) {
         KeyOffer own = KeyOffer.generate(new PeerIdentity(7, 1, 11), 2);
         KeyOffer peer = KeyOffer.generate(new PeerIdentity(7, 2, 22), 1);

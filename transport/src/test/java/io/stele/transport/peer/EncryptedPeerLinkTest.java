@@ -281,6 +281,7 @@ class EncryptedPeerLinkTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLoseNoFrameAndRepeatNoNonceOnThePeerThread() throws IOException {
         encryptsDatagrams = true;
         hasSpareCore = true;
@@ -375,6 +376,7 @@ class EncryptedPeerLinkTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void shouldCutOffAMemberWhenItsCertificateIsRevoked(boolean atLevelFour) throws IOException {
         encryptsDatagrams = atLevelFour;
         CertificateFiles revoked = ca.issue("two", HOST);

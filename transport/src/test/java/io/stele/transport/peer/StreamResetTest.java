@@ -20,6 +20,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +76,7 @@ class StreamResetTest {
         "false, 0x00, 4000, fragments out of order",
         "true, 0xC0, 1000000, a gap is not being repaired"
     })
+    @Tag("slow")
     void shouldDeliverAgainAfterAStrayFrame(boolean isPadding, int flags, int length, String cause) throws IOException {
         inject(isPadding ? HDR_TYPE_PAD : HDR_TYPE_DATA, flags, length);
         assertRecovers(cause);

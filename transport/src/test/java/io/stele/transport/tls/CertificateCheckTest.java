@@ -21,6 +21,7 @@ import org.bouncycastle.asn1.DERBitString;
 import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.DERUTCTime;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,6 +84,7 @@ class CertificateCheckTest {
 
     /** etcd ignores the forms of name that Go does not read, so adding them to a chain must not change its verdict. */
     @Test
+    @Tag("slow")
     void shouldIgnoreEveryOtherFormOfName() throws Exception {
         List<String> constraints = List.of("dns:ok.test", "dns:", "email:", "email:ok.test", "uri:.ok.test");
         List<String> names = List.of("dns:a.ok.test", "dns:other.test", "email:a@ok.test", "uri:x://a.ok.test/");

@@ -54,6 +54,7 @@ class PathValidationPropertyTest {
     Path directory;
 
     @Test
+    @Tag("slow")
     void shouldAcceptNothingElseThatTheJdkRefuses() throws Exception {
         check(1, 40);
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +86,7 @@ final class MaintenanceCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveRootItsRoleBeforeItEnables() {
         CTL.run(0, "user add root:pw");
         assertEquals("Authentication Enabled\n", CTL.run(0, "auth enable"));
@@ -99,6 +101,7 @@ final class MaintenanceCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAskForAPasswordTwice() {
         assertEquals(
                 "Password of a: Type password of a again for confirmation: User a created\n",

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -114,6 +115,7 @@ final class MemberCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAutoPromoteOnlyALearner() {
         int[] ports = FreePorts.find(2);
         String own = "http://127.0.0.1:" + ports[0];

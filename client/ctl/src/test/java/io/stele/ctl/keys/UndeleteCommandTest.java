@@ -24,6 +24,7 @@ final class UndeleteCommandTest {
     static final Ctl CTL = new Ctl();
 
     @Test
+    @Tag("slow")
     void shouldPutBackOnlyWhatIsMissingAndStillLeased() {
         long kept = CTL.client().grant(1000).leaseId();
         long ended = CTL.client().grant(1000).leaseId();

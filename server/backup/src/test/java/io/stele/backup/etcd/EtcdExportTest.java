@@ -33,6 +33,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ class EtcdExportTest {
 
     /** The file must not depend on how far the sweep is, or on whether it removes versions or only lists them. */
     @Test
+    @Tag("slow")
     void shouldExportOnlyWhatCompactionRetains() throws IOException {
         long listedCount = 0;
         for (long seed = 1; seed <= Tier.count(2, 6); seed++) {
@@ -146,6 +148,7 @@ class EtcdExportTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNameWhatEtcdCannotUse() throws IOException {
         state.withExtents();
         state.ask(Request.put("\0v2\0n\0a", "1"));

@@ -72,6 +72,7 @@ final class AlarmTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAllowAuthChangesBeyondTheQuota() {
         cluster = new SimCluster(1, SimPeerFaults.FAIR, QUOTA);
         Member member = cluster.leader();
@@ -115,6 +116,7 @@ final class AlarmTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportANearlyFullDiskInItsStatusWithoutRaisingAnAlarm() {
         cluster = new SimCluster(3);
         cluster.reserveBytes = 1024 * 1024;

@@ -17,6 +17,7 @@ final class CheckpointPaceTest {
     private static final long REPLAYED_ENTRIES_MAX = 3L * 256 * 1024 / VALUE.length() + 2 * CLIENTS;
 
     @Test
+    @Tag("slow")
     void shouldKeepAdmittingWritesWhileACheckpointMakesNoProgress() {
         try (SimCluster cluster = new SimCluster(1)) {
             Member member = cluster.leader();

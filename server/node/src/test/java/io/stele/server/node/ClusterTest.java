@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** End-to-end behaviour of three nodes, from request frame to reply frame. */
 final class ClusterTest {
     @Test
+    @Tag("slow")
     void shouldElectOneLeaderAndReplicate() {
         try (SimCluster cluster = new SimCluster(3)) {
             Member leader = cluster.leader();
@@ -90,6 +91,7 @@ final class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAnswerNothingWithoutAQuorum() {
         try (SimCluster cluster = new SimCluster(3)) {
             Member leader = cluster.leader();
@@ -149,6 +151,7 @@ final class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBringAMemberUpToDateByASnapshot() {
         try (SimCluster cluster = new SimCluster(3)) {
             Member late = cluster.follower();

@@ -11,6 +11,7 @@ import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A retried write is applied once, across leader changes, crashes and snapshots. */
@@ -67,6 +68,7 @@ final class ExactlyOnceTest {
 
     /** The client retries at one member after another until it gets a reply. */
     @Test
+    @Tag("slow")
     void shouldApplyEachWriteOnceDespiteKillsAndNetworkFaults() {
         Random random = new Random(23);
         SimPeerFaults storm = new SimPeerFaults() {

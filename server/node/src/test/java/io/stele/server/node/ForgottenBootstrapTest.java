@@ -57,6 +57,7 @@ final class ForgottenBootstrapTest {
 
     @ParameterizedTest
     @CsvSource({"2, false", "9, false", "2, true", "9, true"})
+    @Tag("slow")
     void shouldDropItsEntriesDurablyBeforeItSavesTheOrigin(int term, boolean isRemembered) {
         Member late = interruptBootstrap(term, 1);
         cluster.members.forEach(Member::kill);
@@ -74,6 +75,7 @@ final class ForgottenBootstrapTest {
 
     @ParameterizedTest
     @CsvSource({"2, false", "9, false", "2, true"})
+    @Tag("slow")
     void shouldKeepItsOriginIfItHasAppliedAnEntry(int term, boolean isRemembered) {
         Member late = stopAfterFirstApply(term);
         ClusterOrigin next = bootstrapAgain(late, 1, isRemembered);
@@ -112,6 +114,7 @@ final class ForgottenBootstrapTest {
         "1, 8, 1", // they span the terms 1 to 8, and so those of the new cluster
         "9, 1, 1" // the only old entry has a term above all of the new cluster's
     })
+    @Tag("slow")
     void shouldTakeNoEntryIntoTheBootstrapOfAnOlderRelease(int lateTerm, int entryCount, int firstTerm) {
         Member late = interruptBootstrap(lateTerm, entryCount);
         cluster.members.stream().filter(member -> member.node != null).forEach(Member::kill);

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Label indexes in a cluster of complete nodes. */
@@ -33,6 +34,7 @@ class IndexClusterTest {
     private SimCluster cluster;
 
     @Test
+    @Tag("slow")
     void shouldFinishABuildUnderANewLeaderAndPassTheIndexOnInASnapshot() {
         cluster = new SimCluster(3);
         Member first = leaderAtLevelTwo();

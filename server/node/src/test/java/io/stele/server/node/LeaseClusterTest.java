@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -312,6 +313,7 @@ class LeaseClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCheckpointTheRemainingTtlOfALongLeaseForTheNextLeader() {
         start(3);
         Member first = cluster.leader();
@@ -429,6 +431,7 @@ class LeaseClusterTest {
 
     /** A follower never reads the leases, so it finds the damage only once it leads. */
     @Test
+    @Tag("slow")
     void shouldInstallASnapshotWhenTheLeasesAreUnreadable() {
         start(3);
         cluster.expectsFences = true;

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An entry that takes many election timeouts to apply does not trigger an election. */
@@ -56,6 +57,7 @@ final class LongEntryTest {
 
     /** The member needs a snapshot in the middle of the deletion, when the leader has no consistent state to send. */
     @Test
+    @Tag("slow")
     void shouldSendAConsistentSnapshotToAMemberThatJoinsDuringADeletion() {
         try (SimCluster cluster = filled()) {
             Member leader = cluster.leader();

@@ -12,6 +12,7 @@ import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +65,7 @@ final class MemberReplacementTest {
 
     @ParameterizedTest
     @CsvSource({"3, leader", "3, follower", "3, down", "2, leader", "2, follower"})
+    @Tag("slow")
     void shouldReplaceAMember(int count, String which) {
         cluster = new SimCluster(count);
         Member leader = cluster.leader();

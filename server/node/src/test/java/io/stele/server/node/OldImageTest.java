@@ -22,6 +22,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,7 @@ final class OldImageTest {
 
     /** Like a VM backup. */
     @Test
+    @Tag("slow")
     void shouldDetectAnImageTakenWhileTheMemberRan() {
         electNoShorterLog(restored -> {
             cluster.rounds(200);

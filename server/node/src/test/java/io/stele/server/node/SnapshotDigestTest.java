@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A snapshot's content does not match its digest. The member rejects it and gets another one. */
@@ -26,17 +27,20 @@ class SnapshotDigestTest {
     private int garbledCount;
 
     @Test
+    @Tag("slow")
     void shouldRejectASnapshotWithAChangedKey() {
         shouldAskAgain(chunk -> chunk.getByte(DATA) == KEYS && !isLast(chunk) ? find(chunk, "key9/7") : NOWHERE);
     }
 
     /** The digest covers only the hashes of the values, which are stored in another tree. */
     @Test
+    @Tag("slow")
     void shouldRejectASnapshotWithAChangedValue() {
         shouldAskAgain(chunk -> find(chunk, "value 21x"));
     }
 
     @Test
+    @Tag("slow")
     void shouldRejectASnapshotWithTheMetadataOfAnotherState() {
         shouldAskAgain(chunk -> isLast(chunk) ? DATA + METADATA_DIGEST : NOWHERE);
     }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches in a cluster whose members stop and restart. */
@@ -122,6 +123,7 @@ final class WatchClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldMissNoEventAcrossASnapshotInstall() {
         Cut cut = new Cut();
         try (SimCluster cluster = new SimCluster(3, cut)) {

@@ -74,6 +74,7 @@ final class BackupKeysAndCopiesTest {
     /** A member writes its mark late, or never replaces it because it is busy or stopped. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
+    @Tag("slow")
     void shouldKeepAKeyThatOnlyAnIdleMarkOrTheClaimNeeds(int position) throws IOException {
         member.isEncrypted = true;
         member.retentionMs = 5000;
@@ -117,6 +118,7 @@ final class BackupKeysAndCopiesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNoticeAKeyThatWasRemovedTooEarly() throws IOException {
         member.isEncrypted = true;
         backUp();
@@ -185,6 +187,7 @@ final class BackupKeysAndCopiesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepAnImageOfAForkApartFromTheOriginalsNextSeries() throws IOException {
         member.retentionMs = MINUTE_MS;
         backUp();
@@ -209,6 +212,7 @@ final class BackupKeysAndCopiesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldContinueTheSeriesAfterRestarts() throws IOException {
         backUp();
         for (int i = 0; i < 3; i++) {

@@ -68,6 +68,7 @@ class EtcdCommandLinesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1000", "+1000", "1_000", "0x3E8", "01750", "0o1750", "0b1111101000"})
+    @Tag("slow")
     void shouldReadIntegersAsGoDoes(String text) {
         assertEquals(1000, parse("--election-timeout", text).electionTimeoutMs());
         assertEquals(1000, parse("--quota-backend-bytes", text).quotaBackendBytes());

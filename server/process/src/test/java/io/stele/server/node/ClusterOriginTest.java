@@ -99,6 +99,7 @@ final class ClusterOriginTest {
 
     @ParameterizedTest
     @ValueSource(ints = {OLD, NEW})
+    @Tag("slow")
     void shouldServeAgainOnceTheRealDisksAreMounted(int level) {
         start(member -> member.featureLevel = level);
         Member survivor = cluster.leader();
@@ -148,6 +149,7 @@ final class ClusterOriginTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"m1", "m2", "m3", "m1 m2", "m1 m3", "m2 m3"})
+    @Tag("slow")
     void shouldBootstrapTogetherWithAnOlderRelease(String oldMembers) {
         start(member -> member.featureLevel = oldMembers.contains(member.name) ? OLD : NEW);
         for (Member member : cluster.members) {
@@ -167,6 +169,7 @@ final class ClusterOriginTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
+    @Tag("slow")
     void shouldRefuseAFirstEntryThatCouldWinAnElection(int term) {
         Member late = returnFromFailedBootstrap(term);
 
@@ -255,6 +258,7 @@ final class ClusterOriginTest {
     /** It ran an older release, but met no peer before the others bootstrapped the cluster. */
     @ParameterizedTest
     @ValueSource(strings = {"pages", "wal.*", "pages|wal.*"})
+    @Tag("slow")
     void shouldAdmitAMemberThatWasDamagedBeforeItsFirstTerm(String damagedFiles) {
         cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.featureLevel = OLD);
         cluster.expectsFences = true;
@@ -277,6 +281,7 @@ final class ClusterOriginTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"pages", "wal.*", "pages|wal.*"})
+    @Tag("slow")
     void shouldKeepADamagedSurvivorApartFromEmptiedMembers(String damagedFiles) {
         start(member -> member.featureLevel = OLD);
         cluster.expectsFences = true;

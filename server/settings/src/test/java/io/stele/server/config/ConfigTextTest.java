@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,7 @@ class ConfigTextTest {
                 "{\"name\": \"m1\", \"client-transport-security\": {\"cert-file\": \"c\"}} # kept",
                 "{} # kept"
             })
+    @Tag("slow")
     void shouldChangeOnlyTheNamedFlag(String start) {
         SplittableRandom random = new SplittableRandom(start.hashCode());
         ConfigText text = new ConfigText(PATH, start);

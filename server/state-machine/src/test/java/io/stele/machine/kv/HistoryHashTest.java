@@ -9,11 +9,13 @@ import io.stele.machine.model.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members with the same history report the same hash, however far each has swept its compacted versions. */
 class HistoryHashTest {
     @Test
+    @Tag("slow")
     void shouldNotDependOnTheProgressOfTheSweep() {
         for (int seed = 0; seed < 20; seed++) {
             try (MachineFixture swept = new MachineFixture();

@@ -10,6 +10,7 @@ import io.stele.machine.record.TreeIds;
 import io.stele.storage.file.DiskWrites;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member that leaves compacted versions in their leaves answers like one that removes them at once. */
@@ -25,6 +26,7 @@ final class LazySweepTest {
     private final Random random = new Random(1);
 
     @Test
+    @Tag("slow")
     void shouldWriteLessAndKeepLessThanHalfOfALeafCompacted() {
         load(900);
         long lazyBefore = pageBytesWritten(lazy);
@@ -79,6 +81,7 @@ final class LazySweepTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldHashHistoryAlikeWithValuesOfAllSizes() {
         load(100);
         long previous = 0;

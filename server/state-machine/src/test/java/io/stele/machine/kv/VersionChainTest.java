@@ -38,6 +38,7 @@ class VersionChainTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindTheVersionsThatSurviveCompactions() {
         for (int seed = 0; seed < 8; seed++) {
             valueAt.subList(2, valueAt.size()).clear();

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What these tests expect is the storage format: a change needs a new feature level. */
@@ -100,6 +101,7 @@ class LabelExtractorTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAgreeWithGsonOnMutatedTexts() {
         String text = ("{'kind':'Pod','n':[-0.5e+3,10,true,false,null,{},[[]]],'metadata':{'name':'a long enough name',"
                         + " 'labels':{'tier':'a','app':'w\\u0065b\\\\','z':1,'b':'\\'q'}},'spec':{'labels':{'x':'y'}}}")

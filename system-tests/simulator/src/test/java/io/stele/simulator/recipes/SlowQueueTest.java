@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -71,6 +72,7 @@ final class SlowQueueTest {
 
     /** The connection breaks at each point of a take, and the client closes at that moment. */
     @Test
+    @Tag("slow")
     void shouldReportAnItemWhoseRemovalIsCutOffByAClosingClient() {
         List<LogRecord> warnings = new ArrayList<>();
         QUEUE_LOG.setLevel(Level.WARNING);

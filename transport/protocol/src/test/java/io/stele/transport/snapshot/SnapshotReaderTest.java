@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ final class SnapshotReaderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100, 523_000, 523_700, 524_000, 4_193_000, 4_193_700, 4_194_000, 6_000_000})
+    @Tag("slow")
     void shouldCheckTheHashInOnePass(int length) throws IOException {
         byte[] good = snapshot(length);
         Path file = Files.write(directory.resolve("snapshot"), good);

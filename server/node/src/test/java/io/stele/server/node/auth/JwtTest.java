@@ -83,6 +83,7 @@ class JwtTest {
 
     /** Nimbus has a descriptor, so an application that embeds a server may have it on the module path. */
     @Test
+    @Tag("slow")
     void shouldSignWithEd25519WhenNimbusIsAModule() throws Exception {
         URL jar = JWSSigner.class.getProtectionDomain().getCodeSource().getLocation();
         Path key = write("PRIVATE", pair("Ed25519", 255).getPrivate());
@@ -180,6 +181,7 @@ class JwtTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNameTheProblemWithAKey() throws Exception {
         Path key = write("PRIVATE", pair("EC", 256).getPrivate());
         assertRefused("does not match", "ES256", write("PUBLIC", pair("EC", 256).getPublic()), key);

@@ -26,6 +26,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -202,6 +203,7 @@ final class DiagnosticsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotBlameTheNetworkForAnotherOrigin() {
         cluster.members.forEach(Member::kill);
         for (Member emptied : List.of(follower, third)) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -178,6 +179,7 @@ final class CorruptionCheckTest {
     /** A snapshot is only a copy, so it must not create a majority. Only the operator knows which state is correct. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void shouldNotLetASnapshotCreateAMajority(boolean oddLeads) {
         cluster.expectsFences = true;
         Member consistent = filled();

@@ -31,6 +31,7 @@ final class LeaderPlacementTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldMoveToTheHighestPriorityWithoutFailingAWrite() {
         start(1, 2, 3);
         Member best = cluster.members.get(2);
@@ -65,6 +66,7 @@ final class LeaderPlacementTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotReturnToAMemberWhoseDiskStaysSlow() {
         start(2, 1, 0);
         Member best = cluster.members.get(0);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.peer.sim.SimPeerFaults;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,6 +23,7 @@ final class LeadershipTransferTest {
     /** With no head start, the leader chooses before a heartbeat reply can have told it. */
     @ParameterizedTest
     @CsvSource({"true,0,false", "false,0,false", "true,200,false", "false,200,false", "true,0,true", "false,0,true"})
+    @Tag("slow")
     void shouldHandOverToTheMemberThatStays(boolean isFirstStopping, int headStartRounds, boolean isOtherWarmingUp) {
         try (SimCluster cluster = new SimCluster(3, REPORTS_CLOSED_PORTS)) {
             Member leader = cluster.leader();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ final class SuccessorRuleTest {
             implements SuccessorRule.Voter {}
 
     @Test
+    @Tag("slow")
     void shouldHoldForEveryClusterOfThree() {
         for (Voter leader : kinds(0)) {
             for (Voter second : kinds(1)) {

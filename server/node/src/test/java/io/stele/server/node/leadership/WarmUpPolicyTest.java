@@ -37,6 +37,7 @@ final class WarmUpPolicyTest {
 
     /** The restarts fall at different times between two heartbeats, which arrive before or after the missed write. */
     @Test
+    @Tag("slow")
     void shouldTellANewClusterFromOneWhoseWritesItHasMissed() {
         for (int rounds = 0; rounds < 12; rounds++) {
             try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {

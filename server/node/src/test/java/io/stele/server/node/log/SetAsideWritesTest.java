@@ -13,6 +13,7 @@ import io.stele.storage.wal.WalContext;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class SetAsideWritesTest {
@@ -67,6 +68,7 @@ final class SetAsideWritesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepTheNewestEntriesThatFit() {
         for (int i = 0; i < 15; i++) {
             append(Request.put("a", "v".repeat(1_000_000)));

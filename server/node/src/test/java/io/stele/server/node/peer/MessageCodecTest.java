@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
@@ -191,6 +192,7 @@ final class MessageCodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {OLD, NEW})
+    @Tag("slow")
     void shouldRejectMalformedMessages(int level) {
         Log log = new Log(4);
         log.payloads.add(new byte[30]);

@@ -158,6 +158,7 @@ final class ColdReadsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportThatTheDiskHangsAfterAMinute() {
         evict(leader);
         leader.put(1, "key5", "new");

@@ -162,6 +162,7 @@ final class ForwardedRequestsTest {
 
     /** Whole replies would reach the follower faster than its clients read them, and close their connection. */
     @Test
+    @Tag("slow")
     void shouldSendOutlinesOnceABurstOfRepliesHasUsedItsBudget() {
         long bytes = bytesSentForTwoBudgetsOfReplies(FeatureLevel.CURRENT);
 
@@ -170,6 +171,7 @@ final class ForwardedRequestsTest {
 
     /** 0.5.0, which has feature level 3, aborts the replies beyond 1,024 open outlines. */
     @Test
+    @Tag("slow")
     void shouldSendABurstOfRepliesWholeToAnOlderFollower() {
         long bytes = bytesSentForTwoBudgetsOfReplies(3);
 

@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -120,6 +121,7 @@ final class MixedReadersTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("slow")
     void shouldServeWritersAndFastReaders(int seed) {
         SplittableRandom random = new SplittableRandom(seed);
         start(random.nextBoolean() ? 1 : 3);
@@ -185,6 +187,7 @@ final class MixedReadersTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldServeSnapshotsInTurnBehindPausedOnes() {
         SimCluster.Member member = start(1);
         for (int i = 0; i < 16; i++) {

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SelectorWatchTest {
@@ -81,6 +82,7 @@ class SelectorWatchTest {
 
     /** With slow readers, a small event log, past start revisions and compaction. */
     @Test
+    @Tag("slow")
     void shouldEqualAFilteredWatchOfEverything() {
         int eventCount = 0;
         for (int seed = 1; seed <= Integer.getInteger("seeds", 8); seed++) {

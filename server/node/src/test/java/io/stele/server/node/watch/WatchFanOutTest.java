@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.model.Request;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Events for many connections are encoded once. */
@@ -55,6 +56,7 @@ class WatchFanOutTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldShareTheFramesOfALongDeletionBetweenConnectionsAtDifferentPositions() {
         int keyCount = 5000;
         try (WatchFixture fixture = new WatchFixture()) {
