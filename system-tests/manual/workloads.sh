@@ -6,7 +6,7 @@ page docs/checks.md
 page docs/measure.md
 mkdir old new
 echo 'endpoints: http://127.0.0.1:2379' | tee {old,new}/context >/dev/null
-instead '--duration 30s' '--duration 3s --warm-up 1s'
+instead '--warm-up 1m --duration 30s' '--duration 3s --warm-up 1s'
 instead '--max-rate 50000' '--max-rate 200 --duration 1s --warm-up 1s'
 instead '--context new/context' '--context new/context --rounds 3 --duration 500ms --warm-up 0s'
 instead '+ 60' '+ 20'
