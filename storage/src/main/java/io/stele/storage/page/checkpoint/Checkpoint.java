@@ -20,6 +20,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * earlier checkpoint has its checksum in the {@code ChecksumTable}. A damaged page is never sealed.
  */
 public final class Checkpoint {
+    /** Each run of adjacent blocks is a request to the disk, and a WAL sync queues behind all requests of a step. */
+    private static final int SHORT_STEP_RUNS = 16;
+
     public final MetaPage meta;
 
     private final PageFile file;
@@ -27,10 +30,7 @@ public final class Checkpoint {
     private final FreeMap freeMap;
     private final DirtyBlocks dirty;
     private volatile double progress;
-    /** See {@link DirtyBlocks#ranges}. */
-    private int[] ranges;
-
-    private int nextRange;
+    private SyncRanges ranges;
     private boolean sealed;
     private boolean published;
     private boolean done;
@@ -49,13 +49,22 @@ public final class Checkpoint {
      * if other threads need the disk or the file. Blocks for a short time.
      */
     public boolean step() {
+        return step(Integer.MAX_VALUE);
+    }
+
+    /** Like {@link #step()}, but syncs fewer scattered pages. That delays a WAL sync less, and takes more flushes. */
+    public boolean shortStep() {
+        return step(SHORT_STEP_RUNS);
+    }
+
+    private boolean step(int runsMax) {
         assert !done;
         if (!sealed) {
             seal();
             return true;
         }
         pages.awaitValues();
-        if (syncRange()) {
+        if (syncRange(runsMax)) {
             return true; // 1. every page that the root refers to
         }
         if (!published) {
@@ -86,22 +95,21 @@ public final class Checkpoint {
         seal();
         pages.awaitValues();
         file.syncAll();
-        nextRange = ranges.length;
+        ranges.skipAll();
         run();
     }
 
-    /** The share of its syncs that are done; 1 once its root is durable. Any thread. */
+    /** The share of its blocks that are synced; 1 once its root is durable. Any thread. */
     public double progress() {
         return progress;
     }
 
-    private boolean syncRange() {
-        if (nextRange == ranges.length) {
+    private boolean syncRange(int runsMax) {
+        if (!ranges.next(runsMax)) {
             return false;
         }
-        file.sync(ranges[nextRange], ranges[nextRange + 1]);
-        nextRange += 2;
-        progress = nextRange / (ranges.length + 2.0);
+        file.sync(ranges.first(), ranges.blockCount());
+        progress = ranges.progress();
         return true;
     }
 

@@ -1,6 +1,5 @@
 package io.stele.storage.page.checkpoint;
 
-import java.util.Arrays;
 import java.util.BitSet;
 
 /**
@@ -51,27 +50,10 @@ public final class DirtyBlocks {
         added.set(block, block + count);
     }
 
-    /** Pairs of a first block and a block count, each within one region, that cover all blocks below {@code end}. */
-    int[] ranges(int end) {
-        BitSet all = (BitSet) written.clone();
-        all.or(added);
-        int[] ranges = new int[16];
-        int length = 0;
-        for (int first = all.nextSetBit(0); first >= 0 && first < end; ) {
-            int limit = Math.min(end, (first / regionBlocks + 1) * regionBlocks);
-            int after = first;
-            int next = first;
-            for (int left = rangeBlocks; left > 0 && next >= 0 && next < limit; next = all.nextSetBit(after)) {
-                after = Math.min(all.nextClearBit(next), next + Math.min(left, limit - next));
-                left -= after - next;
-            }
-            if (length == ranges.length) {
-                ranges = Arrays.copyOf(ranges, 2 * length);
-            }
-            ranges[length++] = first;
-            ranges[length++] = after - first;
-            first = next;
-        }
-        return Arrays.copyOf(ranges, length);
+    /** The ranges that cover all blocks below {@code end}. */
+    SyncRanges ranges(int end) {
+        BitSet all = written.get(0, end);
+        all.or(added.get(0, end));
+        return new SyncRanges(all, rangeBlocks, regionBlocks);
     }
 }

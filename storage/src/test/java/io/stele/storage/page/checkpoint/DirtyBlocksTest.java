@@ -28,14 +28,20 @@ final class DirtyBlocksTest {
             }
             int end = random.nextInt(1200);
 
-            assertCovers(expected.get(0, end), dirty.ranges(end));
+            assertCovers(expected.get(0, end), dirty.ranges(end), random);
         }
     }
 
-    private static void assertCovers(BitSet left, int[] ranges) {
-        for (int i = 0; i < ranges.length; i += 2) {
-            int first = ranges[i];
-            int last = first + ranges[i + 1] - 1;
+    /** A checkpoint may become urgent at any step, so each step has its own limit. */
+    private static void assertCovers(BitSet left, SyncRanges ranges, SplittableRandom random) {
+        double progress = 0;
+        for (int runsMax = 1; ranges.next(runsMax); runsMax = 1 << random.nextInt(6)) {
+            int first = ranges.first();
+            int last = first + ranges.blockCount() - 1;
+            BitSet range = left.get(first, last + 1);
+            assertTrue(range.stream().filter(block -> !range.get(block + 1)).count() <= runsMax);
+            assertTrue(ranges.progress() > progress && ranges.progress() < 1);
+            progress = ranges.progress();
             assertEquals(left.nextSetBit(0), first);
             assertTrue(left.get(last));
             assertEquals(first / REGION_BLOCKS, last / REGION_BLOCKS);

@@ -131,7 +131,7 @@ public final class CheckpointAgent implements Agent {
         }
         try {
             long beganNs = clock.nanoTime();
-            boolean hasMore = checkpoint.step();
+            boolean hasMore = budget.isCheckpointUrgent() ? checkpoint.step() : checkpoint.shortStep();
             steps.record(clock.nanoTime() - beganNs);
             if (hasMore) {
                 if (budget.isCheckpointUrgent()) {
