@@ -79,7 +79,7 @@ public final class PageCounts {
         cursor.open(gap, revision);
         long count = 0;
         for (int steps = 0; steps <= rowsMax; steps += 1 + cursor.skippedCount()) {
-            int result = cursor.next(rowsMax - steps);
+            int result = cursor.next(rowsMax - steps, true);
             if (result != RowCursor.ROW) {
                 return result == RowCursor.END ? count : -1;
             }

@@ -369,7 +369,7 @@ public final class RangeScan implements SlicedRead {
 
     private void deliver(ReplyEncoder reply, int bytesEnd, int rows) {
         for (int seen = 0; seen < rows && reply.length() < bytesEnd; seen++) {
-            int result = cursor.next(rows - seen);
+            int result = cursor.next(rows - seen, more || query.countOnly);
             if (result == RowCursor.PAUSED) {
                 break;
             }

@@ -117,13 +117,18 @@ public final class RowCursor {
 
     /** Moves to the next row, skipping at most {@code skipsMax} keys that did not exist at the revision. */
     public int next(int skipsMax) {
+        return next(skipsMax, false);
+    }
+
+    /** Likewise; a row that is only counted may have a later version in {@link #row}. */
+    int next(int skipsMax, boolean onlyCounts) {
         skippedCount = 0;
         if (onRow) {
             onRow = false;
             step();
         }
         while (liveOn || hasTombstone) {
-            if (isVisible()) {
+            if (isVisible(onlyCounts)) {
                 onRow = true;
                 return ROW;
             }
@@ -153,7 +158,7 @@ public final class RowCursor {
         return keyLength;
     }
 
-    private boolean isVisible() {
+    private boolean isVisible(boolean onlyCounts) {
         head = order();
         takeHeadKey();
         if (head == TOMBSTONE) {
@@ -162,6 +167,7 @@ public final class RowCursor {
         }
         KeyDescriptor.decode(liveCursor.value(), row);
         return !VersionChain.isAfter(row.modRevision, row.modSubRevision, revision, changeCount)
+                || (onlyCounts && row.createRevision < revision) // a live key has existed ever since
                 || space.findOlder(row, revision, changeCount, content);
     }
 
