@@ -60,7 +60,7 @@ public final class BackgroundBudget {
         lastForegroundNs = nowNs;
     }
 
-    /** While writes wait for the checkpoint, it takes no rests. */
+    /** While something waits for the checkpoint, it takes long steps and no rests. */
     public void checkpointUrgent(boolean isUrgent) {
         if (isCheckpointUrgent != isUrgent) { // called in every duty cycle, and a volatile store is not free
             isCheckpointUrgent = isUrgent;

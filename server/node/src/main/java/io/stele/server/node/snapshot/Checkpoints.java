@@ -78,7 +78,7 @@ public final class Checkpoints {
         double progress = state.checkpointProgress();
         long unpacedBytes = appendedBytesUnderWay + config.checkpointBytes() / 2;
         boolean isPaced = progress < 1 && log.appendedBytes() > unpacedBytes;
-        state.hurryCheckpoint(isPaced);
+        state.hurryCheckpoint(isPaced || (progress < 1 && (state.isDiskFull() || haveMembersChanged())));
         double intervals = progress + (double) (nowNs - lastBeginNs) / SLOWEST_PACE_NS;
         log.limitAppendedBytes(
                 isPaced ? unpacedBytes + (long) (intervals * (double) config.checkpointBytes()) : Long.MAX_VALUE);
@@ -138,8 +138,12 @@ public final class Checkpoints {
         }
         boolean isTime = nowNs - lastBeginNs >= INTERVAL_NS && !isReplaying();
         return log.appendedBytes() - appendedBytesCovered >= config.checkpointBytes()
-                || state.machine().members().changeCount() != state.durableMemberChanges()
+                || haveMembersChanged()
                 || ((isTime || state.isDiskFull()) && state.isCheckpointUseful());
+    }
+
+    private boolean haveMembersChanged() {
+        return state.machine().members().changeCount() != state.durableMemberChanges();
     }
 
     /** A checkpoint during the replay would make it copy the same pages again. */

@@ -286,9 +286,9 @@ public final class StateStore implements StateView, AutoCloseable {
         return checkpointAgent.progress();
     }
 
-    /** Whether the running checkpoint should take no rests. Those of an incoming snapshot never do. */
-    public void hurryCheckpoint(boolean isUrgent) {
-        background.budget().checkpointUrgent(isUrgent || checkpointAgent.isSavingIncoming());
+    /** Makes the running checkpoint urgent if the caller or an incoming snapshot waits for it. */
+    public void hurryCheckpoint(boolean isAwaited) {
+        background.budget().checkpointUrgent(isAwaited || isInstallExpected || checkpointAgent.isSavingIncoming());
     }
 
     /** False during another checkpoint, and while a snapshot is about to be installed. */
@@ -372,6 +372,7 @@ public final class StateStore implements StateView, AutoCloseable {
 
     /** Writes a checkpoint on the calling thread, after the agents have stopped. */
     public void finalCheckpoint() {
+        hurryCheckpoint(true);
         while (checkpointAgent.isBusy()) {
             checkpointAgent.doWork();
             pollCheckpoint();
