@@ -21,6 +21,9 @@ final class DiskBudget {
 
     private static final long LOOK_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** How fast other programs are assumed to fill a disk at most: a gigabyte a second. */
+    private static final double FOREIGN_BYTES_PER_NS = 1;
+
     /** By endpoint, the free bytes that the run leaves. */
     private final Map<String, Double> floors = new HashMap<>();
 
@@ -55,7 +58,8 @@ final class DiskBudget {
     boolean isDue(long written, long nowNs) {
         boolean isWriting = written > writtenAtTick;
         writtenAtTick = written;
-        return !floors.isEmpty() && isWriting && (written - writtenAtLook > room / 100 || nowNs - lookedNs >= LOOK_NS);
+        boolean isOutdated = nowNs - lookedNs >= Math.max(LOOK_NS, (long) (room / FOREIGN_BYTES_PER_NS));
+        return !floors.isEmpty() && isWriting && (written - writtenAtLook > room / 100 || isOutdated);
     }
 
     /** The free bytes that the run may still take. */
