@@ -4,9 +4,12 @@ import com.sun.management.ThreadMXBean;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -30,6 +33,7 @@ final class Rows {
     private static final int WARM_UP_SECONDS_MAX = Integer.getInteger("warmUp", 90);
     private static final String ROWS = System.getProperty("rows", ".*");
     private static final int IN_FLIGHT = 256;
+    private static final double KEPT_UP_SHARE = 0.95;
     private static final PrintStream OUT = System.out;
 
     /** The compilers are quiet once all of them together have used less than this share of a core for a while. */
@@ -81,7 +85,8 @@ final class Rows {
             Call read = isStale ? staleGet : get;
             return chained(inFlight, i -> (isPut(putPercent) ? put : read).apply(i));
         });
-        row("fixed-puts", atFixedRate(put));
+        row("fixed-puts", atFixedRate(RATE, put));
+        curve("curve-5", i -> (isPut(5) ? put : get).apply(i));
         exit();
     }
 
@@ -124,11 +129,11 @@ final class Rows {
     }
 
     /** A request's latency counts from the time at which it was due, so a stall also counts for those behind it. */
-    private static Loop atFixedRate(Call call) {
+    private static Loop atFixedRate(long rate, Call call) {
         return (endNs, latencies) -> {
             Semaphore places = new Semaphore(IN_FLIGHT);
             long beginNs = System.nanoTime();
-            double intervalNs = 1e9 / RATE;
+            double intervalNs = 1e9 / rate;
             for (long i = 0; i * intervalNs < endNs - beginNs; i++) {
                 long dueNs = beginNs + (long) (i * intervalNs);
                 while (System.nanoTime() < dueNs) {
@@ -196,6 +201,27 @@ final class Rows {
         }
     }
 
+    /** Doubles a fixed rate until the store falls behind. Only the first rate has a warm-up. */
+    private static void curve(String name, Call call) throws IOException, InterruptedException {
+        if (!name.matches(ROWS)) {
+            return;
+        }
+        hasMeasured = true;
+        Histogram latencies = new AtomicHistogram(TimeUnit.HOURS.toNanos(1), 3);
+        String warmUp = warmUp(atFixedRate(RATE, call), latencies);
+        StringJoiner steps = new StringJoiner(",\n", "{\"steps\": [\n", "\n]}\n");
+        boolean hasKeptUp = true;
+        for (long rate = RATE; hasKeptUp; rate *= 2) {
+            latencies.reset();
+            double achieved = round(name, atFixedRate(rate, call), latencies, warmUp);
+            steps.add("{\"offered\": %s, \"achieved\": %s, \"p50Ns\": %s, \"p99Ns\": %s}"
+                    .formatted(rate, achieved, latencies.getValueAtPercentile(50), latencies.getValueAtPercentile(99)));
+            hasKeptUp = achieved >= KEPT_UP_SHARE * rate;
+        }
+        Path report = Path.of(System.getProperty("reports", "."), System.getProperty("name"));
+        Files.writeString(Files.createDirectories(report).resolve("search.json"), steps.toString());
+    }
+
     /** Runs the load until the compilers of the servers and the client are quiet, and says how long that took. */
     private static String warmUp(Loop loop, Histogram latencies) throws IOException, InterruptedException {
         List<ProcessHandle> all =
@@ -212,7 +238,8 @@ final class Rows {
         return seconds + " s, STILL COMPILING";
     }
 
-    private static void round(String name, Loop loop, Histogram latencies, String warmUp)
+    /** Prints one measurement, and returns its rate. */
+    private static double round(String name, Loop loop, Histogram latencies, String warmUp)
             throws IOException, InterruptedException {
         ThreadTimes threads = ThreadTimes.withoutCompilers(SERVERS);
         long serversUs = cpuUs(SERVERS);
@@ -221,13 +248,14 @@ final class Rows {
         long beginNs = System.nanoTime();
         loop.run(beginNs + TimeUnit.SECONDS.toNanos(SECONDS), latencies);
         double count = latencies.getTotalCount();
+        double rate = count * 1e9 / (System.nanoTime() - beginNs);
         OUT.printf(
                 Locale.ROOT,
                 "%-14s %-14s %8.0f /s  p50 %7.3f ms  p99 %7.2f ms  servers %7.1f us  client %6.1f us  %6.0f B"
                         + "  busiest server thread %6.1f us  warm-up %s%n",
                 System.getProperty("name"),
                 name,
-                count * 1e9 / (System.nanoTime() - beginNs),
+                rate,
                 latencies.getValueAtPercentile(50) / 1e6,
                 latencies.getValueAtPercentile(99) / 1e6,
                 (cpuUs(SERVERS) - serversUs) / count,
@@ -235,6 +263,7 @@ final class Rows {
                 (allocatedBytes() - allocated) / count,
                 threads.usedUs().max().orElseThrow() / count,
                 warmUp);
+        return rate;
     }
 
     private static long cpuUs(List<ProcessHandle> processes) {
