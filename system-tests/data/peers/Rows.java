@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
@@ -244,7 +246,7 @@ final class Rows {
         ThreadTimes threads = ThreadTimes.withoutCompilers(SERVERS);
         long serversUs = cpuUs(SERVERS);
         long clientUs = cpuUs(CLIENT);
-        long allocated = allocatedBytes();
+        Map<Long, Long> allocated = allocatedBytes();
         long beginNs = System.nanoTime();
         loop.run(beginNs + TimeUnit.SECONDS.toNanos(SECONDS), latencies);
         double count = latencies.getTotalCount();
@@ -260,7 +262,7 @@ final class Rows {
                 latencies.getValueAtPercentile(99) / 1e6,
                 (cpuUs(SERVERS) - serversUs) / count,
                 (cpuUs(CLIENT) - clientUs) / count,
-                (allocatedBytes() - allocated) / count,
+                allocatedSince(allocated) / count,
                 threads.usedUs().max().orElseThrow() / count,
                 warmUp);
         return rate;
@@ -273,10 +275,17 @@ final class Rows {
     }
 
     /** Includes the keys, futures and callbacks that this program allocates for each request. */
-    private static long allocatedBytes() {
+    private static Map<Long, Long> allocatedBytes() {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        return Arrays.stream(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))
-                .filter(bytes -> bytes > 0)
+        return Arrays.stream(threads.getAllThreadIds())
+                .boxed()
+                .collect(Collectors.toMap(id -> id, id -> threads.getThreadAllocatedBytes(id)));
+    }
+
+    /** Leaves out the threads that have ended meanwhile. */
+    private static long allocatedSince(Map<Long, Long> before) {
+        return allocatedBytes().entrySet().stream()
+                .mapToLong(thread -> Math.max(0, thread.getValue() - before.getOrDefault(thread.getKey(), 0L)))
                 .sum();
     }
 }
