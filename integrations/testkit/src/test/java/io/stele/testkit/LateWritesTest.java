@@ -2,6 +2,7 @@ package io.stele.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
@@ -29,7 +30,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A recipe's write times out, and reaches the server after the client has gone on over a new connection. */
+/**
+ * A recipe's write times out, and reaches the server after the client has gone on over a new connection.
+ *
+ * <p>The script etcd-client can put a relay before the server that cuts connections. If that loses the delayed write,
+ * the test starts again.
+ */
 @Tag("slow")
 @Timeout(120)
 @ExtendWith(SteleExtension.class)
@@ -116,11 +122,13 @@ final class LateWritesTest {
     @CsvSource({"MUTEX,false", "MUTEX,true", "WRITE_LOCK,false", "ELECTION,false", "DOUBLE_BARRIER,false"})
     void shouldLeaveNoKeyWhenThePutArrivesAfterTheWithdrawal(
             Recipe recipe, boolean isExactlyOnce, EmbeddedStele stele, SteleClient admin) throws Exception {
-        try (Rig rig = new Rig(stele, admin, isExactlyOnce)) {
-            rig.timeOut(0, () -> recipe.acquire(rig.session, rig.name));
-            retried(retried(() -> recipe.acquire(rig.session, rig.name))); // this waits for the withdrawal
-            rig.proxy.deliverDelayed();
-            assertEquals(List.of(), rig.keys());
+        for (boolean hasArrived = false; !hasArrived; ) {
+            try (Rig rig = new Rig(stele, admin, isExactlyOnce)) {
+                rig.timeOut(0, () -> recipe.acquire(rig.session, rig.name));
+                retried(retried(() -> recipe.acquire(rig.session, rig.name))); // this waits for the withdrawal
+                hasArrived = rig.proxy.deliverDelayed();
+                assertEquals(List.of(), rig.keys());
+            }
         }
     }
 
@@ -138,7 +146,7 @@ final class LateWritesTest {
                         .join();
             }
             retried(() -> client.kv().put("key", "last"));
-            proxy.deliverDelayed();
+            assertTrue(proxy.deliverDelayed());
             assertEquals(Bytes.of("last"), admin.blocking().get("key").first().value());
         }
     }
@@ -147,14 +155,16 @@ final class LateWritesTest {
     @EnumSource
     void shouldKeepTheNextAcquisitionWhenAReleaseArrivesLate(Recipe recipe, EmbeddedStele stele, SteleClient admin)
             throws Exception {
-        try (Rig rig = new Rig(stele, admin, false)) {
-            Release release = retried(() -> recipe.acquire(rig.session, rig.name));
-            List<Long> first = rig.keys();
-            rig.timeOut(0, release::get);
-            retried(() -> recipe.acquire(rig.session, rig.name));
-            rig.proxy.deliverDelayed();
-            assertEquals(1, rig.keys().size());
-            assertNotEquals(first, rig.keys());
+        for (boolean hasArrived = false; !hasArrived; ) {
+            try (Rig rig = new Rig(stele, admin, false)) {
+                Release release = retried(() -> recipe.acquire(rig.session, rig.name));
+                List<Long> first = rig.keys();
+                rig.timeOut(0, release::get);
+                retried(() -> recipe.acquire(rig.session, rig.name));
+                hasArrived = rig.proxy.deliverDelayed();
+                assertEquals(1, rig.keys().size());
+                assertNotEquals(first, rig.keys());
+            }
         }
     }
 }

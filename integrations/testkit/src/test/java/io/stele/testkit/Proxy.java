@@ -86,13 +86,18 @@ final class Proxy implements AutoCloseable {
         return delayed != null;
     }
 
-    /** Sends the delayed write, although its client may have left, and waits for the server's answer. */
-    synchronized void deliverDelayed() throws InterruptedException {
+    /**
+     * Sends the delayed write, although its client may have left, and waits for the server's answer.
+     *
+     * @return false if the server's side closed the connection instead, so the write may not have arrived
+     */
+    synchronized boolean deliverDelayed() throws InterruptedException {
         isDelivering = true;
         notifyAll();
-        while (delayed != null) {
+        while (delayed != null && !delayed.isClosed()) {
             wait();
         }
+        return delayed == null;
     }
 
     private synchronized boolean isSelected(byte[] buffer, int length) {
@@ -180,8 +185,9 @@ final class Proxy implements AutoCloseable {
         });
     }
 
-    private void close(Socket socket) {
+    private synchronized void close(Socket socket) {
         sockets.remove(socket);
+        notifyAll();
         try {
             socket.close();
         } catch (IOException e) {
