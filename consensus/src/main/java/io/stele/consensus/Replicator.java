@@ -142,20 +142,23 @@ final class Replicator {
     private boolean sendNext(Progress member) {
         boolean hasEntries = member.next() <= log.lastIndex();
         boolean hasCommit = log.committed() > member.sentCommit() && member.sentCommit() < member.next() - 1;
-        return (hasEntries || hasCommit) && send(member, member.state() == Progress.State.PROBE);
+        return (hasEntries || hasCommit)
+                && member.maySend()
+                && send(member, appendEntriesMax, member.state() == Progress.State.PROBE);
     }
 
-    /** Sends an empty append, whose reply shows where the member's log ends. */
+    /**
+     * Sends an empty append, unless entries are about to be sent. It queues behind the earlier appends, so its reply
+     * shows whether those were lost. Repeating their entries instead would fill a narrow link with copies.
+     */
     private void probe(Progress member) {
-        if (member.next() > log.lastIndex()) {
-            send(member, true);
+        boolean sendsEntries = member.maySend() && member.next() <= log.lastIndex();
+        if (!sendsEntries && member.state() != Progress.State.SNAPSHOT) {
+            send(member, 0, true);
         }
     }
 
-    private boolean send(Progress member, boolean answer) {
-        if (!member.maySend()) {
-            return false;
-        }
+    private boolean send(Progress member, int entriesMax, boolean answer) {
         long previous = member.next() - 1;
         long previousTerm = log.term(previous);
         if (previousTerm == LogReader.NO_TERM || member.next() < log.firstIndex()) {
@@ -164,7 +167,7 @@ final class Replicator {
         }
         long bytes = 0;
         int count = 0;
-        for (long at = member.next(); at <= log.lastIndex() && count < appendEntriesMax; at++) {
+        for (long at = member.next(); at <= log.lastIndex() && count < entriesMax; at++) {
             int length = log.entry(at).length();
             if (count > 0 && bytes + length > appendBytesMax) {
                 break;

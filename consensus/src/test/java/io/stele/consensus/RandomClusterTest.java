@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 final class RandomClusterTest {
     private static final int SEEDS = Integer.getInteger("stele.seeds", Tier.count(100, 500));
-    private static final int STEPS = 4000;
+    private static final int STEPS = 5000;
     private static final int JOINER_MAX = 7;
     private static final Kind[] KINDS = Kind.values();
 

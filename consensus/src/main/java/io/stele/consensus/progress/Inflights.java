@@ -37,15 +37,10 @@ public final class Inflights {
     /** Frees all appends that end at or below an index. */
     public void freeTo(long logIndex) {
         while (count > 0 && lastIndices[first] <= logIndex) {
-            freeFirst();
+            bytesInFlight -= bytes[first];
+            first = at(1);
+            count--;
         }
-    }
-
-    /** Frees the oldest append, so that one more can be sent to a member that may have missed them all. */
-    public void freeFirst() {
-        bytesInFlight -= bytes[first];
-        first = at(1);
-        count--;
     }
 
     public void clear() {

@@ -26,7 +26,7 @@ public final class Progress {
     public enum State {
         /** One append at a time, while the leader searches for the last matching index. */
         PROBE,
-        /** Appends follow one another without waiting, up to the in-flight limits. */
+        /** Once the member has acknowledged a new entry, appends follow one another up to the in-flight limits. */
         REPLICATE,
         /** Nothing: the member gets a snapshot first. */
         SNAPSHOT
@@ -41,6 +41,9 @@ public final class Progress {
     private long match;
     private long next;
     private boolean paused;
+    /** Since the last probing began. A member that drops entries, as on a full disk, still answers empty appends. */
+    private boolean hasMatchAdvanced;
+
     private long snapshotIndex;
     private long sentCommit;
     private long ackedRound;
@@ -163,18 +166,18 @@ public final class Progress {
         outgoingVoter = outgoing;
     }
 
-    /** Whether an append may be sent now. */
+    /** Whether entries may be sent now. */
     public boolean maySend() {
         return switch (state) {
             case PROBE -> !paused;
-            case REPLICATE -> !inflights.isFull();
+            case REPLICATE -> hasMatchAdvanced ? !inflights.isFull() : next == match + 1;
             case SNAPSHOT -> false;
         };
     }
 
     /** Records an append that is about to be sent. */
     public void onSent(int entryCount, long bytes, long commit) {
-        assert maySend();
+        assert entryCount == 0 || maySend();
         if (state == State.PROBE) {
             paused = true;
         } else if (entryCount > 0) {
@@ -195,6 +198,7 @@ public final class Progress {
             return false;
         }
         match = logIndex;
+        hasMatchAdvanced = true;
         next = Math.max(next, match + 1);
         return true;
     }
@@ -241,17 +245,13 @@ public final class Progress {
         return token;
     }
 
-    /** Records a heartbeat reply. The member is alive, so one more append may be sent even if the last was lost. */
+    /** Records a heartbeat reply. Heartbeats overtake appends, so it does not show that an append was lost. */
     public void onHeartbeatReply(long round, long memberCommit, boolean isNormal) {
         active(true);
         hasNormalPriority = isNormal;
-        paused = false;
         ackedRound = Math.max(ackedRound, round);
         if (memberCommit < sentCommit && memberCommit < match) {
             sentCommit = memberCommit; // the append was lost, or the member restarted
-        }
-        if (state == State.REPLICATE && inflights.isFull()) {
-            inflights.freeFirst();
         }
     }
 
@@ -267,6 +267,7 @@ public final class Progress {
         next = from + 1;
         sentCommit = Math.min(sentCommit, next - 1);
         paused = false;
+        hasMatchAdvanced = false;
         snapshotIndex = 0;
         inflights.clear();
     }
