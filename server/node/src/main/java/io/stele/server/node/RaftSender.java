@@ -115,11 +115,8 @@ final class RaftSender {
         if (outbox.appends.size() >= APPENDS_WAITING_MAX) {
             return;
         }
-        // In its probe state, Raft repeats an append with every heartbeat, and a long entry takes many heartbeats to
-        // send.
-        if (!outbox.appends.isEmpty()
-                && isBlocked(outbox)
-                && outbox.appends.peekLast().isRepeatedBy(message)) {
+        // Raft sends an empty append for each heartbeat reply, and a full link may take none for many heartbeats.
+        if (!outbox.appends.isEmpty() && outbox.appends.peekLast().isRepeatedBy(message)) {
             spare.add(outbox.appends.pollLast());
         }
         PendingAppend append = spare.isEmpty() ? new PendingAppend() : spare.poll();
