@@ -153,7 +153,8 @@ final class Replicator {
      */
     private void probe(Progress member) {
         boolean sendsEntries = member.maySend() && member.next() <= log.lastIndex();
-        if (!sendsEntries && member.state() != Progress.State.SNAPSHOT) {
+        if (!sendsEntries && member.mayProbe()) {
+            member.onProbe();
             send(member, 0, true);
         }
     }

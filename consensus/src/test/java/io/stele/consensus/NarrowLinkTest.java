@@ -37,6 +37,24 @@ final class NarrowLinkTest {
         });
     }
 
+    /** Each read starts a heartbeat round. */
+    @Test
+    void shouldSendNoMoreAppendsForMoreReads() {
+        TimedCluster.forSeeds(SEEDS, seed -> {
+            Link link = new Link(seed);
+            link.ticksPerEntry = TICKS_MAX;
+            link.run(10);
+            int before = link.queue.size();
+            link.run(1);
+            for (int i = 0; i < 20; i++) {
+                link.cluster.read(link.leader.id());
+                link.settle();
+            }
+            assertEquals(20, link.leader.reads().size());
+            assertEquals(before + 1, link.queue.size());
+        });
+    }
+
     /** A follower with a full disk drops the appends that have entries, and answers the others. */
     @Test
     void shouldSendOneAppendAtATimeToAFollowerThatDropsEntries() {
@@ -63,7 +81,7 @@ final class NarrowLinkTest {
         private final TestMember leader;
         private final ArrayDeque<Packet> queue = new ArrayDeque<>();
         private final int window;
-        private final int ticksPerEntry;
+        private int ticksPerEntry;
         private int headTicks;
         private long sentCount;
         private long queuedMax;
@@ -119,6 +137,10 @@ final class NarrowLinkTest {
                 headTicks -= entryCount(queue.peek()) * ticksPerEntry;
                 cluster.deliver(queue.poll());
             }
+            settle();
+        }
+
+        void settle() {
             for (boolean isBusy = true; isBusy; ) {
                 isBusy = false;
                 for (TestMember member : cluster.members().values()) {

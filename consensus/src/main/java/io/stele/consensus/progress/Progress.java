@@ -44,6 +44,7 @@ public final class Progress {
     /** Since the last probing began. A member that drops entries, as on a full disk, still answers empty appends. */
     private boolean hasMatchAdvanced;
 
+    private boolean wasProbedInTick;
     private long snapshotIndex;
     private long sentCommit;
     private long ackedRound;
@@ -118,6 +119,7 @@ public final class Progress {
     }
 
     public void tick() {
+        wasProbedInTick = false;
         silentTicks += silentTicks < Integer.MAX_VALUE ? 1 : 0;
     }
 
@@ -173,6 +175,15 @@ public final class Progress {
             case REPLICATE -> hasMatchAdvanced ? !inflights.isFull() : next == match + 1;
             case SNAPSHOT -> false;
         };
+    }
+
+    /** Whether a heartbeat reply may cause an empty append: once a tick, because each read can start a heartbeat. */
+    public boolean mayProbe() {
+        return state != State.SNAPSHOT && !wasProbedInTick;
+    }
+
+    public void onProbe() {
+        wasProbedInTick = true;
     }
 
     /** Records an append that is about to be sent. */
