@@ -115,7 +115,7 @@ final class RaftSender {
         if (outbox.appends.size() >= APPENDS_WAITING_MAX) {
             return;
         }
-        // Raft sends an empty append for each heartbeat reply, and a full link may take none for many heartbeats.
+        // Raft repeats an empty append until the follower answers, and a full link may take none for a long time.
         if (!outbox.appends.isEmpty() && outbox.appends.peekLast().isRepeatedBy(message)) {
             spare.add(outbox.appends.pollLast());
         }
