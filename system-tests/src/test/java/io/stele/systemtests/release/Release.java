@@ -14,7 +14,8 @@ enum Release {
     V0_4_0("0.4.0", 3),
     V0_5_0("0.5.0", 3),
     V0_6_0("0.6.0", 4),
-    V0_7_0("0.7.0", 5);
+    V0_7_0("0.7.0", 5),
+    V0_8_0("0.8.0", 5);
 
     private final String version;
     private final int featureLevel;
