@@ -56,6 +56,11 @@ public enum ApiError {
             ErrorCode.FAILED_PRECONDITION,
             Prefix.STELE_AS_ETCD,
             "this member has no peer listener: restart it with --listen-peer-urls, then run member update"),
+    /** Stele's own: a new member would look for its peers at their listed URLs, where their originals may run. */
+    NOT_AT_LISTED_URL(
+            ErrorCode.FAILED_PRECONDITION,
+            Prefix.STELE_AS_ETCD,
+            "members do not run at their listed peer URLs: run member update for them before adding a member"),
     PERMISSION_DENIED(ErrorCode.PERMISSION_DENIED, "permission denied"),
     INVALID_AUTH_TOKEN(ErrorCode.UNAUTHENTICATED, "invalid auth token"),
     NO_LEADER(ErrorCode.UNAVAILABLE, "no leader"),

@@ -566,6 +566,12 @@ public final class AeronPeerLink implements PeerLink {
     }
 
     @Override
+    public boolean usesAnnouncedAddress(long memberId) {
+        Peer peer = peers.get(memberId);
+        return peer != null && peer.route.usesAnnouncedAddress();
+    }
+
+    @Override
     public boolean isHeard(long memberId) {
         Peer peer = peers.get(memberId);
         return peer != null

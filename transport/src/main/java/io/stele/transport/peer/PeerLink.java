@@ -81,6 +81,11 @@ public interface PeerLink extends AutoCloseable {
     /** Whether the streams from the member are connected, so that its replies can arrive. It lags in the same way. */
     boolean isHeard(long memberId);
 
+    /** Whether the link sends to the member at an {@linkplain #onAnnounced announced} address, not at a listed one. */
+    default boolean usesAnnouncedAddress(long memberId) {
+        return false;
+    }
+
     /** The longest frame that can be sent and delivered. */
     int frameLengthMax();
 

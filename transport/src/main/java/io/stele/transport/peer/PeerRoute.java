@@ -142,6 +142,10 @@ final class PeerRoute {
         return target;
     }
 
+    boolean usesAnnouncedAddress() {
+        return target != null && announced.contains(target.url());
+    }
+
     boolean leadsTo(InetSocketAddress address) {
         return target != null && target.address().equals(address);
     }

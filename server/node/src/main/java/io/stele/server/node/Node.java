@@ -107,7 +107,7 @@ public final class Node implements AutoCloseable {
                 new MemberLevel(metadata, context.featureLevel, config.server().featureLevelMax());
         level.adopt("the state", state.machine().featureLevel());
         ReplicatedLog log = new ReplicatedLog(raft, wal, metadata, syncAgent, spaceAgent::wake, level, context.files);
-        peers = new PeerRegistry(identity.memberId(), peerLink, state, storage.seedMembers(), time.nanoTime());
+        peers = new PeerRegistry(config, peerLink, state, storage.seedMembers(), time.nanoTime());
         BackupContext backupContext = context.backup;
         backupFeed = backupContext == null
                 ? null

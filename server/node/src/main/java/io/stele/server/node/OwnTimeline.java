@@ -3,8 +3,8 @@ package io.stele.server.node;
 import io.stele.machine.MachineView;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.config.ListenUrl;
 import io.stele.server.node.lineage.MemberTimeline;
+import io.stele.server.node.member.ListedAddresses;
 import io.stele.server.node.metadata.MemberMetadata;
 import java.util.List;
 
@@ -18,10 +18,7 @@ final class OwnTimeline {
         List<MemberRecord> members = machine.members().membership().isEmpty()
                 ? seedMembers
                 : machine.members().members();
-        List<String> urls = cluster.advertisePeerUrls().stream()
-                .filter(url -> !url.host().equals("0.0.0.0") && !url.host().equals("::"))
-                .map(ListenUrl::toString)
-                .toList();
+        List<String> urls = ListedAddresses.advertised(cluster);
         MemberRecord listed = machine.members().member(metadata.memberId());
         return new MemberTimeline(
                 metadata.clusterId(),

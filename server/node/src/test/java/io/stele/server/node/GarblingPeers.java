@@ -4,8 +4,10 @@ import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.ForwardingPeerLink;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
@@ -14,6 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** A peer link that lets a test change or truncate frames before their checksums are computed. */
 final class GarblingPeers extends ForwardingPeerLink {
     private final Map<Long, PeerAddress> addresses;
+    private final Map<Long, PeerAddress> listed = new HashMap<>();
     private final Consumer<UnsafeBuffer> garbler;
     private final LongPredicate isHeard;
 
@@ -32,13 +35,20 @@ final class GarblingPeers extends ForwardingPeerLink {
     }
 
     @Override
+    public boolean usesAnnouncedAddress(long memberId) {
+        return !Objects.equals(addresses.get(memberId), listed.get(memberId));
+    }
+
+    @Override
     public boolean isHeard(long memberId) {
         return link.isHeard(memberId) && isHeard.test(memberId);
     }
 
     @Override
     public void addPeer(long memberId, PeerAddress address) {
-        addresses.put(memberId, address);
+        if (!address.equals(listed.put(memberId, address))) {
+            addresses.put(memberId, address);
+        }
         link.addPeer(memberId, address);
     }
 

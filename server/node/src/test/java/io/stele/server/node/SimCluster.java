@@ -391,7 +391,7 @@ public final class SimCluster implements AutoCloseable {
     /** This and the following settings apply from a member's next start. */
     AutoCompaction autoCompaction = AutoCompaction.OFF;
 
-    LineageQuery lineageQuery;
+    public LineageQuery lineageQuery;
 
     public MemberRules rules = MemberRules.DEFAULT;
 

@@ -77,6 +77,11 @@ public abstract class ForwardingPeerLink implements PeerLink {
     }
 
     @Override
+    public boolean usesAnnouncedAddress(long memberId) {
+        return link.usesAnnouncedAddress(memberId);
+    }
+
+    @Override
     public int frameLengthMax() {
         return link.frameLengthMax();
     }

@@ -4,6 +4,8 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.node.identity.JoinRule;
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import java.util.List;
@@ -33,6 +35,7 @@ final class AddressChange {
 
     private final long selfId;
     private final List<String> advertised;
+    private final MemberMetadata metadata;
     private final StateView state;
     private final PeerRegistry peers;
     private final ProvisionalPeers announcements;
@@ -41,12 +44,16 @@ final class AddressChange {
     private boolean hasMoved;
     private boolean hasLoggedWait;
 
-    AddressChange(NodeConfig config, StateView state, PeerRegistry peers, ProvisionalPeers announcements, long nowNs) {
+    AddressChange(
+            NodeConfig config,
+            MemberMetadata metadata,
+            StateView state,
+            PeerRegistry peers,
+            ProvisionalPeers announcements,
+            long nowNs) {
         selfId = config.memberId();
-        advertised = config.server().cluster().advertisePeerUrls().stream()
-                .filter(url -> !url.host().equals("0.0.0.0") && !url.host().equals("::"))
-                .map(ListenUrl::toString)
-                .toList();
+        advertised = ListedAddresses.advertised(config.server().cluster());
+        this.metadata = metadata;
         this.state = state;
         this.peers = peers;
         this.announcements = announcements;
@@ -79,8 +86,16 @@ final class AddressChange {
             dueNs = nowNs + UNREACHED_NS;
         } else if (nowNs - dueNs >= 0 && (hasMoved || begin())) {
             dueNs = nowNs + ANNOUNCE_INTERVAL_NS;
-            peers.others().forEach(member -> announcements.announceSelf(member.memberId(), advertised));
+            peers.others().stream()
+                    .filter(this::announcesTo)
+                    .forEach(member -> announcements.announceSelf(member.memberId(), advertised));
         }
+    }
+
+    /** A restart can cost this member the name that a peer has published, but not the memory of their handshake. */
+    private boolean announcesTo(MemberRecord peer) {
+        boolean hasStarted = !peer.name().isEmpty() || metadata.peerIncarnation(peer.memberId()) != 0;
+        return JoinRule.announcesTo(hasStarted, peers.listedAddresses().admitsMembers());
     }
 
     private void relay(RequestedMoves.Move move) {
@@ -112,7 +127,9 @@ final class AddressChange {
                             + " 'stelectl member update {} --peer-urls {}', which also works without a quorum",
                     state.machine().members().member(selfId).peerUrls(),
                     advertised,
-                    hasMoved ? "announcing the new address" : "it reaches too few voters to rule out a duplicate",
+                    hasMoved && peers.others().stream().allMatch(this::announcesTo)
+                            ? "announcing the new address"
+                            : "it reaches too few voters to rule out a duplicate",
                     Long.toHexString(selfId),
                     String.join(",", advertised));
         }

@@ -70,7 +70,7 @@ public final class IncarnationHandshake {
         this.peers = peers;
         raft = log.status();
         this.provisionalPeers = provisionalPeers;
-        address = new AddressChange(config, state, peers, provisionalPeers, nowNs);
+        address = new AddressChange(config, metadata, state, peers, provisionalPeers, nowNs);
         witnesses = new Witnesses(raft, state, peers, address);
         self = new RunningMember(metadata, log, peers, address, witnesses);
         origins = new OriginCheck(metadata, log, peers, self);

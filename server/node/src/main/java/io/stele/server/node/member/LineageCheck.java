@@ -25,7 +25,8 @@ import org.agrona.collections.LongHashSet;
  *
  * <p>A member queries each peer once, for its lineage, and then whenever that peer is silent. A peer that is silent
  * because its member list is old learns of the member from that query. A lost member of an older release sends no
- * queries, so the new cluster looks for it at its old address.
+ * queries, so the new cluster looks for it at its old address. A member that may be a copy also queries its own listed
+ * URL.
  */
 public final class LineageCheck {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
@@ -82,6 +83,9 @@ public final class LineageCheck {
     /** Any process may have sent the query, so nothing durable follows from it. The handshake checks its sender. */
     public LineageReport answer(MemberTimeline sender, long nowNs) {
         LineageReport report = report();
+        if (sender.memberId() == report.member().memberId()) {
+            peers.listedAddresses().onOwnQuery(sender.peerUrls());
+        }
         if (lineage.hasGivenUp(sender) && !peers.knows(sender.memberId())) {
             peers.foreign().onLostMember(sender, nowNs);
         } else if (LineageRule.isSameTimeline(report.member(), sender) && peers.isUnknown(sender.memberId())) {
@@ -111,6 +115,10 @@ public final class LineageCheck {
                 send(peer);
             }
         }
+        if (peers.listedAddresses().needsOwnQuery()) {
+            send(new Target(
+                    published.member().memberId(), peers.listedAddresses().ownUrls()));
+        }
         for (MemberTimeline former : lineage.superseded()) {
             if (former.featureLevel() < FeatureLevel.LINEAGE) {
                 former.members().stream().filter(this::hasUnlistedAddress).forEach(this::send);
@@ -124,9 +132,11 @@ public final class LineageCheck {
     }
 
     private void send(MemberRecord member) {
-        pending.computeIfAbsent(
-                new Target(member.memberId(), member.peerUrls()),
-                target -> query.send(target.peerUrls(), published.member()));
+        send(new Target(member.memberId(), member.peerUrls()));
+    }
+
+    private void send(Target target) {
+        pending.computeIfAbsent(target, absent -> query.send(target.peerUrls(), published.member()));
     }
 
     private void takeAnswers(long nowNs) {
@@ -140,8 +150,14 @@ public final class LineageCheck {
     }
 
     private void onAnswer(Target target, LineageReport answer, long nowNs) {
-        MemberTimeline own = timeline.get();
+        MemberTimeline own = ownTimeline();
         MemberTimeline other = answer.member();
+        if (target.memberId() == own.memberId()) {
+            if (other.memberId() == own.memberId()) {
+                peers.listedAddresses().onOwnAnswer(target.peerUrls());
+            }
+            return;
+        }
         boolean isListed = own.listsAt(target.memberId(), target.peerUrls());
         MemberTimeline lostTo = isListed ? LineageRule.lostTo(own, target.memberId(), answer) : null;
         if (lineage.lostTo() != null) {
@@ -177,6 +193,11 @@ public final class LineageCheck {
     }
 
     private LineageReport report() {
-        return new LineageReport(timeline.get(), lineage);
+        return new LineageReport(ownTimeline(), lineage);
+    }
+
+    private MemberTimeline ownTimeline() {
+        ListedAddresses addresses = peers.listedAddresses();
+        return addresses.isSelfConfirmed() ? timeline.get().at(addresses.ownUrls()) : timeline.get();
     }
 }

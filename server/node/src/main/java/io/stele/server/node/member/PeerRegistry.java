@@ -9,6 +9,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.node.identity.Relation;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.SendResult;
@@ -54,6 +55,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private final LongHashSet refused = new LongHashSet();
     private final ForeignMembers foreign = new ForeignMembers();
     private final UnlistedMembers unlisted;
+    private final ListedAddresses listedAddresses;
     private final Long2LongHashMap appliedIndexes = new Long2LongHashMap(-1);
     private final Long2LongHashMap bootIds = new Long2LongHashMap(0);
     private final RequestedMoves requestedMoves = new RequestedMoves();
@@ -72,8 +74,9 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private boolean hasAnyAnswered;
 
     /** Connects to the members. {@code seedMembers} stand in for them until a joining member has a state. */
-    public PeerRegistry(long selfId, PeerLink link, StateView state, List<MemberRecord> seedMembers, long nowNs) {
-        this.selfId = selfId;
+    public PeerRegistry(NodeConfig config, PeerLink link, StateView state, List<MemberRecord> seedMembers, long nowNs) {
+        selfId = config.memberId();
+        listedAddresses = new ListedAddresses(config, state, link);
         this.link = link;
         this.state = state;
         this.seedMembers = seedMembers;
@@ -189,6 +192,11 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     /** From now on no frame is sent or delivered, so this member is part of no quorum and its data stays as it is. */
     void isolate() {
         isIsolated = true;
+    }
+
+    @Override
+    public ListedAddresses listedAddresses() {
+        return listedAddresses;
     }
 
     ForeignMembers foreign() {

@@ -27,6 +27,9 @@ public interface Peers {
     /** The operator has given new peer URLs for a member, which cannot be committed now. They must be valid. */
     void onMoveRequested(long memberId, List<String> peerUrls, long nowNs);
 
+    /** Which members run at their listed peer URLs. */
+    ListedAddresses listedAddresses();
+
     /** The longest frame that can be sent. */
     int frameLengthMax();
 

@@ -145,9 +145,9 @@ public final class MemberRequests {
         if (error == ApiError.LEARNER_NOT_READY && awaitsLearner(envelope, memberId, nowNs)) {
             return false;
         }
-        if (error == ApiError.UNHEALTHY
-                && check().mayHavePausedVoter()
-                && hasWaitedLess(envelope, REPORT_WAIT_NS, nowNs)) {
+        boolean mayPass = error == ApiError.NOT_AT_LISTED_URL // the next query may find this member there
+                || (error == ApiError.UNHEALTHY && check().mayHavePausedVoter());
+        if (mayPass && hasWaitedLess(envelope, REPORT_WAIT_NS, nowNs)) {
             return false;
         }
         if (error == null && operation == MemberOperation.REPLACE && !check().isQuorumHeard(memberId, envelope)) {
@@ -287,7 +287,7 @@ public final class MemberRequests {
                 return ApiError.MEMBER_URL_EXISTS;
             }
         }
-        return switch (operation) {
+        ApiError error = switch (operation) {
             case ADD -> check.addVoter();
             case ADD_LEARNER, ADD_AUTO_PROMOTED -> check.addLearner();
             case REPLACE -> check.replace(memberId);
@@ -295,6 +295,10 @@ public final class MemberRequests {
             case REMOVE -> check.remove(memberId);
             default -> null;
         };
+        boolean bringsMember = isAdded || operation == MemberOperation.REPLACE;
+        return error == null && bringsMember && !peers.listedAddresses().admitsMembers()
+                ? ApiError.NOT_AT_LISTED_URL
+                : error;
     }
 
     private static boolean areClientUrls(List<String> urls) {

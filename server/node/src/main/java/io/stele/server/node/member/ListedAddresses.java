@@ -1,0 +1,102 @@
+package io.stele.server.node.member;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.server.config.ClusterConfig;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.node.identity.JoinRule;
+import io.stele.server.node.settings.NodeConfig;
+import io.stele.server.node.state.StateView;
+import io.stele.transport.peer.PeerLink;
+import java.util.Collections;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows which members run at their listed peer URLs. For a peer, the link shows that. This member's own flags can be
+ * wrong either way: a cloned VM still advertises its original's URL, and a flag often stays as it was after
+ * {@code member update}. So they count only until {@link LineageCheck} has found out which process is at that URL.
+ */
+public final class ListedAddresses {
+    private static final Logger LOG = LoggerFactory.getLogger(ListedAddresses.class);
+
+    private final long selfId;
+    private final boolean isListening;
+    private final List<String> advertised;
+    private final StateView state;
+    private final PeerLink link;
+
+    /** The URLs at which a query has reached this process, and those at which another one with its ID has answered. */
+    private List<String> urlsOfThisProcess = List.of();
+
+    private List<String> urlsOfAnotherProcess = List.of();
+
+    ListedAddresses(NodeConfig config, StateView state, PeerLink link) {
+        selfId = config.memberId();
+        isListening = config.listensForPeers();
+        advertised = advertised(config.server().cluster());
+        this.state = state;
+        this.link = link;
+    }
+
+    /** The advertised peer URLs, without wildcards. */
+    public static List<String> advertised(ClusterConfig cluster) {
+        return cluster.advertisePeerUrls().stream()
+                .filter(url -> !url.host().equals("0.0.0.0") && !url.host().equals("::"))
+                .map(ListenUrl::toString)
+                .toList();
+    }
+
+    /** See {@link JoinRule#admitsMembers}. */
+    public boolean admitsMembers() {
+        return JoinRule.admitsMembers(
+                state.machine().members().membership().voters(),
+                id -> id == selfId ? isSelfElsewhere() : link.usesAnnouncedAddress(id),
+                id -> id == selfId || link.isConnected(id));
+    }
+
+    /** This member's listed URLs; empty while its state lacks it. */
+    List<String> ownUrls() {
+        MemberRecord self = state.machine().members().member(selfId);
+        return self == null ? List.of() : self.peerUrls();
+    }
+
+    /** Whether a query of its listed URL has reached this process. */
+    boolean isSelfConfirmed() {
+        return !Collections.disjoint(ownUrls(), urlsOfThisProcess);
+    }
+
+    /** Whether this member should query its own listed URL. Peers challenge that URL, but a sole voter has none. */
+    boolean needsOwnQuery() {
+        boolean isAlone = state.machine().members().membership().isSoleVoter(selfId);
+        return isListening && !isSelfConfirmed() && (isAlone || isSelfElsewhere());
+    }
+
+    /** A query that has this member's ID as its sender was sent to these URLs. */
+    void onOwnQuery(List<String> urls) {
+        if (!Collections.disjoint(ownUrls(), urls)) {
+            urlsOfThisProcess = urls;
+        }
+    }
+
+    /** A process with this member's ID has answered at these URLs. */
+    void onOwnAnswer(List<String> urls) {
+        if (Collections.disjoint(urls, urlsOfThisProcess) && !urls.equals(urlsOfAnotherProcess)) {
+            urlsOfAnotherProcess = urls;
+            LOG.warn(
+                    "another process with this member's ID answers at its listed peer URL {}, so this one is a copy."
+                            + " Before you add a member to it, give it its own URL with 'stelectl member update {}'",
+                    String.join(",", urls),
+                    Long.toHexString(selfId));
+        }
+    }
+
+    private boolean isSelfElsewhere() {
+        List<String> listed = ownUrls();
+        if (listed.isEmpty() || isSelfConfirmed()) {
+            return false;
+        }
+        return listed.equals(urlsOfAnotherProcess)
+                || (!advertised.isEmpty() && Collections.disjoint(listed, advertised));
+    }
+}
