@@ -20,7 +20,6 @@ import io.stele.server.directory.EtcdRestore;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.join.ClusterInquiry;
 import io.stele.server.join.LineageInquiry;
-import io.stele.server.join.RemovalInquiry;
 import io.stele.server.lifecycle.ContinueRequests;
 import io.stele.server.network.ClientListeners;
 import io.stele.server.network.NodeSleep;
@@ -83,11 +82,11 @@ public final class Server implements AutoCloseable {
     private static final long LEAVE_CLUSTER_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final String FAILED = "the member failed during start-up; see the log for the cause";
-    private static final String REMOVED = "this member has been removed from its cluster: to join again, add it with"
-            + " 'stelectl member add' and start it with an empty --data-dir and --initial-cluster-state existing";
+    private static final String REMOVED = "this member has been removed from its cluster: to join again, move its data"
+            + " directory aside, add it with 'stelectl member add', and start it with --initial-cluster-state existing";
     private static final String CLONE = "duplicate member ID: another process is already running as this member,"
-            + " probably from a copy of the data directory; to add a member, run 'stelectl member add' and"
-            + " start it with an empty --data-dir and --initial-cluster-state existing";
+            + " probably from a copy of the data directory; to add this host as a new member, move its data directory"
+            + " aside, run 'stelectl member add', and start it with --initial-cluster-state existing";
     private static final long READY_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PUBLISH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long WARM_UP_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -95,7 +94,6 @@ public final class Server implements AutoCloseable {
     private final ServerConfig config;
     private final Node node;
     private final NodeThreads threads;
-    private final RemovalInquiry removal;
     private final ContinueRequests continueRequests;
     private final ClientListeners listeners;
     private final NettyClientLink link;
@@ -111,8 +109,6 @@ public final class Server implements AutoCloseable {
         config = launch.config;
         this.node = node;
         this.threads = threads;
-        removal =
-                new RemovalInquiry(node, launch.peers.dialer(), config.cluster().advertisePeerUrls());
         continueRequests =
                 new ContinueRequests(config.dataDirectory(), node.nodeAgent().continuation());
         listeners = launch.listeners;
@@ -204,7 +200,7 @@ public final class Server implements AutoCloseable {
 
     /** Whether this member was removed from its cluster and should stop. */
     public boolean isRemoved() {
-        return node.status().removed() || removal.isRemoved();
+        return node.status().removed();
     }
 
     /** Whether another process runs with this member's ID, so that this one must stop. */
@@ -237,7 +233,6 @@ public final class Server implements AutoCloseable {
             return;
         }
         isClosed = true;
-        removal.close();
         CloseHelper.close(continueRequests);
         transferLeadership();
         warmUp.close();
@@ -253,8 +248,7 @@ public final class Server implements AutoCloseable {
 
     /** Closes everything without a leadership transfer or a checkpoint. */
     void abandon() {
-        CloseHelper.closeAll(
-                warmUp, listeners, removal, continueRequests, threads, node, peers, tls, spans, threadUsage);
+        CloseHelper.closeAll(warmUp, listeners, continueRequests, threads, node, peers, tls, spans, threadUsage);
     }
 
     private static final class Launch {

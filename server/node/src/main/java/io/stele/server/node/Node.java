@@ -28,6 +28,7 @@ import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.LineageCheck;
 import io.stele.server.node.member.PeerRegistry;
+import io.stele.server.node.member.RemovalCheck;
 import io.stele.server.node.metadata.MemberLevel;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.request.RequestPipeline;
@@ -144,7 +145,8 @@ public final class Node implements AutoCloseable {
                 },
                 peers,
                 memberId -> diagnostics.peerMonitor().isActive(memberId, time.nanoTime()),
-                state.integrity(),
+                new LineageCheck.Consequences(
+                        state.integrity(), new RemovalCheck(metadata, raft, state, peers, time.nanoTime())),
                 time.nanoTime());
     }
 

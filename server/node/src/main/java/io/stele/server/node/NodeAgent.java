@@ -384,7 +384,7 @@ public final class NodeAgent implements Agent {
                 appliedIndex,
                 led,
                 transfer.isNeededAsLeader(nowNs) || pipeline.hasRequestsOfEarlierTerm(),
-                peers.isLongRemoved(nowNs),
+                lineage.isRemoved(nowNs),
                 traffic.isDuplicate());
     }
 

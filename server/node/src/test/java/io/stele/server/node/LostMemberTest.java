@@ -105,6 +105,18 @@ final class LostMemberTest {
     }
 
     @Test
+    void shouldExitOnlyOnceTheNewClusterHasAddedAMemberAtItsAddress() {
+        recoverWithoutTheOthers();
+        m2.start();
+        m3.start();
+        awaitLost(m2, m3);
+        assertEquals("ok", m1.change(MemberOperation.ADD_LEARNER, 0, "http://m2:2380"));
+        cluster.rounds(QUERIED_ROUNDS);
+        assertTrue(m2.node.status().removed());
+        assertFalse(m3.node.status().removed());
+    }
+
+    @Test
     void shouldLearnItFromAnotherLostMember() {
         recoverWithoutTheOthers();
         m2.start();

@@ -21,6 +21,7 @@ import io.stele.storage.file.sim.SimDisk;
 import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -229,6 +230,49 @@ final class OldMemberListTest {
 
         assertEquals(term, m1.node.raft().term());
         assertEquals("ok", m1.putNow("k", "v"));
+        assertTrue(gone.node.status().removed());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void shouldStopAMemberThatWasRemovedWhileItWasDown(int remainingCount) {
+        begin(remainingCount, false);
+        Member gone = addLearner("gone");
+        gone.kill();
+        remove(gone);
+        cluster.others(gone).forEach(Member::restart);
+        gone.start();
+        cluster.until("it knows of its removal", () -> gone.node.status().removed());
+    }
+
+    /** The image answers queries, but does not hear the member. Its list lacks the member, as after a removal. */
+    @Test
+    void shouldNotStopAMemberThatAnOldImageLacks() {
+        begin(1, false);
+        SimDisk image = m1.host.image();
+        cluster.lineageQuery = (urls, sender) -> CompletableFuture.completedFuture(
+                m1.node == null ? null : m1.host.answerQuery(MemberTimeline.of(0, sender.origin(), sender.memberId())));
+        Member m2 = add("m2");
+        revertAndServeAlone(image);
+        cluster.rounds(3 * QUERIED_ROUNDS);
+        assertTrue(m1.isLeader());
+        assertFalse(m2.node.status().removed());
+    }
+
+    /** The learner of the image has become a voter since, and has the only copy of a write. */
+    @Test
+    void shouldNotStopAMemberThatOnlyAnOldImageHasRemoved() {
+        begin(1, false);
+        Member m2 = addLearner("m2");
+        SimDisk image = m1.host.image();
+        promote(m2);
+        revertAndServeAlone(image);
+        assertEquals("ok", m1.change(MemberOperation.REMOVE, m2.id(), ""));
+        m1.restart();
+        cutOffId = 0;
+        cluster.rounds(3 * QUERIED_ROUNDS);
+        assertFalse(m2.node.status().removed());
+        assertEquals("real", m2.getNow("k", true));
     }
 
     private void begin(int count, boolean isEncrypted) {
@@ -269,9 +313,11 @@ final class OldMemberListTest {
     }
 
     private void remove(Member member) {
-        assertEquals("ok", cluster.leader().change(MemberOperation.REMOVE, member.id(), ""));
+        assertEquals("ok", cluster.leader().change(MemberOperation.REMOVE, member.host.memberId(), ""));
         cluster.rounds(200);
-        member.kill();
+        if (member.node != null) {
+            member.kill();
+        }
         cluster.rounds(500);
     }
 

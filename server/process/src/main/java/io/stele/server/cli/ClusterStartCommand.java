@@ -53,6 +53,7 @@ final class ClusterStartCommand implements Callable<Integer> {
         flags.addAll(new PodStart(pod.self(), volume, pod.surveyor(), pod.config(), job).awaitFlags());
         RunningPod running = new RunningPod(pod.self(), volume, pod.surveyor());
         running.watchRequests(() -> System.exit(0));
+        running.watchReplacement(() -> System.exit(0));
         return Main.run(flags.toArray(String[]::new), running);
     }
 }

@@ -184,7 +184,7 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /** Needs the peer port. An older release is sent no request. */
-    LineageReport lineage(MemberTimeline sender) throws IOException {
+    public LineageReport lineage(MemberTimeline sender) throws IOException {
         if (wireVersion < LINEAGE_SCHEMA_VERSION) {
             return LineageReport.ofOlderRelease(clusterId, memberId);
         }

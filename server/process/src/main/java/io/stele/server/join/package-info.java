@@ -1,2 +1,2 @@
-/** Asks running members for the cluster's identity, and whether this member was removed. */
+/** Asks running members for the cluster's identity, and for their timelines. */
 package io.stele.server.join;

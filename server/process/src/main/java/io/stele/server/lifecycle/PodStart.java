@@ -3,14 +3,21 @@ package io.stele.server.lifecycle;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.directory.FormerLineage;
+import io.stele.server.join.MemberConnection;
 import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.StartRule;
+import io.stele.server.lifecycle.rules.StartRule.Action;
 import io.stele.server.lifecycle.rules.StartRule.Decision;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.lifecycle.rules.VolumeReport;
 import io.stele.server.lifecycle.rules.VolumeState;
 import io.stele.server.lifecycle.rules.VolumeState.Data;
+import io.stele.server.node.lineage.MemberTimeline;
+import io.stele.server.node.metadata.MemberMetadata;
+import io.stele.storage.file.DiskFileStore;
+import io.stele.storage.file.FileStore;
+import io.stele.transport.PrintableText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -64,13 +71,30 @@ public final class PodStart {
                 Survey survey = surveyor.surveyWithout(self, state.request() != null);
                 if (volume.dataFiles().equals(dataFiles)
                         && Objects.equals(state.request(), volume.request(System.currentTimeMillis()))) {
-                    flags = take(StartRule.decide(self, state, withOwnLog(survey, state.request())), survey);
+                    Decision decision = StartRule.decide(self, state, withOwnLog(survey, state.request()));
+                    flags = take(decision.action() == Action.SET_ASIDE ? verified(decision, survey) : decision, survey);
                 }
             }
         } finally {
             CloseHelper.close(reports);
         }
         return flags;
+    }
+
+    /** Without a proof the member starts, so that it can tell a peer on an old disk of itself. */
+    private Decision verified(Decision setAside, Survey survey) {
+        try (FileStore files = DiskFileStore.openExisting(volume.data());
+                MemberMetadata metadata = MemberMetadata.open(files)) {
+            MemberTimeline own = MemberTimeline.of(metadata.clusterId(), metadata.origin(), metadata.memberId());
+            return Replacement.isProven(surveyor, survey, own, metadata::peerIncarnation)
+                    ? setAside
+                    : new Decision(Action.RESUME, "the quorum lists another member here, but has not removed this one");
+        } catch (IOException e) {
+            return new Decision(
+                    Action.WAIT,
+                    "cannot ask whether this volume's member was removed: "
+                            + PrintableText.of(MemberConnection.describe(e)));
+        }
     }
 
     /** Opening the data can change the times of its files, so this must follow their comparison. */

@@ -1,8 +1,11 @@
 package io.stele.server.lifecycle;
 
+import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
+import io.stele.server.lifecycle.rules.StartRule;
 import io.stele.server.lifecycle.rules.Survey;
+import io.stele.server.lifecycle.rules.VolumeState;
 import io.stele.server.node.Node;
 import java.io.IOException;
 import java.util.List;
@@ -14,6 +17,7 @@ import org.slf4j.event.Level;
 /** What a pod does beside its running member: it attends to the operator's requests, and adds a new cluster's pods. */
 public final class RunningPod {
     private static final long POLL_MS = 2_000;
+    private static final long REPLACEMENT_POLL_MS = 5_000;
     private static final long INVITE_INTERVAL_MS = 1_000;
     private static final int INVITATIONS_BEFORE_WARNING = 30;
 
@@ -23,6 +27,7 @@ public final class RunningPod {
     private final Roster roster;
     private final StopRequests stopRequests = new StopRequests();
     private volatile boolean isInviting;
+    private volatile Node launched;
 
     public RunningPod(int self, Volume volume, Surveyor surveyor) {
         this.self = self;
@@ -57,8 +62,39 @@ public final class RunningPod {
         });
     }
 
+    /** Until the process ends, runs {@code stop} if the next start would set this member's data aside. */
+    public void watchReplacement(Runnable stop) {
+        ChangeLog log = new ChangeLog();
+        repeat("its replacement", REPLACEMENT_POLL_MS, log, () -> {
+            if ((launched != null && launched.status().led()) || !isReplaced(log)) {
+                return false;
+            }
+            log.log(Level.WARN, "stopping: the cluster has added another member in this pod; the next start joins it");
+            stop.run();
+            return true;
+        });
+    }
+
+    /** The member finds a removal in its own timeline by itself, so no answer counts as one here. */
+    private boolean isReplaced(ChangeLog log) {
+        Survey survey = surveyor.survey();
+        PodStatus own = survey.pod(self);
+        VolumeState.Data data = new VolumeState.Data(true, own.clusterId(), own.memberId(), true, null);
+        try {
+            return own.state() == PodStatus.State.NO_QUORUM
+                    && StartRule.decide(self, new VolumeState(data, false, null), survey)
+                                    .action()
+                            == StartRule.Action.SET_ASIDE
+                    && Replacement.isProven(surveyor, survey, Replacement.timeline(own), peerId -> Long.MAX_VALUE);
+        } catch (IOException e) {
+            log.log(Level.INFO, "cannot ask whether this member was replaced, and will try again: " + e);
+            return false;
+        }
+    }
+
     /** Once the member has a quorum. */
     public void onLaunched(Node node) {
+        launched = node;
         stopRequests.onLaunched(node);
         invite(node);
     }

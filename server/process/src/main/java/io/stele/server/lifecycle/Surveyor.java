@@ -10,6 +10,8 @@ import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.PodStatus.State;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.network.PeerNetwork;
+import io.stele.server.node.lineage.LineageReport;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.transport.PrintableText;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
@@ -101,6 +103,13 @@ public final class Surveyor {
                                             TimeUnit.MILLISECONDS));
         }
         return new Survey(statuses.stream().map(CompletableFuture::join).toList(), roster.replicas());
+    }
+
+    /** Asks a pod's member for its timeline, as the {@code sender}'s own process would. */
+    LineageReport query(int pod, MemberTimeline sender) throws IOException {
+        try (MemberConnection member = MemberConnection.open(dialer, address(roster.url(pod)), TIMEOUT_MS)) {
+            return member.lineage(sender);
+        }
     }
 
     /** The client URLs that a member has published, as of the last survey in which it answered. */

@@ -14,12 +14,13 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The bytes of a {@link LineageReport}, in a query's reply and in files. Little endian. Readers ignore what follows the
- * last timeline.
+ * The bytes of a {@link LineageReport}, in a query's reply and in files. Little endian. The facts follow only in a
+ * reply. Readers ignore what follows the last part that they know.
  *
  * <pre>
  *  report   | CRC32C of the rest, 4 | count, 4 | is lost, 4 | own timeline | count superseded ones | lost to, if lost |
  *  timeline  | cluster ID, 8 | origin ID, 8 | origin status, 4 | feature level, 4 | count, 4 | itself | count members |
+ *  facts    | has removed the sender, 4 | incarnation, 8 | count, 4 | count unlisted member IDs, 8 each |
  *  member   | length, 4 | a MemberRecord |
  * </pre>
  */
@@ -43,6 +44,9 @@ public final class LineageDescriptor {
         if (lineage.lostTo() != null) {
             writer.putTimeline(lineage.lostTo());
         }
+        if (report.facts() != null) {
+            writer.putFacts(report.facts());
+        }
         byte[] bytes = Arrays.copyOf(writer.out.byteArray(), writer.limit);
         ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN).putInt(checksum(bytes));
         return bytes;
@@ -62,7 +66,8 @@ public final class LineageDescriptor {
             while (superseded.size() < count) {
                 superseded.add(timeline(in));
             }
-            return new LineageReport(own, new Lineage(superseded, isLost ? timeline(in) : null));
+            Lineage lineage = new Lineage(superseded, isLost ? timeline(in) : null);
+            return new LineageReport(own, lineage, in.hasRemaining() ? facts(in) : null);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("the lineage is cut off", e);
         }
@@ -76,6 +81,13 @@ public final class LineageDescriptor {
         putInt(timeline.members().size());
         putMember(new MemberRecord(timeline.memberId(), "", timeline.peerUrls(), List.of()));
         timeline.members().forEach(this::putMember);
+    }
+
+    private void putFacts(MemberFacts facts) {
+        putInt(facts.hasRemovedSender() ? 1 : 0);
+        putLong(facts.incarnation());
+        putInt(facts.unlistedIds().size());
+        facts.unlistedIds().forEach(this::putLong);
     }
 
     private void putMember(MemberRecord member) {
@@ -105,6 +117,17 @@ public final class LineageDescriptor {
             members.add(member(in));
         }
         return new MemberTimeline(clusterId, origin, self.memberId(), self.peerUrls(), members, featureLevel);
+    }
+
+    private static MemberFacts facts(ByteBuffer in) {
+        boolean hasRemovedSender = count(in, 1) == 1;
+        long incarnation = in.getLong();
+        int count = count(in, MEMBERS_MAX);
+        List<Long> unlistedIds = new ArrayList<>();
+        while (unlistedIds.size() < count) {
+            unlistedIds.add(in.getLong());
+        }
+        return new MemberFacts(hasRemovedSender, incarnation, unlistedIds);
     }
 
     private static MemberRecord member(ByteBuffer in) {

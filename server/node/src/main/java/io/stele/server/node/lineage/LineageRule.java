@@ -4,7 +4,7 @@ import java.util.stream.Stream;
 
 /**
  * Decides what follows from a lineage query, and from its answer. Only the answer to a member's own query of an address
- * in its own member list can declare it lost, so a process that merely reaches a cluster cannot.
+ * in its own member list can declare it lost or removed, so a process that merely reaches a cluster cannot.
  */
 public final class LineageRule {
     private LineageRule() {}
@@ -32,6 +32,44 @@ public final class LineageRule {
     }
 
     /**
+     * Whether the answer proves that this member was removed. A list that lacks the member proves nothing, because it
+     * may be from before the addition. All three must hold:
+     *
+     * <ol>
+     *   <li>The answering process has the queried URL as its own, so it is no copy.
+     *   <li>It has {@linkplain #hasRemoved applied the removal} in this member's timeline.
+     *   <li>Its disk is not older than this member has seen it. A sole voter on an old disk commits by itself.
+     * </ol>
+     *
+     * @param remembered the highest incarnation number that this member has seen of the answering one
+     */
+    public static boolean provesRemoval(MemberTimeline own, long queriedId, LineageReport answer, long remembered) {
+        return own.listsAt(queriedId, answer.member().peerUrls()) && hasRemoved(own, answer, remembered);
+    }
+
+    /** The last two conditions of {@link #provesRemoval}. A provisional member has no timeline and no write yet. */
+    public static boolean hasRemoved(MemberTimeline own, LineageReport answer, long remembered) {
+        MemberFacts facts = answer.facts();
+        return facts != null
+                && facts.hasRemovedSender()
+                && facts.incarnation() >= remembered
+                && mayShareTimeline(own, answer.member());
+    }
+
+    /** Whether a member of this timeline has answered with a list that lacks this member. */
+    public static boolean lacks(MemberTimeline own, MemberTimeline other) {
+        return mayShareTimeline(own, other) && !other.members().isEmpty() && !other.lists(own.memberId());
+    }
+
+    /** Whether the cluster that has declared this member lost has added another member at its address. */
+    public static boolean isReplaced(MemberTimeline own, LineageReport answer) {
+        MemberTimeline other = answer.member();
+        return answer.lineage().hasGivenUp(own)
+                && !other.lists(own.memberId())
+                && other.members().stream().anyMatch(member -> other.listsAt(member.memberId(), own.peerUrls()));
+    }
+
+    /**
      * Whether a process at a listed address has another timeline, which calls for the alert. Members that list each
      * other compare their origins in the handshake instead, where an origin may still change.
      */
@@ -41,7 +79,12 @@ public final class LineageRule {
 
     /** Whether the queried member itself has answered from the same timeline, so that its lineage is this member's. */
     public static boolean sharesTimeline(MemberTimeline own, long queriedId, MemberTimeline other) {
-        return other.clusterId() == own.clusterId() && other.memberId() == queriedId && !originsDiffer(own, other);
+        return other.memberId() == queriedId && mayShareTimeline(own, other);
+    }
+
+    /** Whether both have one cluster ID, and have not settled on different origins. */
+    public static boolean mayShareTimeline(MemberTimeline own, MemberTimeline other) {
+        return other.clusterId() == own.clusterId() && !originsDiffer(own, other);
     }
 
     /** Whether the sender of a query belongs to this member's timeline, listed or not. */

@@ -31,6 +31,9 @@ import org.agrona.collections.LongHashSet;
 public final class LineageCheck {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The parts that an answer can make stop this member: as lost, and as removed. */
+    public record Consequences(StateIntegrity integrity, RemovalCheck removal) {}
+
     private record Target(long memberId, List<String> peerUrls) {}
 
     private final LineageQuery query;
@@ -39,6 +42,7 @@ public final class LineageCheck {
     private final PeerRegistry peers;
     private final LongPredicate isActive;
     private final StateIntegrity integrity;
+    private final RemovalCheck removal;
     private final Map<Target, CompletableFuture<LineageReport>> pending = new LinkedHashMap<>();
     private final LongHashSet answered = new LongHashSet();
     private Lineage lineage;
@@ -59,14 +63,15 @@ public final class LineageCheck {
             Consumer<LineageReport> store,
             PeerRegistry peers,
             LongPredicate isActive,
-            StateIntegrity integrity,
+            Consequences consequences,
             long nowNs) {
         this.query = query;
         this.timeline = timeline;
         this.store = store;
         this.peers = peers;
         this.isActive = isActive;
-        this.integrity = integrity;
+        integrity = consequences.integrity();
+        removal = consequences.removal();
         lineage = stored.validFor(timeline.get());
         published = report();
         nextRoundNs = nowNs;
@@ -91,7 +96,12 @@ public final class LineageCheck {
         } else if (LineageRule.isSameTimeline(report.member(), sender) && peers.isUnknown(sender.memberId())) {
             peers.unlisted().onHeard(sender.memberId(), LineageRule.linkUrl(report.member(), sender));
         }
-        return report;
+        return new LineageReport(report.member(), report.lineage(), removal.factsFor(sender.memberId()));
+    }
+
+    /** See {@link RemovalCheck#shouldStop}. */
+    public boolean isRemoved(long nowNs) {
+        return removal.shouldStop(nowNs);
     }
 
     public void onTick(long nowNs) {
@@ -160,8 +170,11 @@ public final class LineageCheck {
         }
         boolean isListed = own.listsAt(target.memberId(), target.peerUrls());
         MemberTimeline lostTo = isListed ? LineageRule.lostTo(own, target.memberId(), answer) : null;
+        if (isListed) {
+            removal.onAnswer(own, target.memberId(), answer, nowNs);
+        }
         if (lineage.lostTo() != null) {
-            return; // a lost member sends queries only so that the new cluster keeps its alert raised
+            return; // a lost member still sends queries, so that the new cluster keeps its alert raised
         }
         if (lostTo != null) {
             change(lineage.withLostTo(lostTo));

@@ -33,9 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class PeerRegistry implements Peers, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerRegistry.class);
 
-    /** A removed member's vote may still be needed by voters that have not learned of the removal. */
-    private static final long REMOVED_LONG_NS = TimeUnit.SECONDS.toNanos(3);
-
     /** How long a removed member stays connected. */
     private static final long REMOVAL_GRACE_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -66,7 +63,6 @@ public final class PeerRegistry implements Peers, AutoCloseable {
 
     private volatile List<MemberRecord> others = List.of();
     private MemberTable seen;
-    private long removedSinceNs;
     private long graceEndNs;
     private long changesSeen;
     private boolean encryptsDatagrams;
@@ -242,22 +238,9 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         appliedIndexes.put(memberId, Math.max(0, appliedIndex));
     }
 
-    /** Whether this member itself was removed some time ago, and the remaining voters can do without it. */
-    public boolean isLongRemoved(long nowNs) {
-        MemberTable members = state.machine().members();
-        if (members.membership().isEmpty() || members.membership().contains(selfId)) {
-            removedSinceNs = 0;
-            return false;
-        }
-        if (removedSinceNs == 0) {
-            removedSinceNs = nowNs;
-        }
-        // Two or more voters are also a quorum of the configuration before. A single one needs this member's vote
-        // after a restart, until it has applied the removal.
-        long[] voters = members.membership().voters();
-        boolean isNeeded = voters.length == 1
-                && appliedIndexes.get(voters[0]) < state.machine().appliedIndex();
-        return !isNeeded && nowNs - removedSinceNs >= REMOVED_LONG_NS;
+    /** As the member last reported it; -1 if it has not. */
+    long appliedIndex(long memberId) {
+        return appliedIndexes.get(memberId);
     }
 
     @SuppressWarnings("ReferenceEquality") // a snapshot brings another table

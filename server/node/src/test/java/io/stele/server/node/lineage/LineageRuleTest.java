@@ -1,6 +1,7 @@
 package io.stele.server.node.lineage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -83,6 +84,30 @@ final class LineageRuleTest {
             }
         }
         assertTrue(stoppedCount > 0);
+    }
+
+    @Test
+    void shouldTakeOnlyARemovalInItsOwnTimelineForAProof() {
+        MemberTimeline peer = member(7, OLD, 1, 1, 3);
+        assertTrue(LineageRule.provesRemoval(M2, 1, answer(peer, true), 5));
+        assertTrue(LineageRule.provesRemoval(M2, 1, answer(member(7, OLD, 11, 11, 3), true), 0), "a successor");
+
+        assertFalse(LineageRule.provesRemoval(M2, 1, answer(peer, false), 5), "a list that lacks it");
+        assertFalse(LineageRule.provesRemoval(M2, 1, new LineageReport(peer, Lineage.NONE), 5), "an older release");
+        assertFalse(LineageRule.provesRemoval(M2, 1, answer(peer, true), 6), "an old disk");
+        assertFalse(LineageRule.provesRemoval(M2, 1, answer(peer.at(urls(9)), true), 5), "a copy");
+        assertFalse(LineageRule.provesRemoval(M2, 1, answer(member(7, origin(2), 1, 1), true), 5), "another origin");
+        assertFalse(LineageRule.provesRemoval(M2, 1, answer(member(8, OLD, 1, 1), true), 5), "another cluster");
+    }
+
+    @Test
+    void shouldDecodeTheFactsOfAReply() {
+        LineageReport reply = answer(M1, true);
+        assertEquals(reply, LineageDescriptor.decode(LineageDescriptor.encode(reply)));
+    }
+
+    private static LineageReport answer(MemberTimeline member, boolean hasRemovedSender) {
+        return new LineageReport(member, Lineage.NONE, new MemberFacts(hasRemovedSender, 5, List.of(4L, -1L)));
     }
 
     @Test

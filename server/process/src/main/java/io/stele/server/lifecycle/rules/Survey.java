@@ -50,7 +50,7 @@ public record Survey(List<PodStatus> pods, int replicas) {
                         && other.state() == State.QUORUM
                         && !one.lists(other.clusterId(), other.memberId())) {
                     return one.name() + " and " + other.name() + " serve in different clusters; stop the members of"
-                            + " the cluster that you do not want, and delete their data";
+                            + " the cluster that you do not want, and move their data directories aside";
                 }
             }
         }

@@ -362,21 +362,22 @@ final class Steps {
         return true;
     }
 
-    /** As RemovalInquiry: a member without a leader stops if a quorum has replaced it, or has gone on without it. */
+    /** As RunningPod and RemovalCheck: a member without a leader stops if a quorum has replaced or removed it. */
     private boolean noticeRemoval(World world, int self) {
         Pod pod = world.pods[self];
         if (!pod.isRunning || world.isLed(self)) {
             return false;
         }
         long clusterId = world.clusters.get(pod.cluster).id;
-        for (PodStatus other : world.survey(self, world.replicas()).pods()) {
+        List<PodStatus> others = world.survey(self, world.replicas()).pods();
+        for (PodStatus other : others) {
             if (other.state() == PodStatus.State.QUORUM && !other.lists(clusterId, pod.memberId)) {
                 ListedMember successor = other.listedAt(self);
                 boolean isReplaced = successor != null
                         && !successor.isStarted()
                         && !successor.isVoter()
                         && fault != OldFault.SURVIVOR_KEEPS_RUNNING;
-                if (isReplaced || (other.clusterId() == clusterId && other.majority() > 1)) {
+                if (isReplaced || world.pods[others.indexOf(other)].cluster == pod.cluster) {
                     world.restart(self);
                     return true;
                 }
