@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Stele's peer protocol, version 7. This file is its specification.
+  Stele's peer protocol, version 8. This file is its specification.
 
   BYTES. Over Aeron, all integers little endian. The frame header (checksum, cluster, sender, receiver, boot ID) is
   drawn in PeerFrameDescriptor; a frame holds one message of this schema, and for an append its entries after it:
@@ -73,7 +73,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.stele.transport.peer.codec"
                    id="7380"
-                   version="7"
+                   version="8"
                    semanticVersion="0.1"
                    description="Stele's peer protocol"
                    byteOrder="littleEndian">
@@ -260,6 +260,7 @@
         <field name="mayLead" id="7" type="int8" description="1: it is a voter with an intact state"/>
         <field name="hasLeader" id="8" type="int8" description="1: it leads, or has recently heard a leader"/>
         <field name="unlistedId" id="9" type="int64" description="A member of its timeline that it has heard of, but does not list; 0: none"/>
+        <field name="mayRecover" id="10" type="int8" sinceVersion="8" description="1: a recovery can begin from its data; absent: as mayLead"/>
     </sbe:message>
 
     <sbe:message name="StateRequest" id="15" description="The sender needs a snapshot; its log is intact">

@@ -100,7 +100,7 @@ final class ForceNewCluster {
     /** Before the origin changes, because a crash would then lose the one that is superseded. */
     private void supersede(ServerConfig config) {
         MemberTimeline former = OwnTimeline.of(config.cluster(), metadata, machine, List.of());
-        lineage.save(new LineageReport(former, lineage.read().after(former)));
+        lineage.save(new LineageReport(former, lineage.read().after(former, metadata.hasUnboundedVoteFloor())));
         if (former.isCopy() && former.members().size() > 1) {
             LOG.warn(
                     "--force-new-cluster runs at {}, which is not this member's listed address, so it is taken for a"

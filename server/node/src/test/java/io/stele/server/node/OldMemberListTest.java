@@ -170,6 +170,30 @@ final class OldMemberListTest {
         assertRepaired();
     }
 
+    @Test
+    void shouldNameTheRecoveryThatGivesUpTheLaterMembers() {
+        begin(1, false);
+        SimDisk image = m1.host.image();
+        Member m2 = add("m2");
+        revert(image);
+        cutOffId = 0;
+        cluster.until("the rollback is found", () -> m1.node.raft().hasVoteFloor());
+        m2.kill();
+        cluster.rounds(2 * QUERIED_ROUNDS);
+        var refused = m1.node.nodeAgent().continuation().request(1000);
+        cluster.until("an outcome", refused::isDone);
+        assertTrue(
+                refused.join().text().contains("run 'stele recover' on the host of m1"),
+                refused.join().text());
+
+        cluster.forcesNew = true;
+        m1.restart();
+        cluster.forcesNew = false;
+        m2.start();
+        cluster.until("the later member is lost", m2.node::isLost);
+        assertEquals("old", m1.getNow("k", false));
+    }
+
     /** Release 0.7.0 gives no URL in its queries. */
     @Test
     void shouldStopLeadingForPeersThatItCannotConnectTo() {

@@ -104,6 +104,7 @@ public final class HostLifecycle {
         Set<String> others = new TreeSet<>();
         members.forEach(member -> others.add(member.name()));
         survey.pods().forEach(list -> list.members().forEach(member -> others.add(member.name())));
+        others.addAll(survey.unlistedNames());
         others.removeAll(List.of("", host.config().name()));
         for (String name : lost) {
             if (!others.contains(name)) {

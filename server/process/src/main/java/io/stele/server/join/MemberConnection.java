@@ -154,7 +154,9 @@ public final class MemberConnection implements AutoCloseable {
                         new LogEnd(reply.durableTerm(), reply.durableIndex()),
                         reply.fenced() != 0)
                 : null;
-        return new Status(survivor, reply.flags().more());
+        boolean awaitsLostWrites =
+                header.version() >= StatusReplyDecoder.lostWritesLineSinceVersion() && reply.lostWritesLine() != 0;
+        return new Status(survivor, reply.flags().more(), awaitsLostWrites);
     }
 
     /** The origin that another process has reported. */
@@ -167,7 +169,7 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /** The part of a member's status that a survey needs. Releases up to 0.6.0 report no survivor. */
-    public record Status(Survivor survivor, boolean isInviting) {}
+    public record Status(Survivor survivor, boolean isInviting, boolean awaitsLostWrites) {}
 
     /** With {@code linearizable}, a quorum must confirm the list. */
     public MemberList members(boolean linearizable) throws IOException {

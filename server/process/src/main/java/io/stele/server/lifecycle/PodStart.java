@@ -99,7 +99,7 @@ public final class PodStart {
 
     /** Opening the data can change the times of its files, so this must follow their comparison. */
     private Survey withOwnLog(Survey survey, RecoveryRequest request) {
-        return request != null && request.kind() == RecoveryRequest.Kind.RECOVER && data.exists()
+        return request != null && request.kind() != RecoveryRequest.Kind.MOVE && data.exists()
                 ? StoredMember.addTo(
                         survey, self, volume.data(), config.optional().walDirectory(), roster)
                 : survey;

@@ -120,8 +120,17 @@ public final class StoredMember {
         }
 
         List<PodStatus> pods = new ArrayList<>(survey.pods());
-        pods.set(self, survey.pod(self).withStored(clusterId, survivor(directory, walDirectory)));
+        pods.set(
+                self,
+                survey.pod(self).withStored(clusterId, survivor(directory, walDirectory), hasVoteFloor(directory)));
         return new Survey(pods, survey.replicas());
+    }
+
+    private static boolean hasVoteFloor(Path directory) {
+        try (FileStore files = DiskFileStore.openExisting(directory);
+                MemberMetadata metadata = MemberMetadata.open(files)) {
+            return metadata.hasVoteFloor();
+        }
     }
 
     private static Survivor survivor(Path directory, Path walDirectory) {

@@ -6,12 +6,15 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.join.MemberConnection;
 import io.stele.server.join.MemberConnection.MemberList;
 import io.stele.server.lifecycle.rules.ListedMember;
+import io.stele.server.lifecycle.rules.LostWrites;
 import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.PodStatus.State;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.network.PeerNetwork;
 import io.stele.server.node.lineage.LineageReport;
+import io.stele.server.node.lineage.MemberFacts;
 import io.stele.server.node.lineage.MemberTimeline;
+import io.stele.storage.wal.ClusterOrigin;
 import io.stele.transport.PrintableText;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
@@ -43,6 +46,9 @@ public final class Surveyor {
 
     /** For all requests to one pod. It also bounds the name lookup, which has no timeout of its own. */
     private static final long POD_TIMEOUT_MS = 12_000;
+
+    /** The sender of a query that comes from no member. */
+    private static final MemberTimeline NO_MEMBER = MemberTimeline.of(0, ClusterOrigin.UNDRAWN, 0);
 
     private final Roster roster;
     private final PeerDialer dialer;
@@ -145,7 +151,10 @@ public final class Surveyor {
         // Asked before the list. If the invitations have ended by now, the list then has all invited pods.
         MemberConnection.Status status = member.status();
         MemberList list = listOrNull(member, false);
-        MemberList confirmed = list == null || list.leaderId() == 0 ? null : listOrNull(member, true);
+        boolean isLeaderless = list != null && list.leaderId() == 0;
+        LostWrites lostWrites =
+                new LostWrites(status.awaitsLostWrites(), isLeaderless ? unlistedIds(member) : List.of());
+        MemberList confirmed = list == null || isLeaderless ? null : listOrNull(member, true);
         list = confirmed == null ? list : confirmed;
         boolean isOwn = member.memberName().equals(name);
         List<ListedMember> listed = new ArrayList<>();
@@ -178,7 +187,13 @@ public final class Surveyor {
                 listed,
                 "",
                 null,
-                status.isInviting());
+                status.isInviting(),
+                lostWrites);
+    }
+
+    private static List<Long> unlistedIds(MemberConnection member) throws IOException {
+        MemberFacts facts = member.lineage(NO_MEMBER).facts();
+        return facts == null ? List.of() : facts.unlistedIds();
     }
 
     /** A fenced member refuses any list, and one without a quorum refuses a linearizable list or does not reply. */

@@ -147,7 +147,9 @@ public final class Continuation {
     }
 
     private void publish(ContinueRule rule) {
-        String text = rule.finding() == ContinueRule.Finding.HAS_LEADER ? null : rule.explain(peers::describe);
+        String text = rule.finding() == ContinueRule.Finding.HAS_LEADER
+                ? null
+                : rule.explain(peers::describe, peers::nameOrId);
         if (rule.awaitsLostWrites() && !Objects.equals(text, finding)) {
             LOG.error("no leader, because {}", text);
             firstWait.complete(null);
@@ -169,7 +171,7 @@ public final class Continuation {
         if (rule.permits(config.memberId())) {
             return true;
         }
-        finish(refusal(rule.explain(peers::describe)), nowNs);
+        finish(refusal(rule.explain(peers::describe, peers::nameOrId)), nowNs);
         return false;
     }
 

@@ -141,6 +141,10 @@ public final class LogSurvey {
                 counts ? log.durableEnd() : LogEnd.EMPTY,
                 log.voteFloor(),
                 counts && !state.isFenced() && raft.membership().isVoter(raft.memberId()),
+                !log.awaitsOrigin()
+                        && !state.isFenced()
+                        && raft.membership().contains(raft.memberId())
+                        && raft.durableIndex() > 0,
                 hasLeader());
     }
 
@@ -160,6 +164,7 @@ public final class LogSurvey {
                 .floorTerm(own.floor().term())
                 .floorIndex(own.floor().index())
                 .mayLead((byte) (own.mayLead() ? 1 : 0))
+                .mayRecover((byte) (own.mayRecover() ? 1 : 0))
                 .hasLeader((byte) (own.hasLeader() ? 1 : 0));
         // The asker may be unknown to the unlisted members, even to those that this member has a link to. A report
         // names only one, so it is repeated for each.
@@ -170,8 +175,11 @@ public final class LogSurvey {
     }
 
     public void onReport(long fromId, DirectBuffer source, int offset, int length) {
-        LogReportDecoder report = new LogReportDecoder()
-                .wrapAndApplyHeader(source, offset, header(source, offset, length, LogReportDecoder.BLOCK_LENGTH));
+        MessageHeaderDecoder header = header(source, offset, length, LogReportDecoder.mayRecoverEncodingOffset());
+        LogReportDecoder report = new LogReportDecoder().wrapAndApplyHeader(source, offset, header);
+        boolean mayRecover = header.blockLength() < LogReportDecoder.BLOCK_LENGTH
+                ? report.mayLead() != 0 && report.logIndex() > 0
+                : report.mayRecover() == 1;
         if (report.roundId() == round.roundId() && (asked.contains(fromId) || unlistedIds.contains(fromId))) {
             alsoAsk(report.unlistedId());
             reports.put(
@@ -182,6 +190,7 @@ public final class LogSurvey {
                             new LogEnd(report.logTerm(), report.logIndex()),
                             new LogEnd(report.floorTerm(), report.floorIndex()),
                             report.mayLead() != 0,
+                            mayRecover,
                             report.hasLeader() != 0));
         }
     }

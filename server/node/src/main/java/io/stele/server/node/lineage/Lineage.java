@@ -22,7 +22,12 @@ public record Lineage(List<MemberTimeline> superseded, MemberTimeline lostTo) {
 
     /** The lineage of a cluster that begins on this member's host. A copy and a sole member give up no member. */
     public Lineage after(MemberTimeline former) {
-        boolean supersedes = !former.isCopy() && former.members().size() != 1;
+        return after(former, false);
+    }
+
+    /** {@code isRolledBack}: whether the member knows its disk to be old, so that its list may lack members. */
+    public Lineage after(MemberTimeline former, boolean isRolledBack) {
+        boolean supersedes = !former.isCopy() && (former.members().size() != 1 || isRolledBack);
         return new Lineage(supersedes ? concat(superseded, List.of(former)) : superseded, null);
     }
 

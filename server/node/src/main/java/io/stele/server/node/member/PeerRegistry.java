@@ -318,6 +318,11 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return MemberNames.describe(memberId, names.get(memberId));
     }
 
+    /** The member as the operator's commands take it. */
+    public String nameOrId(long memberId) {
+        return MemberNames.nameOrId(memberId, names.get(memberId));
+    }
+
     @Override
     public PeerVersion version(long memberId) {
         return versions.get(memberId);

@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Decides whether vote floors leave a cluster without a leader, and from which member an operator may continue it.
+ * Decides whether vote floors leave a cluster without a leader, from which member an operator may continue it, and
+ * which command helps otherwise.
  *
  * @param unlistedIds members outside that membership, which were added later and may have the missing writes
  * @param reports of those members that have answered, of which there must be one
@@ -23,7 +24,7 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
         NOT_BLOCKED,
         /** A member that does not answer may have the missing writes. */
         SILENT,
-        /** Only a learner or a fenced member has the newest log. */
+        /** Only a learner or a fenced member has the newest log, or all logs count as empty. */
         NEWEST_CANNOT_LEAD,
         /** No member can prove that it has all acknowledged writes. */
         BLOCKED
@@ -33,6 +34,7 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
     public ContinueRule {
         reports = reports.stream()
                 .sorted(Comparator.comparing((MemberReport report) -> !report.mayLead())
+                        .thenComparing(report -> !report.mayRecover())
                         .thenComparing(MemberReport::hasLostEntries)
                         .thenComparingLong(MemberReport::memberId))
                 .toList();
@@ -85,9 +87,55 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
         return finding() != Finding.HAS_LEADER && finding() != Finding.NOT_BLOCKED;
     }
 
-    /** The finding, the newest member and the operator's next step, in one line. */
-    public String explain(LongFunction<String> names) {
-        String newest = names.apply(newest().memberId()) + " has the newest log (" + newest().log() + ")";
+    /**
+     * Null if the cluster needs no command, has no data yet, or has a running member that cannot be asked. A recovery
+     * begins from the newest intact data, and gives up the silent members and those with a newer log.
+     */
+    public Remedy remedy() {
+        if (finding() == Finding.BLOCKED) {
+            return new Remedy(Remedy.Command.CONTINUE, newest().memberId(), List.of());
+        }
+        boolean hasData = reports.stream()
+                .anyMatch(report -> report.hasLostEntries() || !report.log().equals(LogEnd.EMPTY));
+        if (!hasData
+                || finding() == Finding.HAS_LEADER
+                || reports.stream().anyMatch(this::isElectable)
+                || !silentIds().allMatch(membership::contains)) {
+            return null;
+        }
+        List<MemberReport> intact =
+                reports.stream().filter(MemberReport::mayRecover).toList();
+        if (intact.isEmpty()) {
+            return new Remedy(
+                    Remedy.Command.RESTORE,
+                    newest().memberId(),
+                    silentIds().boxed().toList());
+        }
+        MemberReport chosen = LogEnd.newest(intact, MemberReport::log);
+        LongStream newerIds = reports.stream()
+                .filter(report -> report.log().isNewerThan(chosen.log()))
+                .mapToLong(MemberReport::memberId);
+        return new Remedy(
+                Remedy.Command.RECOVER,
+                chosen.memberId(),
+                LongStream.concat(silentIds(), newerIds).boxed().toList());
+    }
+
+    /**
+     * The finding, the newest member and the operator's next step, in one line.
+     *
+     * @param names a member as log lines describe it
+     * @param arguments a member as {@code --lost} takes it
+     */
+    public String explain(LongFunction<String> names, LongFunction<String> arguments) {
+        Remedy remedy = remedy();
+        return explainFinding(names) + (remedy == null ? "" : "; " + explain(remedy, names, arguments));
+    }
+
+    private String explainFinding(LongFunction<String> names) {
+        String newest = newest().isForked()
+                ? names.apply(newest().memberId()) + " has a disk from before other members were added"
+                : names.apply(newest().memberId()) + " has the newest log (" + newest().log() + ")";
         String cause = "writes may be missing: a rollback, an emptied disk or a damaged WAL was detected on "
                 + join(reports.stream().filter(MemberReport::hasLostEntries).mapToLong(MemberReport::memberId), names)
                 + "; ";
@@ -97,12 +145,31 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
         return switch (finding()) {
             case HAS_LEADER -> "the cluster has a leader";
             case NOT_BLOCKED ->
-                isUncertain ? silence : "no lost data prevents an election; of the members that answer, " + newest;
+                isUncertain
+                        ? silence
+                        : remedy() == null
+                                ? "no lost data prevents an election; of the members that answer, " + newest
+                                : "no voter with an intact state can win an election; " + newest;
             case SILENT -> cause + silence;
             case NEWEST_CANNOT_LEAD ->
-                cause + newest + ", but is a learner or has a damaged state; see docs/recovery.md";
-            case BLOCKED ->
-                cause + newest + "; bring back the current disks, or run 'stele continue' on that member's host";
+                cause + newest + (newest().isForked() ? "" : ", but is a learner or has a damaged state");
+            case BLOCKED -> cause + newest;
+        };
+    }
+
+    private String explain(Remedy remedy, LongFunction<String> names, LongFunction<String> arguments) {
+        String lost = remedy.lostIds().isEmpty()
+                ? ""
+                : remedy.lostIds().stream()
+                        .map(arguments::apply)
+                        .sorted()
+                        .collect(Collectors.joining(",", " --lost ", ""));
+        String host = "' on the host of " + names.apply(remedy.memberId());
+        String otherwise = "bring back the missing members and their current disks, or give up their writes: run";
+        return switch (remedy.command()) {
+            case CONTINUE -> "bring back the current disks, or run 'stele continue' on that member's host";
+            case RECOVER -> otherwise + " 'stele recover" + lost + host;
+            case RESTORE -> otherwise + " 'stele restore" + lost + host + ", as no member that answers has intact data";
         };
     }
 

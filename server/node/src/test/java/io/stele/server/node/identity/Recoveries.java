@@ -127,7 +127,13 @@ final class Recoveries {
         boolean counts = !host.isForked() || flaw == Flaw.FORKED_LOG_COUNTS_AS_NEWEST;
         boolean mayLead = counts && host.members().isVoter(host);
         return new MemberReport(
-                host.id + 1L, host.term(), counts ? host.disk.end() : LogEnd.EMPTY, floor, mayLead, host.leads);
+                host.id + 1L,
+                host.term(),
+                counts ? host.disk.end() : LogEnd.EMPTY,
+                floor,
+                mayLead,
+                host.members().contains(host) && host.lastIndex() > 0,
+                host.leads);
     }
 
     private static MemberTimeline timeline(Host host) {

@@ -2,6 +2,7 @@ package io.stele.server.node.survivor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.membership.Membership;
@@ -24,7 +25,8 @@ final class ContinueRuleTest {
     void shouldPreferTheLaterTermToTheLongerLog() {
         ContinueRule rule = new ContinueRule(THREE, List.of(), List.of(FIRST, SECOND, THIRD));
         assertEquals(List.of(false, false, true), List.of(rule.permits(1), rule.permits(2), rule.permits(3)));
-        assertTrue(rule.explain(id -> "m" + id).contains("on m1, m2; m3 has the newest log (term 3, index 50)"));
+        assertTrue(rule.explain(id -> "m" + id, id -> "m" + id)
+                .contains("on m1, m2; m3 has the newest log (term 3, index 50)"));
     }
 
     @Test
@@ -39,20 +41,47 @@ final class ContinueRuleTest {
                 THREE,
                 FIRST,
                 SECOND,
-                new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, true, true));
+                new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, true, true, true));
         assertRefuses(
                 Finding.NEWEST_CANNOT_LEAD,
                 THREE,
                 FIRST,
                 SECOND,
-                new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, false, false));
+                new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, false, true, false));
     }
 
     /** Rolled-back members of an older release answer no survey. */
     @Test
     void shouldNotRuleOutLostDataOnSilentMembers() {
-        String text = new ContinueRule(THREE, List.of(), List.of(THIRD)).explain(id -> "m" + id);
+        String text = new ContinueRule(THREE, List.of(), List.of(THIRD)).explain(id -> "m" + id, id -> "m" + id);
         assertTrue(text.startsWith("no answer from m1, m2"), text);
+    }
+
+    @Test
+    void shouldNameACommandThatBeginsFromIntactData() {
+        MemberReport learner = new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, false, true, false);
+        MemberReport fenced = new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, false, false, false);
+        MemberReport forked = new MemberReport(1, 70_000, LogEnd.EMPTY, UNBOUNDED, false, true, false);
+        MemberReport emptied = new MemberReport(1, 70_000, LogEnd.EMPTY, UNBOUNDED, true, false, false);
+        assertAdvises("run 'stele recover --lost m1,m2' on the host of m3", THREE, THIRD);
+        assertAdvises("run 'stele recover --lost m2' on the host of m3", THREE, FIRST, THIRD);
+        assertAdvises("run 'stele recover' on the host of m3", THREE, FIRST, SECOND, learner);
+        assertAdvises("run 'stele recover --lost m3' on the host of m2", THREE, FIRST, SECOND, fenced);
+        assertAdvises("run 'stele recover' on the host of m1", Membership.ofVoters(1), forked);
+        assertAdvises("run 'stele restore --lost m2' on the host of m3", THREE, emptied, fenced);
+    }
+
+    @Test
+    void shouldNameNoCommandWhileTheClusterCanDoWithout() {
+        MemberReport bootstrapping = new MemberReport(1, 0, LogEnd.EMPTY, LogEnd.EMPTY, false, false, false);
+        assertNull(new ContinueRule(THREE, List.of(), List.of(bootstrapping)).remedy());
+        assertNull(new ContinueRule(THREE, List.of(), List.of(voter(2, 3, 40, LogEnd.EMPTY), THIRD)).remedy());
+        assertNull(new ContinueRule(THREE, List.of(4L), List.of(FIRST, SECOND, THIRD)).remedy());
+    }
+
+    private static void assertAdvises(String command, Membership membership, MemberReport... reports) {
+        String text = new ContinueRule(membership, List.of(), List.of(reports)).explain(id -> "m" + id, id -> "m" + id);
+        assertTrue(text.contains(command), text);
     }
 
     @Test
@@ -65,7 +94,8 @@ final class ContinueRuleTest {
                 LogEnd log = new LogEnd(1 + random.nextInt(2), random.nextInt(3));
                 LogEnd floor = List.of(LogEnd.EMPTY, UNBOUNDED, new LogEnd(log.term(), log.index() + 1))
                         .get(random.nextInt(3));
-                reports.add(new MemberReport(id, 2 + random.nextInt(3), log, floor, random.nextInt(5) > 0, false));
+                reports.add(
+                        new MemberReport(id, 2 + random.nextInt(3), log, floor, random.nextInt(5) > 0, true, false));
             }
             ContinueRule rule = new ContinueRule(Membership.ofVoters(1, 2, 3, 4, 5), List.of(), reports);
             Collections.shuffle(reports, random);
@@ -93,6 +123,6 @@ final class ContinueRuleTest {
     }
 
     private static MemberReport voter(long id, long term, long index, LogEnd floor) {
-        return new MemberReport(id, term, new LogEnd(term, index), floor, true, false);
+        return new MemberReport(id, term, new LogEnd(term, index), floor, true, true, false);
     }
 }

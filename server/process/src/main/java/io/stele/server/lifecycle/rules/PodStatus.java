@@ -13,6 +13,7 @@ import java.util.List;
  * @param failure why the pod is {@link State#SILENT}, for messages
  * @param volume what the pod reports while it waits; null if it did not answer, or was not asked
  * @param isInviting whether the member began its cluster, and may still add pods to it
+ * @param lostWrites {@link LostWrites#NONE} under a leader, and from releases up to 0.7.0
  */
 public record PodStatus(
         String name,
@@ -23,7 +24,8 @@ public record PodStatus(
         List<ListedMember> members,
         String failure,
         VolumeReport volume,
-        boolean isInviting) {
+        boolean isInviting,
+        LostWrites lostWrites) {
     /** The outcomes of a request for the member list. */
     public enum State {
         /** The name does not resolve: the pod does not exist, or DNS fails. */
@@ -50,12 +52,12 @@ public record PodStatus(
             Survivor survivor,
             List<ListedMember> members,
             String failure) {
-        this(name, state, clusterId, memberId, survivor, members, failure, null, false);
+        this(name, state, clusterId, memberId, survivor, members, failure, null, false, LostWrites.NONE);
     }
 
     /** A pod that refused the connection, with its report if it gave one. */
     public static PodStatus waiting(String name, VolumeReport volume) {
-        return new PodStatus(name, State.NO_MEMBER, 0, 0, null, List.of(), "", volume, false);
+        return new PodStatus(name, State.NO_MEMBER, 0, 0, null, List.of(), "", volume, false, LostWrites.NONE);
     }
 
     /** A pod in which no member answered. */
@@ -64,8 +66,9 @@ public record PodStatus(
     }
 
     /** This pod, whose member is stopped, with what its own disk shows. */
-    public PodStatus withStored(long storedClusterId, Survivor stored) {
-        return new PodStatus(name, state, storedClusterId, 0, stored, members, failure, volume, false);
+    public PodStatus withStored(long storedClusterId, Survivor stored, boolean hasVoteFloor) {
+        LostWrites lost = new LostWrites(hasVoteFloor, List.of());
+        return new PodStatus(name, state, storedClusterId, 0, stored, members, failure, volume, false, lost);
     }
 
     public boolean hasMember() {

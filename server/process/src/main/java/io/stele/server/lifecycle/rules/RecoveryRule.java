@@ -51,21 +51,31 @@ public final class RecoveryRule {
                     + String.join(", ", unseen.values())
                     + "; start them, or if their data can never return, name them in --lost";
         }
-        for (PodStatus list : survey.pods()) {
-            int availableCount = Survey.voterCount(
-                    list,
-                    pod -> !lost.contains(survey.pod(pod).name())
-                            && (survey.isRunning(list, pod) || (pod == self && hasData)));
-            if (availableCount >= list.majority()) {
-                return "a majority of the voters that " + list.name() + " lists is available, and should elect a"
-                        + " leader; if it does not, follow their /health, or name the damaged members in --lost";
-            }
+        PodStatus electing = electingList(self, hasData, lost, survey);
+        if (electing != null) {
+            return "a majority of the voters that " + electing.name() + " lists is available, and should elect a"
+                    + " leader; if it does not, follow their /health, or name the damaged members in --lost";
         }
         return switch (request.kind()) {
             case RECOVER -> newerSurvivor(survey.pod(self), lost, survey);
             case MOVE -> newerVolume(moved, lost, survey);
             case RESTORE -> null;
         };
+    }
+
+    /** A list of which a majority is available, and waits for no lost writes; null if there is none. */
+    private static PodStatus electingList(int self, boolean hasData, List<String> lost, Survey survey) {
+        for (PodStatus list : survey.pods()) {
+            int availableCount = Survey.voterCount(
+                    list,
+                    pod -> !lost.contains(survey.pod(pod).name())
+                            && !survey.pod(pod).lostWrites().areAwaited()
+                            && (survey.isRunning(list, pod) || (pod == self && hasData)));
+            if (availableCount >= list.majority()) {
+                return list;
+            }
+        }
+        return null;
     }
 
     /** The name and a description of each other pod or voter whose data the survey does not show. */
@@ -83,6 +93,7 @@ public final class RecoveryRule {
                 }
             }
         }
+        survey.unlistedNames().forEach(name -> unseen.putIfAbsent(name, name + " (added later, and still running)"));
         for (ListedMember voter : moved == null ? List.<ListedMember>of() : moved.voters()) {
             if (voter.id() != moved.memberId()
                     && survey.pods().stream()

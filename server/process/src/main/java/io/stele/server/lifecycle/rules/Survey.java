@@ -34,12 +34,25 @@ public record Survey(List<PodStatus> pods, int replicas) {
         return pods.stream().anyMatch(PodStatus::hasMember);
     }
 
-    /** Whether a member list, or the volume of a waiting pod, has a member of this name. */
-    public boolean listsName(String name) {
+    /** The hexadecimal IDs of the running members that a pod has heard of, and that the survey has not reached. */
+    public List<String> unlistedNames() {
         return pods.stream()
-                .flatMap(pod ->
-                        (pod.volume() == null ? pod.members() : pod.volume().voters()).stream())
-                .anyMatch(member -> member.name().equals(name));
+                .flatMap(pod -> pod.lostWrites().unlistedIds().stream())
+                .filter(id -> pods.stream().noneMatch(pod -> pod.memberId() == id))
+                .map(Long::toHexString)
+                .distinct()
+                .toList();
+    }
+
+    /** Whether a member list, or the volume of a waiting pod, has a member of this name, or a pod has heard of one. */
+    public boolean listsName(String name) {
+        return unlistedNames().contains(name)
+                || pods.stream()
+                        .flatMap(pod -> (pod.volume() == null
+                                        ? pod.members()
+                                        : pod.volume().voters())
+                                .stream())
+                        .anyMatch(member -> member.name().equals(name));
     }
 
     /** Names two pods whose quorums are of different clusters; null if there are none. */

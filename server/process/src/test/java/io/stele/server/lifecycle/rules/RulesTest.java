@@ -109,6 +109,24 @@ class RulesTest {
     }
 
     @Test
+    void shouldNotExpectAnElectionFromMembersThatWaitForLostWrites() {
+        for (Kind kind : List.of(Kind.RECOVER, Kind.RESTORE)) {
+            assertTrue(refusal(kind, 0, alone(LostWrites.NONE)).contains("should elect a leader"));
+            assertNull(refusal(kind, 0, alone(new LostWrites(true, List.of()))));
+            Survey withLaterMember = alone(new LostWrites(true, List.of(0xabL)));
+            assertTrue(refusal(kind, 0, withLaterMember).contains("ab (added later, and still running)"));
+            assertNull(refusal(kind, 0, withLaterMember, "ab"));
+        }
+    }
+
+    private static Survey alone(LostWrites lostWrites) {
+        List<ListedMember> members = List.of(new ListedMember(1, 0, true, true));
+        return new Survey(
+                List.of(new PodStatus("p0", State.NO_QUORUM, 9, 1, log(0, 0), members, "", null, false, lostWrites)),
+                1);
+    }
+
+    @Test
     void shouldCompareTheLogsOfRunningAndStoppedSurvivors() {
         for (String pods : List.of("eeemm", "eee-m")) {
             assertNull(recoveryWithLogs(pods, log(3, 50), log(2, 90)));
@@ -213,7 +231,7 @@ class RulesTest {
     /** From p3, beside p4. */
     private static String recoveryWithLogs(String pods, Survivor own, Survivor other) {
         List<PodStatus> all = new ArrayList<>(survey(pods).pods());
-        all.set(3, all.get(3).withStored(9, own));
+        all.set(3, all.get(3).withStored(9, own, false));
         all.set(4, new PodStatus("p4", State.NO_QUORUM, 9, 5, other, all.get(4).members(), ""));
         return refusal(Kind.RECOVER, 3, new Survey(all, all.size()));
     }

@@ -155,7 +155,8 @@ final class Steps {
                 pod.members(),
                 pod.failure(),
                 pod.volume(),
-                pod.isInviting());
+                pod.isInviting(),
+                pod.lostWrites());
     }
 
     private Action action(World world, int self, Survey survey) {

@@ -386,7 +386,7 @@ final class World {
             PodStatus own = PodStatus.waiting(name(number), volume(number).report());
             return pod.cluster < 0 || pod.isUnreadable
                     ? own
-                    : own.withStored(clusters.get(pod.cluster).id, survivor(number));
+                    : own.withStored(clusters.get(pod.cluster).id, survivor(number), false);
         } else if (number >= replicas() || pod.dns == Dns.NOWHERE) {
             absence = State.NO_ADDRESS;
         } else if (pod.dns == Dns.CLOSED_PORT) {
@@ -403,7 +403,16 @@ final class World {
         List<ListedMember> members = pod.hasState ? members(cluster) : List.of();
         State state = pod.hasState && isLed(number) ? State.QUORUM : State.NO_QUORUM;
         return new PodStatus(
-                name(number), state, cluster.id, pod.memberId, survivor(number), members, "", null, pod.invites);
+                name(number),
+                state,
+                cluster.id,
+                pod.memberId,
+                survivor(number),
+                members,
+                "",
+                null,
+                pod.invites,
+                LostWrites.NONE);
     }
 
     /** Equal for two states if they are the same, except in the values of boot IDs and rounds. */

@@ -1,0 +1,13 @@
+package io.stele.server.lifecycle.rules;
+
+import java.util.List;
+
+/**
+ * What a member without a leader knows of writes that its cluster may have lost.
+ *
+ * @param areAwaited whether it has found that vote floors prevent an election; if it is stopped, whether it has one
+ * @param unlistedIds the running members that its member list lacks, which may have those writes
+ */
+public record LostWrites(boolean areAwaited, List<Long> unlistedIds) {
+    public static final LostWrites NONE = new LostWrites(false, List.of());
+}
