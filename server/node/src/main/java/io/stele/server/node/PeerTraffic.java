@@ -60,7 +60,7 @@ final class PeerTraffic implements PeerHandler {
     private static final long DEFERRAL_NS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final int MALFORMED_PER_WARNING = 1000;
-    private static final long UNKNOWN_PEER_LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long REPEATED_LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
     /** The parts that find and repair wrong or lost data. */
     record Repairs(CorruptionCheck corruptionCheck, StateRecovery recovery, LogSurvey survey) {}
@@ -88,6 +88,7 @@ final class PeerTraffic implements PeerHandler {
     private final Message refusal = new Message();
     private final PeerHandler raftOnly = new RaftFrames(this);
     private long nextUnknownPeerLogNs;
+    private long nextDuplicateLogNs;
     private long hadSegmentNs;
     private long malformedCount;
     private long leaderCommit = Long.MAX_VALUE;
@@ -122,6 +123,7 @@ final class PeerTraffic implements PeerHandler {
         monitor = diagnostics.peerMonitor();
         leadership = owners.diagnostics().leadership();
         nextUnknownPeerLogNs = time.nanoTime();
+        nextDuplicateLogNs = time.nanoTime();
         hadSegmentNs = time.nanoTime();
     }
 
@@ -318,19 +320,24 @@ final class PeerTraffic implements PeerHandler {
 
     @Override
     public void onRejectedAsDuplicate(long memberId) {
-        if (!isDuplicate) {
-            isDuplicate = true;
+        if (isDuplicate) {
+            return;
+        }
+        isDuplicate = handshake.onRejectedAsDuplicate(memberId);
+        if (isDuplicate || time.nanoTime() - nextDuplicateLogNs >= 0) {
+            nextDuplicateLogNs = time.nanoTime() + REPEATED_LOG_INTERVAL_NS;
             LOG.error(
-                    "duplicate member ID: member {} reaches another process at the peer URL of member {}; stopping",
+                    "duplicate member ID: member {} reaches another process at the peer URL of member {}; {}",
                     peers.describe(memberId),
-                    peers.describe(raft.memberId()));
+                    peers.describe(raft.memberId()),
+                    isDuplicate ? "stopping" : "a quorum reaches this process, so stop the other one");
         }
     }
 
     @Override
     public void onUnknownPeer(long memberId) {
         if (time.nanoTime() - nextUnknownPeerLogNs >= 0) {
-            nextUnknownPeerLogNs = time.nanoTime() + UNKNOWN_PEER_LOG_INTERVAL_NS;
+            nextUnknownPeerLogNs = time.nanoTime() + REPEATED_LOG_INTERVAL_NS;
             LOG.warn("ignoring messages from unknown or removed member {}", Long.toHexString(memberId));
         }
     }
@@ -343,7 +350,7 @@ final class PeerTraffic implements PeerHandler {
         return raft.isLeader() ? raft.commitIndex() : leaderCommit;
     }
 
-    /** Whether a peer has reported another process with this member's ID. */
+    /** Whether a peer has reported another process with this member's ID, and no quorum reaches this one. */
     boolean isDuplicate() {
         return isDuplicate;
     }

@@ -1,6 +1,7 @@
 package io.stele.server.node;
 
 import io.stele.transport.peer.PeerAddress;
+import io.stele.transport.peer.PeerHandler;
 import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.ForwardingPeerLink;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
@@ -19,14 +21,28 @@ final class GarblingPeers extends ForwardingPeerLink {
     private final Map<Long, PeerAddress> listed = new HashMap<>();
     private final Consumer<UnsafeBuffer> garbler;
     private final LongPredicate isHeard;
+    private final Queue<Long> rejections;
 
     /** {@code addresses} receives the peers' URLs, which the simulated link ignores. */
     GarblingPeers(
-            PeerLink link, Map<Long, PeerAddress> addresses, Consumer<UnsafeBuffer> garbler, LongPredicate isHeard) {
+            PeerLink link,
+            Map<Long, PeerAddress> addresses,
+            Consumer<UnsafeBuffer> garbler,
+            LongPredicate isHeard,
+            Queue<Long> rejections) {
         super(link);
         this.addresses = addresses;
         this.garbler = garbler;
         this.isHeard = isHeard;
+        this.rejections = rejections;
+    }
+
+    @Override
+    public int poll(PeerHandler handler, int limit) {
+        while (!rejections.isEmpty()) {
+            handler.onRejectedAsDuplicate(rejections.remove());
+        }
+        return link.poll(handler, limit);
     }
 
     @Override

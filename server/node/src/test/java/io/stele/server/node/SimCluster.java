@@ -40,10 +40,12 @@ import io.stele.transport.peer.PeerLinkContext;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -101,6 +103,9 @@ public final class SimCluster implements AutoCloseable {
         /** The peer addresses that this member has configured. */
         public final Map<Long, PeerAddress> addresses = new HashMap<>();
 
+        /** The peers that are about to tell this member that they reach another process with its ID. */
+        public final Queue<Long> duplicateReports = new ArrayDeque<>();
+
         /** Simulated time per key lookup. */
         public long lookupNs;
 
@@ -149,7 +154,8 @@ public final class SimCluster implements AutoCloseable {
                             link,
                             addresses,
                             frame -> garbler.accept(frame),
-                            peer -> peerHost.equals(name) || networkFaults.isConnected(peer, host.memberId()));
+                            peer -> peerHost.equals(name) || networkFaults.isConnected(peer, host.memberId()),
+                            duplicateReports);
                 }
             });
             client = host.connect();

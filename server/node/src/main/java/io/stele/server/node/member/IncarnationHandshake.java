@@ -113,6 +113,15 @@ public final class IncarnationHandshake {
         remembered.onPeerRestarted(memberId);
     }
 
+    /**
+     * A peer has found another process with this member's ID. Returns whether this one is the duplicate. It is not
+     * while a quorum takes it for the member, because that peer's member list may have an old address.
+     */
+    public boolean onRejectedAsDuplicate(long memberId) {
+        witnesses.remove(memberId);
+        return !witnesses.areHeard();
+    }
+
     /** Call before the term of a {@code stele continue} is saved, so that the same save covers the number. */
     public void passGivenUpDisks() {
         own.passGivenUpDisks();

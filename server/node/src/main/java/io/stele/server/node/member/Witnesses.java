@@ -54,6 +54,13 @@ final class Witnesses {
         acknowledgedBy.remove(memberId);
     }
 
+    /** Whether the peers that have saved the number, and still send to this process, are a quorum with it. */
+    boolean areHeard() {
+        LongHashSet heard = new LongHashSet();
+        acknowledgedBy.stream().filter(peers::isHeard).forEach(heard::add);
+        return areQuorum(heard);
+    }
+
     void clear() {
         isAcknowledged = false;
         acknowledgedBy.clear();

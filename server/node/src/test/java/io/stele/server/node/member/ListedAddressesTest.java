@@ -9,6 +9,7 @@ import io.stele.transport.ApiError;
 import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -119,6 +120,20 @@ final class ListedAddressesTest implements SimPeerFaults {
             assertEquals(REFUSED, cluster.leader().change(MemberOperation.REPLACE, member.id(), url("new")));
             assertEquals("ok", member.change(MemberOperation.UPDATE, member.id(), url(member.peerHost)));
         }
+    }
+
+    /** A peer on an old disk may list the member where a forgotten copy of it runs. */
+    @Test
+    void shouldStopAsADuplicateOnlyWithoutAQuorumThatReachesIt() {
+        Member member = start(3);
+        List<Member> peers = cluster.others(member);
+        member.duplicateReports.add(peers.get(0).id());
+        cluster.rounds(100);
+        assertFalse(member.node.status().duplicate());
+
+        peers.get(1).kill();
+        member.duplicateReports.add(peers.get(0).id());
+        cluster.until("it stops", () -> member.node.status().duplicate());
     }
 
     private Member start(int count) {
