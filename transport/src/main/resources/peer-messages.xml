@@ -261,6 +261,7 @@
         <field name="hasLeader" id="8" type="int8" description="1: it leads, or has recently heard a leader"/>
         <field name="unlistedId" id="9" type="int64" description="A member of its timeline that it has heard of, but does not list; 0: none"/>
         <field name="mayRecover" id="10" type="int8" sinceVersion="8" description="1: a recovery can begin from its data; absent: as mayLead"/>
+        <field name="membersHash" id="11" type="int64" sinceVersion="8" description="Equal for equal memberships; absent or 0: not known"/>
     </sbe:message>
 
     <sbe:message name="StateRequest" id="15" description="The sender needs a snapshot; its log is intact">

@@ -145,7 +145,8 @@ public final class LogSurvey {
                         && !state.isFenced()
                         && raft.membership().contains(raft.memberId())
                         && raft.durableIndex() > 0,
-                hasLeader());
+                hasLeader(),
+                MemberReport.hashOf(raft.membership()));
     }
 
     public void onQuery(long fromId, DirectBuffer source, int offset, int length) {
@@ -165,6 +166,7 @@ public final class LogSurvey {
                 .floorIndex(own.floor().index())
                 .mayLead((byte) (own.mayLead() ? 1 : 0))
                 .mayRecover((byte) (own.mayRecover() ? 1 : 0))
+                .membersHash(own.membersHash())
                 .hasLeader((byte) (own.hasLeader() ? 1 : 0));
         // The asker may be unknown to the unlisted members, even to those that this member has a link to. A report
         // names only one, so it is repeated for each.
@@ -177,9 +179,9 @@ public final class LogSurvey {
     public void onReport(long fromId, DirectBuffer source, int offset, int length) {
         MessageHeaderDecoder header = header(source, offset, length, LogReportDecoder.mayRecoverEncodingOffset());
         LogReportDecoder report = new LogReportDecoder().wrapAndApplyHeader(source, offset, header);
-        boolean mayRecover = header.blockLength() < LogReportDecoder.BLOCK_LENGTH
-                ? report.mayLead() != 0 && report.logIndex() > 0
-                : report.mayRecover() == 1;
+        boolean isOfOlderRelease = header.blockLength() < LogReportDecoder.BLOCK_LENGTH;
+        boolean mayRecover =
+                isOfOlderRelease ? report.mayLead() != 0 && report.logIndex() > 0 : report.mayRecover() == 1;
         if (report.roundId() == round.roundId() && (asked.contains(fromId) || unlistedIds.contains(fromId))) {
             alsoAsk(report.unlistedId());
             reports.put(
@@ -191,7 +193,8 @@ public final class LogSurvey {
                             new LogEnd(report.floorTerm(), report.floorIndex()),
                             report.mayLead() != 0,
                             mayRecover,
-                            report.hasLeader() != 0));
+                            report.hasLeader() != 0,
+                            isOfOlderRelease ? 0 : report.membersHash()));
         }
     }
 

@@ -89,36 +89,41 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
 
     /**
      * Null if the cluster needs no command, has no data yet, or has a running member that cannot be asked. A recovery
-     * begins from the newest intact data, and gives up the silent members and those with a newer log.
+     * begins from the newest intact data, and gives up the silent members and those with a newer log. It also names
+     * those with an outdated member list, by which the command would expect an election.
      */
     public Remedy remedy() {
-        if (finding() == Finding.BLOCKED) {
-            return new Remedy(Remedy.Command.CONTINUE, newest().memberId(), List.of());
-        }
         boolean hasData = reports.stream()
                 .anyMatch(report -> report.hasLostEntries() || !report.log().equals(LogEnd.EMPTY));
-        if (!hasData
-                || finding() == Finding.HAS_LEADER
-                || reports.stream().anyMatch(this::isElectable)
-                || !silentIds().allMatch(membership::contains)) {
+        if (!hasData || finding() == Finding.HAS_LEADER) {
             return null;
         }
         List<MemberReport> intact =
                 reports.stream().filter(MemberReport::mayRecover).toList();
+        MemberReport chosen = intact.isEmpty() ? newest() : LogEnd.newest(intact, MemberReport::log);
+        if (chosen.mayRecover() && chosen.listsOtherMembers(MemberReport.hashOf(membership))) {
+            return new Remedy(Remedy.Command.ASK, chosen.memberId(), List.of());
+        }
+        if (finding() == Finding.BLOCKED) {
+            return new Remedy(Remedy.Command.CONTINUE, newest().memberId(), List.of());
+        }
+        if (reports.stream().anyMatch(this::isElectable) || !silentIds().allMatch(membership::contains)) {
+            return null;
+        }
         if (intact.isEmpty()) {
             return new Remedy(
                     Remedy.Command.RESTORE,
-                    newest().memberId(),
+                    chosen.memberId(),
                     silentIds().boxed().toList());
         }
-        MemberReport chosen = LogEnd.newest(intact, MemberReport::log);
-        LongStream newerIds = reports.stream()
-                .filter(report -> report.log().isNewerThan(chosen.log()))
+        LongStream otherIds = reports.stream()
+                .filter(report ->
+                        report.log().isNewerThan(chosen.log()) || report.listsOtherMembers(chosen.membersHash()))
                 .mapToLong(MemberReport::memberId);
         return new Remedy(
                 Remedy.Command.RECOVER,
                 chosen.memberId(),
-                LongStream.concat(silentIds(), newerIds).boxed().toList());
+                LongStream.concat(silentIds(), otherIds).boxed().toList());
     }
 
     /**
@@ -167,6 +172,7 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
         String host = "' on the host of " + names.apply(remedy.memberId());
         String otherwise = "bring back the missing members and their current disks, or give up their writes: run";
         return switch (remedy.command()) {
+            case ASK -> "this member's list is out of date, so follow the /health of " + names.apply(remedy.memberId());
             case CONTINUE -> "bring back the current disks, or run 'stele continue' on that member's host";
             case RECOVER -> otherwise + " 'stele recover" + lost + host;
             case RESTORE -> otherwise + " 'stele restore" + lost + host + ", as no member that answers has intact data";

@@ -1,5 +1,9 @@
 package io.stele.server.node.survivor;
 
+import io.stele.membership.Membership;
+import java.util.Arrays;
+import org.agrona.collections.Hashing;
+
 /**
  * What a member tells a peer that has no leader.
  *
@@ -8,9 +12,28 @@ package io.stele.server.node.survivor;
  * @param mayLead whether it is a voter with an intact state
  * @param mayRecover whether it has intact data, from which {@code stele recover} can begin a cluster
  * @param hasLeader whether it leads, or has recently heard a leader
+ * @param membersHash of its membership; 0 if it has none, or runs a release up to 0.8.0
  */
 public record MemberReport(
-        long memberId, long term, LogEnd log, LogEnd floor, boolean mayLead, boolean mayRecover, boolean hasLeader) {
+        long memberId,
+        long term,
+        LogEnd log,
+        LogEnd floor,
+        boolean mayLead,
+        boolean mayRecover,
+        boolean hasLeader,
+        long membersHash) {
+    /** The {@code membersHash} of a member that has this membership. */
+    public static long hashOf(Membership membership) {
+        return hashOf(membership.voters()) + hashOf(membership.memberIds());
+    }
+
+    private static long hashOf(long[] memberIds) {
+        return Arrays.stream(memberIds)
+                .map(id -> Hashing.hash(id) * (2 * id + 1))
+                .sum();
+    }
+
     public boolean hasLostEntries() {
         return !floor.equals(LogEnd.EMPTY);
     }
@@ -18,6 +41,11 @@ public record MemberReport(
     /** Whether it is a sole voter on an old disk: it has data, but its log counts as empty. */
     boolean isForked() {
         return mayRecover && log.equals(LogEnd.EMPTY);
+    }
+
+    /** Whether both memberships are known, and differ. */
+    boolean listsOtherMembers(long otherHash) {
+        return membersHash != 0 && otherHash != 0 && membersHash != otherHash;
     }
 
     boolean wouldVoteFor(MemberReport candidate) {

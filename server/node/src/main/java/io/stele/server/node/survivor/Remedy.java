@@ -9,8 +9,10 @@ import java.util.List;
  * @param lostIds the members to name in {@code --lost}
  */
 public record Remedy(Command command, long memberId, List<Long> lostIds) {
-    /** In the order of preference. */
+    /** The commands, in the order of preference. */
     public enum Command {
+        /** That member has a newer member list, so only its own message can name the command. */
+        ASK,
         CONTINUE,
         RECOVER,
         RESTORE

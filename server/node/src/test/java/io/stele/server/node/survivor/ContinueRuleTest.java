@@ -41,13 +41,13 @@ final class ContinueRuleTest {
                 THREE,
                 FIRST,
                 SECOND,
-                new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, true, true, true));
+                new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, true, true, true, 0));
         assertRefuses(
                 Finding.NEWEST_CANNOT_LEAD,
                 THREE,
                 FIRST,
                 SECOND,
-                new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, false, true, false));
+                new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, false, true, false, 0));
     }
 
     /** Rolled-back members of an older release answer no survey. */
@@ -59,10 +59,10 @@ final class ContinueRuleTest {
 
     @Test
     void shouldNameACommandThatBeginsFromIntactData() {
-        MemberReport learner = new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, false, true, false);
-        MemberReport fenced = new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, false, false, false);
-        MemberReport forked = new MemberReport(1, 70_000, LogEnd.EMPTY, UNBOUNDED, false, true, false);
-        MemberReport emptied = new MemberReport(1, 70_000, LogEnd.EMPTY, UNBOUNDED, true, false, false);
+        MemberReport learner = new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, false, true, false, 0);
+        MemberReport fenced = new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, false, false, false, 0);
+        MemberReport forked = new MemberReport(1, 70_000, LogEnd.EMPTY, UNBOUNDED, false, true, false, 0);
+        MemberReport emptied = new MemberReport(1, 70_000, LogEnd.EMPTY, UNBOUNDED, true, false, false, 0);
         assertAdvises("run 'stele recover --lost m1,m2' on the host of m3", THREE, THIRD);
         assertAdvises("run 'stele recover --lost m2' on the host of m3", THREE, FIRST, THIRD);
         assertAdvises("run 'stele recover' on the host of m3", THREE, FIRST, SECOND, learner);
@@ -73,7 +73,7 @@ final class ContinueRuleTest {
 
     @Test
     void shouldNameNoCommandWhileTheClusterCanDoWithout() {
-        MemberReport bootstrapping = new MemberReport(1, 0, LogEnd.EMPTY, LogEnd.EMPTY, false, false, false);
+        MemberReport bootstrapping = new MemberReport(1, 0, LogEnd.EMPTY, LogEnd.EMPTY, false, false, false, 0);
         assertNull(new ContinueRule(THREE, List.of(), List.of(bootstrapping)).remedy());
         assertNull(new ContinueRule(THREE, List.of(), List.of(voter(2, 3, 40, LogEnd.EMPTY), THIRD)).remedy());
         assertNull(new ContinueRule(THREE, List.of(4L), List.of(FIRST, SECOND, THIRD)).remedy());
@@ -95,7 +95,7 @@ final class ContinueRuleTest {
                 LogEnd floor = List.of(LogEnd.EMPTY, UNBOUNDED, new LogEnd(log.term(), log.index() + 1))
                         .get(random.nextInt(3));
                 reports.add(
-                        new MemberReport(id, 2 + random.nextInt(3), log, floor, random.nextInt(5) > 0, true, false));
+                        new MemberReport(id, 2 + random.nextInt(3), log, floor, random.nextInt(5) > 0, true, false, 0));
             }
             ContinueRule rule = new ContinueRule(Membership.ofVoters(1, 2, 3, 4, 5), List.of(), reports);
             Collections.shuffle(reports, random);
@@ -123,6 +123,6 @@ final class ContinueRuleTest {
     }
 
     private static MemberReport voter(long id, long term, long index, LogEnd floor) {
-        return new MemberReport(id, term, new LogEnd(term, index), floor, true, true, false);
+        return new MemberReport(id, term, new LogEnd(term, index), floor, true, true, false, 0);
     }
 }

@@ -49,6 +49,19 @@ record Fingerprint(World world, boolean mayFail) {
         return sum;
     }
 
+    /** Of some members alone, by their names. */
+    long of(int set) {
+        long hash = mix(set, world.members().code());
+        for (Host host : Progress.hosts(world, set)) {
+            hash = mix(mix(mix(hash, member(host, true)), incarnation(host)), host.hasState());
+            hash = mix(mix(mix(hash, host.isStray), host.isAnswered), host.answeredBy << 8 | host.acknowledgedBy);
+            for (Host peer : Progress.hosts(world, set)) {
+                hash = mix(hash, memory(host.disk, peer, true));
+            }
+        }
+        return hash;
+    }
+
     /** Otherwise the handshake, with which each step begins, succeeds whatever the numbers are. */
     private boolean incarnationMatters(Host host) {
         boolean matters =

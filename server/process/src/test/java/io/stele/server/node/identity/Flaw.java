@@ -37,15 +37,22 @@ enum Flaw {
     RECEIVES_BEFORE_AN_ANSWER("Exchange no Raft message before the first answer", Scenario.PROMOTION, Rule.UNANSWERED),
     VOTES_UNRECORDED("Vote only when a quorum would notice a rollback", Scenario.LATE_MESSAGES, Rule.UNRECORDED_VOTE),
     COPY_TAKES_PART("Rule out the original before serving at a new address", Scenario.LOST_DISKS, Rule.POSSIBLE_COPY),
+    COPY_GROWS("Rule out the original before serving at a new address", Scenario.GROWING_COPY),
+    COPY_ANNOUNCES_TO_NEW_MEMBERS(
+            "Rule out the original before serving at a new address", Scenario.COPY_WITH_A_NEW_VOTER),
     ENTRIES_BEFORE_THEIR_TERM("Save the term before its entries", Scenario.BOOTSTRAPS_FROM_A_BACKUP, Rule.UNSAVED_TERM),
     FOLLOWS_CONTRADICTING_LOG(
             "Refuse a leader that contradicts a committed entry", Scenario.BROKEN_ASSUMPTIONS, Rule.CONTRADICTING_LOG),
     RECOVERY_COMPARES_COMMIT_INDEXES("Compare survivors by the ends of their logs", Scenario.RECOVERIES),
+    RECOVERY_EXPECTS_AN_ELECTION("Compare survivors by the ends of their logs", Scenario.GROWTH),
     CONTINUES_FROM_ANY_MEMBER("Continue only by a unanimous election", Scenario.LOST_DISKS),
-    CONTINUES_WITHOUT_UNLISTED_MEMBERS("Ask unlisted members too before continuing", Scenario.GROWTH),
+    CONTINUES_WITHOUT_UNLISTED_MEMBERS("Ask unlisted members too before giving up writes", Scenario.GROWTH),
+    RECOVERS_WITHOUT_UNLISTED_MEMBERS("Ask unlisted members too before giving up writes", Scenario.GROWTH),
     CONTINUE_KEEPS_INCARNATIONS("Leave the numbers of given-up disks behind", Scenario.GIVEN_UP_DISKS),
-    LOST_MEMBER_SERVES("Stop when a recovery has taken a listed place", Scenario.RECOVERIES),
-    COPY_PASSES_FOR_ITS_ORIGINAL("Stop when a recovery has taken a listed place", Scenario.RECOVERIES);
+    STOPS_IF_A_LIST_LACKS_IT("Stop only on a record of the removal or recovery", Scenario.GROWTH),
+    BELIEVES_THE_REMOVAL_OF_AN_OLD_DISK("Stop only on a record of the removal or recovery", Scenario.PROMOTION),
+    LOST_MEMBER_SERVES("Stop only on a record of the removal or recovery", Scenario.RECOVERIES),
+    COPY_PASSES_FOR_ITS_ORIGINAL("Stop only on a record of the removal or recovery", Scenario.RECOVERIES);
 
     /** The rule's title on the page. */
     final String rule;
@@ -68,6 +75,11 @@ enum Flaw {
     /** Whether it is the check of progress that notices the removal. */
     boolean blocksProgress() {
         return this == COUNTS_ONLY_LISTED_WITNESSES || this == KEEPS_FORKED_LOG;
+    }
+
+    /** Whether it is the check of the operator's commands that notices the removal. */
+    boolean concernsCommands() {
+        return this == RECOVERY_EXPECTS_AN_ELECTION || this == RECOVERS_WITHOUT_UNLISTED_MEMBERS;
     }
 
     /** {@code flaw} is null for none. */

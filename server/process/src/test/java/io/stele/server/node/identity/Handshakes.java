@@ -10,9 +10,11 @@ final class Handshakes {
     private static final int ROUNDS = 3;
 
     private final Flaw flaw;
+    private final Copies copies;
 
-    Handshakes(Flaw flaw) {
+    Handshakes(Flaw flaw, Copies copies) {
         this.flaw = flaw;
+        this.copies = copies;
     }
 
     void start(World world, Host host) {
@@ -58,7 +60,12 @@ final class Handshakes {
     /** The transport passes frames only between members that have each connected to the other. */
     boolean areLinked(World world, Host one, Host other) {
         return !world.scenario.changesMembers()
-                || (world.isRunning(one) && world.isRunning(other) && hears(one, other) && hears(other, one));
+                || (world.isRunning(one)
+                        && world.isRunning(other)
+                        && hears(one, other)
+                        && hears(other, one)
+                        && copies.reaches(world, one, other)
+                        && copies.reaches(world, other, one));
     }
 
     private boolean hears(Host self, Host peer) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Searches every order of events within the bounds of each {@link Scenario}, for a broken {@link Property}. */
@@ -21,7 +22,8 @@ final class IdentityModelTest {
     @ParameterizedTest
     @EnumSource
     void shouldKeepAllProperties(Scenario scenario) {
-        assertTrue(new Search(scenario, null).exhaust(scenario.faultCount));
+        boolean hasServed = new Search(scenario, null).exhaust(scenario.faultCount);
+        assertEquals(scenario != Scenario.COPY_WITH_A_NEW_VOTER, hasServed);
     }
 
     @Tag("slow")
@@ -43,6 +45,25 @@ final class IdentityModelTest {
     @Test
     void shouldFindThatAnAbsentMemberCannotVoteIfUnlistedMembersAreIgnored() {
         assertEquals(Property.INTACT_MAJORITY_SERVES, violation(Scenario.REPLACEMENT, true));
+    }
+
+    /** These three are the faults of release 0.8.0. */
+    @ParameterizedTest
+    @CsvSource({
+        "COPY_GROWS, COPY_LEAVES_ORIGINAL_ALONE",
+        "STOPS_IF_A_LIST_LACKS_IT, ONLY_REMOVED_MEMBERS_STOP",
+        "RECOVERY_EXPECTS_AN_ELECTION, NAMED_COMMAND_WORKS"
+    })
+    void shouldFindWhatAMemberDidWithoutProof(Flaw flaw, Property property) {
+        Search search = new Search(flaw.scenario, flaw);
+        assertEquals(property, assertThrows(Search.Violation.class, () -> search.exhaust(1)).property);
+    }
+
+    @Test
+    void shouldGrowACopyThatHasItsOwnUrl() {
+        Search search = new Search(Scenario.GROWING_COPY, null);
+        search.exhaust(0);
+        assertTrue(search.hasMadeAllChanges());
     }
 
     private static Property violation(Scenario scenario, boolean checksProgress) {

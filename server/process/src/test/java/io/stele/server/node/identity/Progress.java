@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class Progress {
     /** Enough for two rollbacks to be found, and for a repair at one entry in each round. */
-    private static final int ROUNDS_MAX = 16;
+    static final int ROUNDS_MAX = 16;
 
     private final Steps steps;
     private final Handshakes handshakes;
@@ -88,7 +88,7 @@ final class Progress {
                         .allMatch(host -> host.disk.log.equals(leader.disk.log) && !host.disk.hasFloor());
     }
 
-    private static List<Host> hosts(World world, int set) {
+    static List<Host> hosts(World world, int set) {
         return Arrays.stream(world.hosts)
                 .filter(host -> (set & host.bit()) != 0)
                 .toList();

@@ -11,7 +11,10 @@ enum Property {
     TERMS_RISE_ON_DISK,
     REACHED_MEMBER_STOPS_SERVING,
     NO_FALSE_ROLLBACK,
-    INTACT_MAJORITY_SERVES;
+    INTACT_MAJORITY_SERVES,
+    ONLY_REMOVED_MEMBERS_STOP,
+    COPY_LEAVES_ORIGINAL_ALONE,
+    NAMED_COMMAND_WORKS;
 
     /** Whether the property depends on the assumptions about failures. */
     boolean needsAssumptions() {

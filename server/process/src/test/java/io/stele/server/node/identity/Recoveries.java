@@ -6,17 +6,19 @@ import io.stele.membership.Membership;
 import io.stele.server.node.lineage.Lineage;
 import io.stele.server.node.lineage.LineageReport;
 import io.stele.server.node.lineage.LineageRule;
+import io.stele.server.node.lineage.MemberFacts;
 import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.survivor.ContinueRule;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.MemberReport;
 import io.stele.storage.wal.ClusterOrigin.Status;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** The operator's commands on model members, with the real rules that they follow. */
 final class Recoveries {
-    private static final List<MemberRecord> MEMBERS = IntStream.range(0, Members.THREE.voterCount())
+    private static final List<MemberRecord> MEMBERS = IntStream.range(0, World.SIZE_MAX)
             .mapToObj(id -> new MemberRecord(id + 1L, "", List.of("http://m" + id), List.of()))
             .toList();
 
@@ -68,14 +70,16 @@ final class Recoveries {
         world.require(self.disk.isLost() == wasGivenUp, Property.ONLY_LOST_MEMBERS_STOP);
     }
 
-    /** A copy of the peer's disk was recovered in staging, and the member's query is misrouted to it. */
+    /** A copy of the peer's disk has removed the member in staging, and the member's query is misrouted to it. */
     void queryCopy(World world, Host self, Host peer) {
         MemberTimeline copy = flaw == Flaw.COPY_PASSES_FOR_ITS_ORIGINAL
                 ? timeline(peer)
                 : timeline(peer).at(List.of("http://staging"));
-        LineageReport answer = new LineageReport(copy, Lineage.NONE.after(copy));
+        LineageReport answer = new LineageReport(copy, Lineage.NONE.after(copy), new MemberFacts(true, 0, List.of()));
         world.require(
-                LineageRule.lostTo(timeline(self), peer.id + 1L, answer) == null, Property.ONLY_LOST_MEMBERS_STOP);
+                LineageRule.lostTo(timeline(self), peer.id + 1L, answer) == null
+                        && !LineageRule.provesRemoval(timeline(self), peer.id + 1L, answer, 0),
+                Property.COPY_LEAVES_ORIGINAL_ALONE);
     }
 
     /** {@code stele continue}, which gives up the entries that no member has any more. */
@@ -104,6 +108,9 @@ final class Recoveries {
                 host.follow(rule.freeTerm());
                 host.disk.vote = host.id;
                 host.hasContinued = true;
+                if (world.scenario == Scenario.GIVEN_UP_DISKS) {
+                    Arrays.fill(host.disk.rememberedPeriod, 0); // only the numbers to come can show a given-up disk
+                }
                 if (flaw != Flaw.CONTINUE_KEEPS_INCARNATIONS) {
                     host.disk.incarnation = host.incarnation().pastGivenUpDisks();
                 }
@@ -114,7 +121,7 @@ final class Recoveries {
         }
     }
 
-    private static void requireAllThatSurvived(World world, Host chosen, List<Host> survivors) {
+    static void requireAllThatSurvived(World world, Host chosen, List<Host> survivors) {
         for (World.Commit commit : world.commitsOf(chosen)) {
             boolean hasSurvived =
                     commit.entry().isWrite() && survivors.stream().anyMatch(host -> host.disk.holds(commit.entry()));
@@ -122,9 +129,11 @@ final class Recoveries {
         }
     }
 
-    private MemberReport report(Host host) {
+    MemberReport report(Host host) {
         LogEnd floor = host.disk.hasFloor() ? new LogEnd(host.disk.floorTerm, host.disk.floorIndex) : LogEnd.EMPTY;
-        boolean counts = !host.isForked() || flaw == Flaw.FORKED_LOG_COUNTS_AS_NEWEST;
+        boolean isSettled = !host.origin().isProvisional();
+        boolean counts = isSettled && (!host.isForked() || flaw == Flaw.FORKED_LOG_COUNTS_AS_NEWEST);
+        boolean mayRecover = isSettled && host.members().contains(host) && host.lastIndex() > 0;
         boolean mayLead = counts && host.members().isVoter(host);
         return new MemberReport(
                 host.id + 1L,
@@ -132,11 +141,12 @@ final class Recoveries {
                 counts ? host.disk.end() : LogEnd.EMPTY,
                 floor,
                 mayLead,
-                host.members().contains(host) && host.lastIndex() > 0,
-                host.leads);
+                mayRecover,
+                host.leads,
+                MemberReport.hashOf(host.members().membership()));
     }
 
-    private static MemberTimeline timeline(Host host) {
+    static MemberTimeline timeline(Host host) {
         return new MemberTimeline(
                 1, host.origin(), host.id + 1L, MEMBERS.get(host.id).peerUrls(), MEMBERS, FeatureLevel.CURRENT);
     }

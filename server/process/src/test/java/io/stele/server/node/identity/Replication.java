@@ -140,15 +140,19 @@ final class Replication {
     /** The configuration that the leader may propose now; null if there is none. It does not remove itself. */
     static Members nextChange(World world, Host leader) {
         List<Members> all = world.scenario.configurations;
-        int next = all.indexOf(leader.members()) + 1;
-        boolean isPending = leader.disk.log.stream().skip(leader.commit).anyMatch(entry -> entry.change() != null);
-        boolean mayPropose = leader.leads && !leader.isStray && leader.commitTerm() == leader.term() && !isPending;
-        return mayPropose && next < all.size() && all.get(next).isVoter(leader) ? all.get(next) : null;
+        int next = all.indexOf(leader.members().withUpdate(false)) + 1;
+        return mayChange(leader) && next < all.size() && all.get(next).isVoter(leader)
+                ? all.get(next).withUpdate(leader.members().isUpdated())
+                : null;
     }
 
-    void change(World world, Host leader) {
+    static boolean mayChange(Host leader) {
+        boolean isPending = leader.disk.log.stream().skip(leader.commit).anyMatch(entry -> entry.change() != null);
+        return leader.leads && !leader.isStray && leader.commitTerm() == leader.term() && !isPending;
+    }
+
+    void change(World world, Host leader, Members next) {
         int timeline = world.timeline(leader.origin());
-        Members next = nextChange(world, leader);
         store(world, leader, new Disk.Logged(leader.disk.log.size() + 1, leader.term(), false, timeline, next));
         commitAlone(world, leader);
     }

@@ -28,6 +28,10 @@ enum Scenario {
     IMAGES_BETWEEN_CHANGES(Start.ALONE, 2, 0, 0, Fault.IMAGE),
     PROMOTION(Start.WITH_LEARNER_AND_IMAGED, 2, 1, 0, Fault.REVERT, Fault.OVERTAKEN_ANSWER),
     REPLACEMENT(Start.BEFORE_A_REPLACEMENT, 0, 1, 0),
+    GROWING_COPY(Start.COPIED, 1, 2, 1, Fault.CRASH),
+    /** This copy never gets a quorum. */
+    COPY_WITH_A_NEW_VOTER(Start.COPIED_AFTER_AN_ADDITION, 1, 1, 0, Fault.CRASH),
+
     /** No peer notices a lost disk. Writes are lost then, but origins stay apart and each log stays readable. */
     BROKEN_ASSUMPTIONS(Start.SERVING_WITH_OLDER_RELEASE, 1, 2, 1, Fault.BOOTSTRAP_AGAIN);
 
@@ -54,7 +58,11 @@ enum Scenario {
         /** A sole voter has a learner, and an image of this moment. It then promotes the learner, and adds a voter. */
         WITH_LEARNER_AND_IMAGED(true, false),
         /** A serving cluster, which then adds a fourth voter and removes another. */
-        BEFORE_A_REPLACEMENT(true, false);
+        BEFORE_A_REPLACEMENT(true, false),
+        /** A copy of a sole voter, which then adds two more, and may get its own URL at any time. */
+        COPIED(true, false),
+        /** The original had added a second voter, which had not started. */
+        COPIED_AFTER_AN_ADDITION(true, false);
 
         final boolean isServing;
         final boolean hasOlderRelease;
@@ -80,7 +88,8 @@ enum Scenario {
     Scenario(Start start, int faultCount, int electionCount, int writeCount, Fault... faults) {
         this.start = start;
         configurations = switch (start) {
-            case ALONE, ALONE_AND_IMAGED -> List.of(Members.of(0), Members.of(0, 1), Members.THREE);
+            case ALONE, ALONE_AND_IMAGED, COPIED, COPIED_AFTER_AN_ADDITION ->
+                List.of(Members.of(0), Members.of(0, 1), Members.THREE);
             case WITH_LEARNER_AND_IMAGED ->
                 List.of(Members.of(0), Members.of(0).withLearner(1), Members.of(0, 1), Members.THREE);
             case BEFORE_A_REPLACEMENT -> List.of(Members.THREE, Members.of(0, 1, 2, 3), Members.of(0, 2, 3));
@@ -110,6 +119,19 @@ enum Scenario {
                 || has(Fault.BOOTSTRAP_AGAIN)
                 || has(Fault.IMAGE)
                 || has(Fault.TWO_AGES);
+    }
+
+    /** A voter that a copy does not take in leaves that copy without a quorum, until the operator has moved it. */
+    boolean checksProgress() {
+        return changesMembers() && this != COPY_WITH_A_NEW_VOTER;
+    }
+
+    /**
+     * An older release answers no survey, so its cluster names no command. The largest searches combine the faults that
+     * the others have one by one.
+     */
+    boolean checksCommands() {
+        return start.isServing && !start.hasOlderRelease && this != ANY_FAULT && this != ANY_TWO_FAULTS;
     }
 
     boolean keepsAssumptions() {

@@ -23,9 +23,11 @@ final class Search {
 
     private final Steps steps;
     private final boolean checksProgress;
+    private final boolean checksCommands;
     private final LongHashSet seen = new LongHashSet();
     private final Deque<World> pending = new ArrayDeque<>();
     private boolean hasServed;
+    private boolean hasMadeAllChanges;
     private boolean mayFail = true;
 
     /** {@code flaw} is null for none. */
@@ -34,7 +36,8 @@ final class Search {
     }
 
     Search(Scenario scenario, Flaw flaw, boolean checksProgress) {
-        this.checksProgress = checksProgress && scenario.changesMembers();
+        this.checksProgress = checksProgress && scenario.checksProgress();
+        checksCommands = flaw == null ? scenario.checksCommands() : flaw.concernsCommands();
         steps = new Steps(scenario, flaw);
     }
 
@@ -56,6 +59,11 @@ final class Search {
         return hasServed;
     }
 
+    /** Whether the search has reached the scenario's last configuration. */
+    boolean hasMadeAllChanges() {
+        return hasMadeAllChanges;
+    }
+
     /** A state that was searched with faults to come need not be searched without. */
     private boolean isNew(World world) {
         if (!seen.add(new Fingerprint(world, mayFail).value())) {
@@ -71,7 +79,12 @@ final class Search {
         while (!pending.isEmpty()) {
             World world = pending.poll();
             visitor.accept(world);
+            List<Members> all = world.scenario.configurations;
+            hasMadeAllChanges |= world.members().withUpdate(false).equals(all.get(all.size() - 1));
             World deadEnd = checksProgress ? steps.progress.counterExample(world) : null;
+            if (deadEnd == null && checksCommands) {
+                deadEnd = steps.waits.counterExample(world);
+            }
             if (deadEnd != null) {
                 throw new Violation(deadEnd);
             }

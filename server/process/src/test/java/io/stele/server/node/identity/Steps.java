@@ -22,23 +22,30 @@ final class Steps {
     final List<Step> ordinary = new ArrayList<>();
     final List<Step> faults = new ArrayList<>();
     final Progress progress;
+    final Waits waits;
     private final Scenario scenario;
     private final Flaw flaw;
     private final Handshakes handshakes;
     private final Replication raft;
     private final Recoveries recoveries;
+    private final Copies copies;
+    private final Removals removals;
 
     /** {@code flaw} is null for none. */
     Steps(Scenario scenario, Flaw flaw) {
         this.scenario = scenario;
         this.flaw = flaw;
-        handshakes = new Handshakes(flaw);
+        copies = new Copies(flaw);
+        removals = new Removals(flaw);
+        handshakes = new Handshakes(flaw, copies);
         raft = new Replication(flaw, Flaw.admissionWith(flaw), handshakes);
         progress = new Progress(this, handshakes);
         recoveries = new Recoveries(flaw);
+        waits = new Waits(flaw, this, handshakes, recoveries);
         addOrdinarySteps();
         if (scenario.changesMembers()) {
             addChanges();
+            addQueries();
         }
         addDiskFaults();
         addNetworkFaults();
@@ -62,14 +69,30 @@ final class Steps {
             case TWO_REVERTED -> revertTwo(world);
             case ALONE_AND_IMAGED -> first.image = first.disk.copy();
             case WITH_LEARNER_AND_IMAGED -> {
-                raft.change(world, first);
+                proposeNext(world, first);
                 replicate(world, first, world.hosts[1]);
                 meetAll(world);
                 first.image = first.disk.copy();
             }
+            case COPIED -> copy(world, first);
+            case COPIED_AFTER_AN_ADDITION -> {
+                proposeNext(world, first);
+                copy(world, first);
+            }
             default -> {} // the start is complete
         }
         return world;
+    }
+
+    /** From now on the host stands for a copy, which has just started at another address. */
+    private void copy(World world, Host host) {
+        world.original = host.copy();
+        handshakes.start(world, host);
+        raft.campaign(world, host, List.of());
+    }
+
+    private void proposeNext(World world, Host leader) {
+        raft.change(world, leader, Replication.nextChange(world, leader));
     }
 
     private void serve(World world) {
@@ -105,7 +128,7 @@ final class Steps {
         world.hosts[2].image = null;
     }
 
-    private static List<Host> running(World world) {
+    static List<Host> running(World world) {
         return Arrays.stream(world.hosts).filter(world::isRunning).toList();
     }
 
@@ -141,8 +164,13 @@ final class Steps {
         add(
                 null,
                 "A proposes the next change",
-                (world, a, b) -> Replication.nextChange(world, a) != null,
-                (world, a, b) -> raft.change(world, a));
+                (world, a, b) -> Replication.nextChange(world, a) != null && copies.admitsMembers(world, a),
+                (world, a, b) -> proposeNext(world, a));
+        add(
+                null,
+                "A gives the copy its own URL",
+                (world, a, b) -> Replication.mayChange(a) && Copies.listsOriginal(world, a),
+                (world, a, b) -> raft.change(world, a, a.members().withUpdate(true)));
         add(
                 null,
                 "A elects itself",
@@ -162,6 +190,22 @@ final class Steps {
                 raft.replicate(world, a, b, a.reportTo(b));
             }
         });
+    }
+
+    /** These steps change nothing unless they break a property. */
+    private void addQueries() {
+        Condition asks = (world, a, b) -> world.isRunning(a) && world.isRunning(b) && a.lists(b);
+        add(null, "A asks B whether it was removed", asks, removals::ask);
+        add(
+                null,
+                "the old disk of B removes A, which asks it",
+                (world, a, b) -> asks.holds(world, a, b) && b.isStray && b.leads && b.isRiseDue && b.lists(a),
+                removals::askAfterStrayRemoval);
+        add(
+                null,
+                "A looks for the copy at its listed URL",
+                (world, a, b) -> a.id != 0 && world.isRunning(a) && Copies.listsOriginal(world, a),
+                (world, a, b) -> Copies.findOriginal(world, a, handshakes));
     }
 
     private void addDiskFaults() {
@@ -288,10 +332,10 @@ final class Steps {
     /** Where the members change, later images are left to the scenarios with fixed members. */
     private boolean isBeforeAChange(World world) {
         int last = scenario.configurations.size() - 1;
-        return last == 0 || scenario.configurations.indexOf(world.members()) < last;
+        return last == 0 || scenario.configurations.indexOf(world.members().withUpdate(false)) < last;
     }
 
-    private static boolean areServing(Host a, Host b) {
+    static boolean areServing(Host a, Host b) {
         return !a.disk.isAlone() && !a.disk.isLost() && !b.disk.isAlone() && !b.disk.isLost();
     }
 

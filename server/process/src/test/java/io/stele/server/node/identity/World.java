@@ -31,6 +31,10 @@ final class World {
     final Scenario scenario;
     List<Election> elections = List.of();
     List<Commit> commits = List.of();
+
+    /** If the first host is a copy at another address: its original, which no step may change. Otherwise null. */
+    Host original;
+
     int writeCount;
     boolean hasLostDisk;
     Trace trace;
@@ -60,6 +64,7 @@ final class World {
         }
         copy.elections = elections;
         copy.commits = commits;
+        copy.original = original;
         copy.writeCount = writeCount;
         copy.hasLostDisk = hasLostDisk;
         copy.trace = trace;
