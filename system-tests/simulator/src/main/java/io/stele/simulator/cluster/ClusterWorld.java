@@ -69,6 +69,7 @@ final class ClusterWorld {
     final Testbed testbed;
     private final List<OldImages> images = new ArrayList<>();
     private int leaseSlot;
+    private final StopCheck removals = new StopCheck();
     private long turnCount;
     private long lastCorrelationId;
 
@@ -299,6 +300,7 @@ final class ClusterWorld {
         onApplied(member, from, to);
         member.rot.noteDetection();
         checkNoFalseCorruption(member);
+        removals.check(member, members, to != from);
         situations.onCycle(member, to > from);
         if (to != from && !member.node().isFenced()) { // a fenced member may have stopped within an entry
             levels.check(member.tracked);
