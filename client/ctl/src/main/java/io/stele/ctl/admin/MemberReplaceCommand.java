@@ -131,7 +131,7 @@ public final class MemberReplaceCommand {
                     + Long.toHexString(after.header().clusterId()) + "."
                     + (old.isLearner() ? "" : " The leader promotes it once it has caught up."));
         }
-        console.println("Start it with an empty data directory, and add the old member's TLS and other flags:");
+        console.println("Start it with a new data directory, and add the old member's TLS and other flags:");
         console.println("");
         console.println(startCommand(after, name, name + "-" + id + ".data"));
     }

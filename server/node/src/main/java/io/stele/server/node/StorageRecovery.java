@@ -190,7 +190,7 @@ final class StorageRecovery implements AutoCloseable {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
                     "the data directory holds a WAL or pages but no superblock, so its member ID is unknown;"
-                            + " start with an empty directory to recover from the other members");
+                            + " move the directory away to recover from the other members");
         } else {
             NodeIdentity fresh = config.cluster().existing()
                     ? context.joining.get().identity()

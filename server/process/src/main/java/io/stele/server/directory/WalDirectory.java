@@ -133,7 +133,7 @@ public final class WalDirectory {
             throw new StorageException(
                     Kind.FOREIGN,
                     "--wal-dir " + directory + " holds the WAL of another data directory than " + dataDirectory
-                            + "; choose an empty directory, or empty this one if that member is gone");
+                            + "; choose an empty directory, or move the files of this one away if that member is gone");
         }
         try (DiskFileStore wal = DataDirectory.open(directory)) {
             link(data, dataDirectory, wal, directory, directory);

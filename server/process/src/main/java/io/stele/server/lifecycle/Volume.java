@@ -240,7 +240,7 @@ public final class Volume {
         }
         Files.move(data(), target, ATOMIC_MOVE);
         sync(root);
-        LOG.warn("moved the old data to {}; delete it once the cluster is healthy", target);
+        LOG.warn("moved the old data to {}; keep it until you are sure that you need nothing from it", target);
     }
 
     // ---- what the member's process leaves for commands in the same pod

@@ -85,7 +85,7 @@ final class ClusterOptions {
             fallbackValue = "true",
             description = "Recover from permanent quorum loss: remove all other members and start a single-member"
                     + " cluster from this member's data. Writes it never received are lost. Use for one start"
-                    + " only, and delete the other members' data.")
+                    + " only, and move the other members' data away.")
     private boolean forceNewCluster;
 
     @Option(
