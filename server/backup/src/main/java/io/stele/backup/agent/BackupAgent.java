@@ -46,6 +46,7 @@ public final class BackupAgent {
     private final SeriesChoice choice;
     private final SeriesStart start;
     private final LogShipper log;
+    private final IdleMarks idleMarks;
     private final SnapshotShipper snapshots;
     private final Verifier verifier;
     private final Bookmark bookmark;
@@ -78,6 +79,7 @@ public final class BackupAgent {
         long nowNs = clock.nanoTime();
         bookmark = new Bookmark(context.bookmark());
         log = new LogShipper(context, feed, context.memberId(), this::onSegmentPublished);
+        idleMarks = new IdleMarks(log, progress);
         ownership = new Ownership(context, bookmark, log, bootId);
         choice = new SeriesChoice(context, bookmark, ownership, clock);
         start = new SeriesStart(context, ownership, bootId);
@@ -129,13 +131,18 @@ public final class BackupAgent {
             if (feed.logCall().isOpen()) {
                 return feed.logCall().resume() ? 1 : 0;
             }
+            if (idleMarks.writeIfConfirmed()) {
+                problems.onSuccess(Activity.LOG);
+                return 1;
+            }
             long nowNs = clock.nanoTime();
             if (isFinishRequested && !isFinishing) {
                 isFinishing = true;
+                idleMarks.cancel(); // the last poll proposes a later one
             } else if (urgentIndex != progress.urgentIndex) {
                 urgentIndex = progress.urgentIndex;
             } else if (nowNs - nextPollNs < 0) {
-                isFinished = isFinishing && (progress.isTipRestorable || !snapshots.isBusy());
+                isFinished = isFinishing && !idleMarks.isPending() && (progress.isTipRestorable || !snapshots.isBusy());
                 return 0;
             }
             poll(nowNs);
@@ -235,6 +242,7 @@ public final class BackupAgent {
             snapshots.abort();
         }
         tail = chosen;
+        idleMarks.cancel();
         verifier.adopt(chosen);
         seenTip = null;
         snapshotWantedFrom = -1;
@@ -264,7 +272,9 @@ public final class BackupAgent {
      * another series is of the same timeline. A fork begins after all that it shares with others.
      */
     private void startSeries(List<SeriesTail> tails, NodeView view) throws IOException {
-        boolean mayLink = view.hasWholeLog() || view.relations().contains(Relation.SAME_ENTRY);
+        boolean mayLink = view.hasWholeLog()
+                || view.relations().contains(Relation.SAME)
+                || view.relations().contains(Relation.SAME_ENTRY);
         long forkIndex = choice.forkIndex(tails, view);
         boolean isFork = forkIndex >= 0;
         Point first = isFork ? view.applied() : mayLink ? view.oldest() : view.start();
@@ -302,10 +312,10 @@ public final class BackupAgent {
         Point applied = view.applied();
         if (applied.index() <= tip.index()) {
             behind.reset();
-            if (applied.index() == tip.index() && view.isCaughtUp() && (isFinishing || pollNs - nextIdleMarkNs >= 0)) {
-                log.writeIdleMark(tail.series, tip.at(view.timeMs()));
+            boolean isMarkDue = !idleMarks.isPending() && (isFinishing || pollNs - nextIdleMarkNs >= 0);
+            if (applied.index() == tip.index() && view.isCaughtUp() && isMarkDue) {
+                idleMarks.propose(tail, view);
                 nextIdleMarkNs = pollNs + IDLE_MARK * intervalNs;
-                problems.onSuccess(Activity.LOG);
                 replaceRetiredTip(isWriter);
             }
         } else if (tip.index() >= view.walAfterIndex()) {

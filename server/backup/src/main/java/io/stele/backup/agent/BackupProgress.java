@@ -2,7 +2,7 @@ package io.stele.backup.agent;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What the {@link BackupAgent} publishes for the node's thread. */
+/** What the {@link BackupAgent} and the node's thread publish for each other. */
 public final class BackupProgress {
     public static final long UNKNOWN = -1;
 
@@ -25,6 +25,12 @@ public final class BackupProgress {
 
     /** Set by the node's thread: it waits for the log up to this index, so the agent does not wait for its interval. */
     public volatile long urgentIndex = UNKNOWN;
+
+    /** Set by the node's thread: the latest one. */
+    public volatile Confirmation confirmation = Confirmation.NONE;
+
+    /** Set by the node's thread, after {@link #confirmation}: the last view whose read index has come or failed. */
+    public volatile long answeredView;
 
     /** Null while the destination works. */
     public volatile String problem;

@@ -32,7 +32,7 @@ public interface BackupSource {
 
     BackupProgress progress();
 
-    /** The node's state, and its relation to the end of each series. */
+    /** The node's state, and its relation to the end of each series. The node then seeks a {@link Confirmation}. */
     NodeView view(List<Point> tips);
 
     /**

@@ -14,6 +14,9 @@ import org.slf4j.LoggerFactory;
 
 /** The {@link Claim} of one series as it was last read, and whether its holder still renews it. */
 final class ClaimWatch {
+    /** One renewal may have been under way when its writer was paused or killed. The next one needs a quorum. */
+    static final int RENEWALS_AS_PROOF = 2;
+
     private static final Logger LOG = LoggerFactory.getLogger(ClaimWatch.class);
 
     private final Series series;
@@ -22,7 +25,7 @@ final class ClaimWatch {
     private Claim claim;
     private long firstSeenNs;
     private boolean isUnreadable;
-    private boolean isRenewed;
+    private long renewalCount;
     private boolean hasLapsed;
 
     ClaimWatch(Series series, NanoClock clock, EpochClock wallClock) {
@@ -37,7 +40,8 @@ final class ClaimWatch {
         long beforeMs = wallClock.time();
         Claim found = read(listing);
         if (found != null && !found.equals(claim)) {
-            isRenewed = claim != null && claim.bootId() == found.bootId() && found.leaseMs() > 0;
+            boolean isRenewal = claim != null && claim.bootId() == found.bootId() && found.leaseMs() > 0;
+            renewalCount = isRenewal ? renewalCount + 1 : 0;
             firstSeenNs = clock.nanoTime();
         }
         claim = found;
@@ -76,9 +80,14 @@ final class ClaimWatch {
         return isUnreadable;
     }
 
-    /** Whether this process has seen the holder renew the claim, so that the two have run at the same time. */
+    /** How often this process has seen the present holder renew the claim. */
+    long renewalCount() {
+        return claim == null ? 0 : renewalCount;
+    }
+
+    /** Whether the renewals show that the holder and this process have run at the same time. */
     boolean isRenewed() {
-        return claim != null && isRenewed;
+        return renewalCount() >= RENEWALS_AS_PROOF;
     }
 
     /** Whether the holder has stopped, or has not renewed the claim within its lease. */

@@ -19,6 +19,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>One member of the cluster keeps renewing the claim, so every image of a member falls behind it. Equal state gives
  * no right, because an image of an idle cluster has that too.
+ *
+ * <p>A member replaces a claim only after a {@link Confirmation} that followed its first reading of that claim. So a
+ * deposed leader writes at most the one claim that it was about to write.
  */
 final class Ownership {
     /** In intervals: between two claims of one holder. */
@@ -38,7 +41,7 @@ final class Ownership {
         HELD,
         /** The holder has stopped, and this member may take its place. */
         INHERITED,
-        /** The claim will be inherited unless its holder renews it. */
+        /** The claim will be inherited once it has lapsed and a quorum has answered, unless its holder renews it. */
         AWAITED,
         NONE;
 
@@ -78,8 +81,12 @@ final class Ownership {
     Right rightTo(SeriesTail tail, boolean isInUse) {
         ClaimWatch watch = tail.claimWatch;
         Claim claim = watch.claim();
+        Right ofHeir = tail.evidence.isClaimConfirmed() ? Right.INHERITED : Right.AWAITED;
+        if (claim == null && isInUse) {
+            return Right.INHERITED;
+        }
         if (claim == null) { // releases up to 0.7.0 write none
-            return isInUse || (bookmark.names(tail.series) && !watch.isUnreadable()) ? Right.INHERITED : Right.NONE;
+            return bookmark.names(tail.series) && !watch.isUnreadable() ? ofHeir : Right.NONE;
         }
         if (claim.bootId() == bootId) {
             return claim.serial() <= attemptedSerials.getOrDefault(tail.series.name(), -1L) ? Right.HELD : Right.NONE;
@@ -90,7 +97,15 @@ final class Ownership {
         if (!bookmark.names(tail.series) || claim.serial() > bookmark.untilMs() || watch.isRenewed()) {
             return Right.NONE;
         }
-        return watch.hasLapsed() ? Right.INHERITED : Right.AWAITED;
+        return watch.hasLapsed() ? ofHeir : Right.AWAITED;
+    }
+
+    /** Whether the running claim of a series to which this member has no right may be of a peer that it has not met. */
+    boolean mayBePeers(SeriesTail tail) {
+        return !tail.claimWatch.hasLapsed()
+                && tail.claimWatch.claim().memberId() != context.memberId()
+                && !tail.evidence.isHolderForeign()
+                && !tail.evidence.isDiverged();
     }
 
     /**
@@ -100,7 +115,8 @@ final class Ownership {
     boolean showsCopy(SeriesTail tail, NodeView view) {
         Claim claim = tail.claimWatch.claim();
         boolean isOwnClaim = claim != null && claim.memberId() == context.memberId();
-        if (tail.claimWatch.isRenewed() || tail.claimWatch.isUnreadable()) {
+        boolean isForeign = isOwnClaim || tail.evidence.isHolderForeign() || tail.evidence.isDiverged();
+        if ((tail.claimWatch.isRenewed() && isForeign) || tail.claimWatch.isUnreadable()) {
             return true;
         }
         if (bookmark.names(tail.series)) {
@@ -115,20 +131,22 @@ final class Ownership {
 
     /**
      * Call it at each poll of the series in use. The leader holds the claim, and another member does while the leader's
-     * has lapsed. A member without a leader lets it lapse, because a quorum may be restarting without that member.
+     * has lapsed. A member without a quorum lets it lapse, because a quorum may be restarting without that member.
      *
      * @return whether the member has taken the claim over from a process that it has never met
      */
     boolean keep(SeriesTail tail, NodeView view, boolean isStopping, long nowNs) throws IOException {
         Claim claim = tail.claimWatch.claim();
         boolean isInherited = rightTo(tail, true) == Right.INHERITED;
+        boolean isConfirmed = tail.evidence.isClaimConfirmed();
+        boolean mayClaim = isConfirmed && view.isCurrent();
         boolean isDue;
         if (isInherited) {
-            isDue = true;
+            isDue = isConfirmed;
         } else if (claim.bootId() == bootId) {
-            isDue = isStopping ? claim.leaseMs() > 0 : view.isCurrent() && nowNs - nextRenewalNs >= 0;
+            isDue = isStopping ? claim.leaseMs() > 0 : mayClaim && nowNs - nextRenewalNs >= 0;
         } else {
-            isDue = !isStopping && view.isCurrent() && (view.isLeader() || tail.claimWatch.hasLapsed());
+            isDue = !isStopping && mayClaim && (view.isLeader() || tail.claimWatch.hasLapsed());
         }
         long serial = claim == null ? 0 : claim.serial();
         if (isDue) {
@@ -141,7 +159,7 @@ final class Ownership {
         if (isDue) {
             write(tail.series, serial, isStopping, nowNs);
         }
-        return isInherited;
+        return isInherited && isDue;
     }
 
     /** Claims a series that has no log yet. */

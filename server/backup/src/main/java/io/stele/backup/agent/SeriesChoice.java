@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides which series this member continues. It must have the right to it ({@link Ownership}), and its log must fit
  * the series' end: after {@code stele continue}, a cluster's own series can hold writes that the cluster has given up.
+ * A member gives up a series for its entries, or begins one, only on {@linkplain SeriesEvidence proof}.
  */
 final class SeriesChoice {
     private static final Logger LOG = LoggerFactory.getLogger(SeriesChoice.class);
@@ -28,7 +29,7 @@ final class SeriesChoice {
     /** Polls after which a member that has a series looks at the others again. */
     private static final int POLLS_PER_SEARCH = 30;
 
-    /** In intervals: how long a member waits for the leader's series, or to catch up with one. */
+    /** In intervals: how long a follower waits for the leader's series. */
     private static final int TIMEOUT = 3;
 
     private final AgentContext context;
@@ -40,6 +41,7 @@ final class SeriesChoice {
     private final Map<String, SeriesTail> known = new TreeMap<>();
     private final List<SeriesTail> empty = new ArrayList<>();
     private final Wait wait = new Wait();
+    private final QuorumWait quorum = new QuorumWait();
     private List<SeriesTail> awaited = List.of();
     private SeriesTail chosen;
     private boolean isProven;
@@ -114,12 +116,15 @@ final class SeriesChoice {
 
     /** Compares the series with the node. Returns whether a new series has to be started. */
     boolean update(List<SeriesTail> tails, NodeView view, long nowNs) {
+        for (int i = 0; i < tails.size(); i++) {
+            tails.get(i).evidence.update(tails.get(i), view.relations().get(i), view);
+        }
         if (chosen != null) {
-            review(tails, view, nowNs);
+            review(tails, view);
             return false; // a member that has just left its series must first list the others
         }
         if (!view.isCurrent() || !tails.equals(awaited)) {
-            wait.reset();
+            restartWait();
         }
         awaited = tails;
         if (!view.isCurrent()) {
@@ -131,23 +136,41 @@ final class SeriesChoice {
             choose(tails.get(best), view.relations().get(best) == Relation.SAME);
             return false;
         }
+        return mayBegin(tails, view, nowNs);
+    }
+
+    /** Whether a member that can continue none of these series has no reason left to wait for one of them. */
+    private boolean mayBegin(List<SeriesTail> tails, NodeView view, long nowNs) {
         int intervals = view.isLeader() ? 0 : TIMEOUT;
+        boolean isInDoubt = false;
         for (int i = 0; i < tails.size(); i++) {
-            Right right = ownership.rightTo(tails.get(i), false);
+            SeriesTail tail = tails.get(i);
+            Right right = ownership.rightTo(tail, false);
             Relation relation = view.relations().get(i);
-            boolean isAhead = right.allowsWriting() && relation == Relation.AHEAD;
-            if (right == Right.AWAITED
-                    || (isAhead && !view.isLeader() && (right == Right.HELD || !view.isCaughtUp()))) {
-                wait.reset();
+            boolean mayCatchUp = relation == Relation.AHEAD && !tail.evidence.isDiverged();
+            if (right == Right.AWAITED || (mayCatchUp && right.allowsWriting())) {
+                restartWait();
                 return false;
             }
-            if (isAhead) {
-                intervals = Math.max(intervals, TIMEOUT);
-            } else if (relation != Relation.DIFFERENT && view.hasPeers()) {
+            if (relation == Relation.DIFFERENT || (relation == Relation.AHEAD && right.allowsWriting())) {
+                continue;
+            }
+            isInDoubt |= mayCatchUp || (right == Right.NONE && ownership.mayBePeers(tail));
+            if (view.hasPeers()) {
                 intervals = Ownership.LEASE + TIMEOUT; // a peer may inherit the series, or extend it
             }
         }
-        return wait.hasLasted(intervals * intervalNs, nowNs);
+        boolean hasWaited = wait.hasLasted(intervals * intervalNs, nowNs);
+        if (!hasWaited || isInDoubt) {
+            quorum.reset();
+            return false;
+        }
+        return quorum.isConfirmed(view);
+    }
+
+    private void restartWait() {
+        wait.reset();
+        quorum.reset();
     }
 
     /** The position of the longest series with this right that the member can continue; -1 if there is none. */
@@ -201,23 +224,19 @@ final class SeriesChoice {
 
     /** The time during which the destination was unavailable does not count as waiting. */
     void onFailure() {
-        wait.reset();
+        restartWait();
     }
 
-    private void review(List<SeriesTail> tails, NodeView view, long nowNs) {
+    private void review(List<SeriesTail> tails, NodeView view) {
         if (!ownership.rightTo(chosen, true).allowsWriting()) {
-            leave("a process that is not known to be of this cluster has claimed it");
+            // Only the writing ends here. The member returns to the series if the holder turns out to be a peer.
+            leave("a process that this member has not met has claimed it; waiting to learn whether that is a peer");
             return;
         }
         int position = tails.indexOf(chosen);
         Relation relation = view.relations().get(position);
         isProven = relation == Relation.SAME || (isProven && relation != Relation.FORGOTTEN);
-        if (relation != Relation.AHEAD || !view.isLeader() || !view.isCurrent()) {
-            wait.reset();
-        } else if (wait.hasLasted(TIMEOUT * intervalNs, nowNs)) {
-            relation = Relation.DIFFERENT; // a leader has all committed entries
-        }
-        if (relation == Relation.DIFFERENT) {
+        if (relation == Relation.DIFFERENT || chosen.evidence.isDiverged()) {
             leave("it continues with entries that this cluster does not have");
             return;
         }
@@ -243,14 +262,14 @@ final class SeriesChoice {
         if (tail.tip() != null) {
             bookmark.note(tail.series, tail.tip().index());
         }
-        wait.reset();
+        restartWait();
         LOG.info("backup: backing up to {}", store.describe(tail.series.name()));
     }
 
     private void leave(String why) {
         LOG.warn("backup: cannot continue {}: {}", store.describe(chosen.series.name()), why);
         chosen = null;
-        wait.reset();
+        restartWait();
     }
 
     /** Returns false if the series is gone, or is another one that this member may not read. */

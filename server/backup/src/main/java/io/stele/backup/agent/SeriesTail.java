@@ -28,6 +28,7 @@ final class SeriesTail {
 
     final Series series;
     final ClaimWatch claimWatch;
+    final SeriesEvidence evidence = new SeriesEvidence();
 
     private final Set<BackupFile> damaged = new HashSet<>();
     private final Set<BackupFile> damagedSnapshots = new HashSet<>();

@@ -112,7 +112,8 @@ public final class Node implements AutoCloseable {
         BackupContext backupContext = context.backup;
         backupFeed = backupContext == null
                 ? null
-                : new BackupFeed(backupContext, identity, log, state, peers, backgroundBudget, context.clock);
+                : new BackupFeed(
+                        backupContext, identity, log, state, peers, backgroundBudget, context.clock, config.bootId());
         backupAgent = backupContext == null
                 ? null
                 : new BackupAgent(backupContext.forAgent(identity), backupFeed, context.clock, config.bootId());

@@ -503,12 +503,16 @@ public final class NodeAgent implements Agent {
 
         @Override
         public void onReadIndex(long requestId, long readIndex) {
-            pipeline.onReadIndex(requestId, readIndex, time.nanoTime());
+            if (!backup.onReadIndex(requestId, readIndex)) {
+                pipeline.onReadIndex(requestId, readIndex, time.nanoTime());
+            }
         }
 
         @Override
         public void onReadIndexFailed(long requestId) {
-            pipeline.onReadIndexFailed(requestId);
+            if (!backup.onReadIndexFailed(requestId)) {
+                pipeline.onReadIndexFailed(requestId);
+            }
         }
     }
 }

@@ -58,6 +58,7 @@ final class BackupFixture {
     long walBytes = 1L << 30;
     int recentStates = 1024;
     Consumer<Member> setUp = member -> {};
+    SimPeerFaults network = SimPeerFaults.FAIR;
 
     /** By member, for hosts that cannot be told from their images; null to keep them in files. */
     Map<String, String> bookmarks;
@@ -85,7 +86,7 @@ final class BackupFixture {
         earlierClustersMs = timeMs - EPOCH_MS;
         cluster = null;
         Consumer<Member> withOwnSeeds = setUp.andThen(member -> member.seedOffset = earlierClustersMs * 1_000_003);
-        cluster = new SimCluster(count, SimPeerFaults.FAIR, 0, withOwnSeeds, this::context);
+        cluster = new SimCluster(count, network, 0, withOwnSeeds, this::context);
         return cluster;
     }
 

@@ -66,6 +66,7 @@ public final class BackupFeed implements BackupHooks, BackupSource {
     private final NodeCall snapshotCall = new NodeCall();
     private final NodeCall verifyCall = new NodeCall();
     private final BackupProgress progress;
+    private final ViewConfirmer confirmer;
     private final BackupContext context;
     private final NodeIdentity identity;
     private final ReplicatedLog log;
@@ -88,7 +89,11 @@ public final class BackupFeed implements BackupHooks, BackupSource {
     private boolean isPinnedInUse;
     private long pinnedReadNs;
 
-    /** Pins the state at once: if a new series is needed, it then covers even the first writes. */
+    /**
+     * Pins the state at once: if a new series is needed, it then covers even the first writes.
+     *
+     * @param bootId the IDs of the clients' read index requests ascend from it, so the backup takes the one before
+     */
     public BackupFeed(
             BackupContext context,
             NodeIdentity identity,
@@ -96,7 +101,8 @@ public final class BackupFeed implements BackupHooks, BackupSource {
             StateView state,
             PeerRegistry peers,
             BackgroundBudget budget,
-            NanoClock clock) {
+            NanoClock clock,
+            long bootId) {
         this.context = context;
         this.identity = identity;
         this.log = log;
@@ -109,6 +115,7 @@ public final class BackupFeed implements BackupHooks, BackupSource {
         marks = new TimeMarks(context.limits().timeMarks());
         restorableNs = clock.nanoTime();
         progress = new BackupProgress(restorableNs);
+        confirmer = new ViewConfirmer(log.proposer(), progress, bootId - 1);
         mark();
         if (hasState()) {
             pin();
@@ -142,10 +149,30 @@ public final class BackupFeed implements BackupHooks, BackupSource {
             unpinIfInTheWay(nowNs);
         }
         if (!logCall.isRequested()) {
-            return 0;
+            return confirmer.doWork();
         }
         logCall.serve();
-        return 1;
+        return 1 + confirmer.doWork();
+    }
+
+    @Override
+    public boolean onReadIndex(long requestId, long readIndex) {
+        if (!confirmer.hasIssued(requestId)) {
+            return false;
+        }
+        confirmer.onConfirmed(readIndex);
+        agentWaker.wake();
+        return true;
+    }
+
+    @Override
+    public boolean onReadIndexFailed(long requestId) {
+        if (!confirmer.hasIssued(requestId)) {
+            return false;
+        }
+        confirmer.onAnswered();
+        agentWaker.wake();
+        return true;
     }
 
     @Override
@@ -280,9 +307,14 @@ public final class BackupFeed implements BackupHooks, BackupSource {
         Point applied = point(marks.count() - 1);
         boolean startsAtPin = pinned != null && !isPinnedInUse && pinnedPoint.index() >= walAfterIndex;
         Point start = startsAtPin ? pinnedPoint : applied;
+        long number = confirmer.onView();
         return new NodeView(
+                number,
+                progress.confirmation,
                 tips.stream().map(this::relation).toList(),
                 raft.isLeader(),
+                raft.leaderId(),
+                raft.term(),
                 machine.members().members().size() > 1,
                 machine.members().members().stream()
                         .map(member -> peers.bootId(member.memberId()))

@@ -16,6 +16,16 @@ public interface BackupHooks extends WalHold {
         return 0;
     }
 
+    /** Returns whether the read index is one that the backup has requested. */
+    default boolean onReadIndex(long requestId, long readIndex) {
+        return false;
+    }
+
+    /** Returns whether the request was the backup's. */
+    default boolean onReadIndexFailed(long requestId) {
+        return false;
+    }
+
     /** Copies part of a snapshot, within the background budget. */
     default int doBackgroundWork(long nowNs) {
         return 0;
