@@ -5,6 +5,7 @@ import static io.stele.simulator.SimTime.SECOND_NS;
 
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
+import io.stele.backup.Point;
 import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
 import io.stele.backup.restore.BackupTimeline;
@@ -42,6 +43,7 @@ final class BackupCheck {
 
     private final ClusterWorld world;
     private final LongArrayList appliedMs = new LongArrayList();
+    private final LongArrayList appliedByMs = new LongArrayList();
     private long cycleBeganMs;
 
     /** Found inside the agent, which catches all exceptions. */
@@ -64,18 +66,18 @@ final class BackupCheck {
     /** The next entry was applied for the first time. */
     void onApplied() {
         appliedMs.addLong(cycleBeganMs);
+        appliedByMs.addLong(timeMs());
     }
 
     void onPublished(SimBackupDirectory directory, String path) {
         String name = path.substring(path.lastIndexOf('/') + 1);
         BackupFile file = BackupFile.parse(path.substring(0, path.lastIndexOf('/')), name);
-        if (file == null || file.isSnapshot()) {
-            return;
-        }
         Series series = Series.parse(directory, path.substring(0, path.indexOf('/')));
-        try (SegmentReader entry = new SegmentReader(directory, series.clusterId(), file)) {
-            while (entry.next()) {
-                checkCommitted(entry);
+        try {
+            if (file == null && !path.equals(series.claimPath())) {
+                checkIdleMark(SegmentReader.readPoint(directory, series.clusterId(), path));
+            } else if (file != null && !file.isSnapshot()) {
+                checkSegment(series, file);
             }
         } catch (IOException | BackupException e) {
             violation = new Violation("backup", path + ": " + e.getMessage(), e);
@@ -111,6 +113,24 @@ final class BackupCheck {
             restoreUnderClients(timelines, members.get(0));
         } catch (IOException | BackupException e) {
             throw new Violation("backup", e.getMessage(), e);
+        }
+    }
+
+    private void checkIdleMark(Point mark) {
+        if (mark.index() < appliedByMs.size() && appliedByMs.getLong((int) mark.index()) < mark.timeMs()) {
+            throw new BackupException("entry " + (mark.index() + 1) + " was applied before the time of this idle mark");
+        }
+    }
+
+    /** No run with a backup recovers or copies its cluster, so no fault justifies a fork. */
+    private void checkSegment(Series series, BackupFile file) throws IOException {
+        if (series.isFork()) {
+            throw new BackupException("a cluster with one timeline has begun a fork");
+        }
+        try (SegmentReader entry = new SegmentReader(series.store(), series.clusterId(), file)) {
+            while (entry.next()) {
+                checkCommitted(entry);
+            }
         }
     }
 

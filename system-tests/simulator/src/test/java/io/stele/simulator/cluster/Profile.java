@@ -82,6 +82,16 @@ public enum Profile {
     READS_IN_ELECTIONS(ClusterKind.FULL, options -> ELECTIONS.condition.test(options) && readsOften(options)),
     READS_BY_USERS(ClusterKind.FULL, options -> AUTH.condition.test(options) && readsOften(options)),
     BACKUPS(ClusterKind.FULL, options -> options.backup != null && isQuick(options)),
+    /** A deposed leader polls a shared destination many times before it steps down. */
+    FREQUENT_BACKUPS(
+            ClusterKind.FULL,
+            options -> options.backup != null
+                    && options.backup.isShared
+                    && !options.backup.isFaulty
+                    && options.electionMs >= 10 * options.backup.config.intervalMs()
+                    && options.memberCount == 3
+                    && options.membershipChangeIntervalNs == 0
+                    && options.rolloutNs == 0),
     /** Quick elections, and no client or operator beside the {@link IdentityScenario}. */
     IDENTITY(options -> options.electionMs <= 150
             && options.fsyncNs < 2 * MS_NS

@@ -108,6 +108,35 @@ class ScenariosTest {
                 }));
     }
 
+    /** The leader wakes up without its peers, and finds entries and a claim of processes that it has never met. */
+    @Test
+    void shouldNotLetADeposedLeaderForkTheBackup() {
+        Profile.FREQUENT_BACKUPS
+                .seeds()
+                .limit(3)
+                .forEach(seed -> Seeds.passed(ClusterSimulation.runScript(seed, ClusterPorts.NO_BUGS, world -> {
+                    long longEnoughNs = 2 * world.options.electionMs * MS_NS;
+                    awaitLeader(world, 0);
+                    world.runTo(world.time.nanoTime() + longEnoughNs);
+                    SimMember deposed = awaitLeader(world, 0);
+                    long term = deposed.node().raft().term();
+                    deposed.pause(Long.MAX_VALUE);
+                    world.networkFaults.isolate(deposed);
+                    for (SimMember peer : world.members) {
+                        if (peer != deposed) {
+                            peer.kill();
+                            peer.boot();
+                        }
+                    }
+                    awaitLeader(world, term);
+                    world.runTo(world.time.nanoTime() + longEnoughNs);
+                    assertTrue(deposed.isLeader());
+                    deposed.resume();
+                    world.runTo(world.time.nanoTime() + longEnoughNs);
+                    world.networkFaults.calm();
+                })));
+    }
+
     /** Crashes its victim at a disk call in the next duty cycle that applies an entry. */
     private static final class CrashAfterApply implements ClusterPorts {
         private SimMember victim;
