@@ -58,7 +58,10 @@ public final class DiskFileStore implements FileStore {
 
     private final Path directory;
     private final Path held;
-    private final FileChannel lockChannel;
+    private volatile FileChannel lockChannel;
+    /** The inode of the locked file; null if it is unknown. */
+    private Object lockKey;
+
     private final DiskFailures failures = new DiskFailures(new OwnVolume());
 
     private volatile PageCacheControl cache = PageCacheControl.NONE;
@@ -67,10 +70,16 @@ public final class DiskFileStore implements FileStore {
         this.directory = directory;
         this.held = held;
         this.lockChannel = lockChannel;
+        lockKey = findLockKey();
     }
 
     /** Opens a data directory, creating it and its parents if necessary. */
     public static DiskFileStore open(Path directory) {
+        createDirectory(directory);
+        return openExisting(directory);
+    }
+
+    private static void createDirectory(Path directory) {
         try {
             if (!Files.isDirectory(directory)) {
                 Files.createDirectories(directory, mode(directory, DIRECTORY_MODE));
@@ -88,7 +97,6 @@ public final class DiskFileStore implements FileStore {
                             .getMessage(),
                     e);
         }
-        return openExisting(directory);
     }
 
     /** Sets the page cache control for files that are opened from now on. */
@@ -201,7 +209,7 @@ public final class DiskFileStore implements FileStore {
         create(name, file -> file.allocate(length)).close();
     }
 
-    private StoredFile create(String name, Consumer<DiskStoredFile> fill) {
+    StoredFile create(String name, Consumer<DiskStoredFile> fill) {
         if (exists(name)) {
             throw new StorageException(Kind.IO, "file exists already: " + path(name));
         }
@@ -329,6 +337,47 @@ public final class DiskFileStore implements FileStore {
         }
     }
 
+    /** Windows cannot delete a file that is mapped, and another descriptor would keep this store from replacing it. */
+    @Override
+    public HeldFile hold(String name) {
+        return isPosix(directory) ? new DiskHeldFile(this, path(name)) : HeldFile.ALWAYS_NAMED;
+    }
+
+    @Override
+    public synchronized void reclaim(boolean mayCreate) {
+        if (attributes(directory) == null) {
+            if (!mayCreate) {
+                throw new StorageException(Kind.IO, "the directory " + directory + " does not exist");
+            }
+            createDirectory(Files.isSymbolicLink(directory) ? held : directory);
+        }
+        BasicFileAttributes found = attributes(directory.resolve(LOCK_NAME));
+        if (found == null || (lockKey != null && !lockKey.equals(found.fileKey()))) {
+            FileChannel former = lockChannel;
+            lockChannel = lock(directory);
+            lockKey = findLockKey();
+            unlock(former);
+        }
+        removeTemporaryFiles();
+    }
+
+    private Object findLockKey() {
+        try {
+            return DiskHeldFile.keyOf(directory.resolve(LOCK_NAME));
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.DEBUG, "cannot read the inode number of the lock file", e);
+            return null;
+        }
+    }
+
+    private void unlock(FileChannel channel) {
+        try {
+            channel.close();
+        } catch (IOException e) {
+            throw DiskFailures.io("cannot unlock " + directory, e);
+        }
+    }
+
     /** Releases the directory lock. Files that are still open stay usable. */
     @Override
     public void close() {
@@ -336,9 +385,7 @@ public final class DiskFileStore implements FileStore {
             return;
         }
         try {
-            lockChannel.close();
-        } catch (IOException e) {
-            throw DiskFailures.io("cannot unlock " + directory, e);
+            unlock(lockChannel);
         } finally {
             HELD.remove(held);
         }

@@ -19,7 +19,7 @@ final class DiskStoredFile implements StoredFile {
     private static final int CHUNK_LENGTH = 64 * 1024;
 
     /** Length of a write of zeros, and so of the page cache's folios: a store through a mapping dirties all of one. */
-    private static final int ZEROS_LENGTH = 16 * 1024;
+    static final int ZEROS_LENGTH = 16 * 1024;
 
     /** Reserved space may take pages of one block, so its folios are no longer than that. */
     private static final int RESERVING_ZEROS_LENGTH = 4 * 1024;

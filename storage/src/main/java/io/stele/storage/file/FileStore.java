@@ -34,6 +34,22 @@ public interface FileStore extends AutoCloseable {
     /** Bytes that may still be allocated. */
     long freeBytes();
 
+    /** Holds an existing file, whatever happens to its name. */
+    default HeldFile hold(String name) {
+        return HeldFile.ALWAYS_NAMED;
+    }
+
+    /** The files that this store itself needs in order to be opened again. */
+    default List<String> markers() {
+        return List.of();
+    }
+
+    /**
+     * Makes the directory this process's again after another program has deleted or replaced it. Fails if another
+     * process uses it now, or if it is missing and must not be created.
+     */
+    default void reclaim(boolean mayCreate) {}
+
     @Override
     void close();
 }

@@ -117,6 +117,13 @@ public final class Wal implements AutoCloseable {
         return WalRecovery.open(store, context);
     }
 
+    /** Whether a log uses a file of this name. */
+    public static boolean isOwnFile(String name) {
+        return WalDescriptor.generation(name) >= 0
+                || name.equals(HeaderRing.NAME)
+                || name.equals(WalDescriptor.SPARE_NAME);
+    }
+
     /** Creates an empty log, whose first segment starts with a BASE record. */
     static Wal begin(WalContext context, SegmentPool pool, HeaderRing ring, long salt) {
         Wal wal = new Wal(context, pool, ring, new EntryIndex());
@@ -481,7 +488,8 @@ public final class Wal implements AutoCloseable {
         }
     }
 
-    private void closeFiles() {
+    /** Closes the files without a sync, so that the header ring gains no entry. */
+    public void closeFiles() {
         for (long generation = oldestGeneration; generation <= active.generation(); generation++) {
             segments[slot(generation)].close();
         }

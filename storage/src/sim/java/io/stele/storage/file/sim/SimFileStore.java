@@ -1,6 +1,7 @@
 package io.stele.storage.file.sim;
 
 import io.stele.storage.file.FileStore;
+import io.stele.storage.file.HeldFile;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StorageException.Kind;
 import io.stele.storage.file.StoredFile;
@@ -49,6 +50,11 @@ public final class SimFileStore implements FileStore {
     @Override
     public long freeBytes() {
         return call(DiskOperation.FREE_BYTES, "", disk::freeBytes);
+    }
+
+    @Override
+    public HeldFile hold(String name) {
+        return new SimHeldFile(this, name);
     }
 
     @Override
