@@ -302,6 +302,8 @@ public final class Server implements AutoCloseable {
             return new NodeContext()
                     .config(config)
                     .files(files)
+                    .watchesFiles(!isScratch)
+                    .recreatesDirectory(settings.recreatesDirectory())
                     .index(this::keyIndex)
                     .clients(this::listen)
                     .peers(identity -> peers.openLink(identity, !isScratch))
@@ -390,6 +392,9 @@ public final class Server implements AutoCloseable {
                 status = server.node.status();
                 if (status.led()) {
                     settings.onCatchingUp().run();
+                }
+                if (server.node.areFilesLost()) {
+                    failed = true;
                 }
             } while (!status.ready() && !server.isRemoved() && !status.duplicate() && !failed);
             if (!status.ready() || status.duplicate()) {

@@ -10,6 +10,7 @@ import io.stele.server.node.agent.BackgroundBudget;
 import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.CycleQuota;
 import io.stele.server.node.agent.CycleTime;
+import io.stele.server.node.agent.FileGuard;
 import io.stele.server.node.agent.SpaceAgent;
 import io.stele.server.node.agent.StorageAgents;
 import io.stele.server.node.agent.SyncAgent;
@@ -56,6 +57,7 @@ import org.agrona.CloseHelper;
  */
 public final class Node implements AutoCloseable {
     private final FileStore files;
+    private final FileGuard fileGuard;
     private final NodeIdentity identity;
     private final MemberMetadata metadata;
     private final Wal wal;
@@ -88,16 +90,18 @@ public final class Node implements AutoCloseable {
         identity = storage.identity();
         metadata = storage.metadata();
         wal = storage.wal();
-        syncAgent = new SyncAgent(wal, metadata, context.clock);
-        backgroundBudget = new BackgroundBudget(context.clock.nanoTime());
-        checkpointAgent = new CheckpointAgent(wal, context.clock, backgroundBudget);
-        spaceAgent = new SpaceAgent(metadata, storage.lineage(), wal, storage.space());
+        long nowNs = context.clock.nanoTime();
+        fileGuard = new FileGuard(context.files, context.recreatesDirectory, context.clock, nowNs);
+        syncAgent = new SyncAgent(wal, metadata, fileGuard, context.clock);
+        backgroundBudget = new BackgroundBudget(nowNs);
+        checkpointAgent = new CheckpointAgent(wal, fileGuard, context.clock, backgroundBudget);
+        spaceAgent = new SpaceAgent(metadata, storage.lineage(), wal, storage.space(), fileGuard);
 
         time = new CycleTime(context.clock, new CycleQuota(context.cycleQuotaNs));
         state = new StateStore(
                 storage.exchange(),
                 storage.space(),
-                new StorageAgents(checkpointAgent, spaceAgent, writerAgent),
+                new StorageAgents(checkpointAgent, spaceAgent, writerAgent, fileGuard),
                 new BackgroundWork(backgroundBudget, context.clock, context.growthWindowNs),
                 context.clock,
                 metadata,
@@ -158,6 +162,7 @@ public final class Node implements AutoCloseable {
         ClientLink clientLink = null;
         try {
             StorageRecovery.Recovered storage = recovery.recover();
+            context.files.watchMarkers();
             NodeIdentity identity = storage.identity();
             NodeConfig config = context.toConfig(identity);
             peerLink =
@@ -325,6 +330,18 @@ public final class Node implements AutoCloseable {
         return state.isDiskFull();
     }
 
+    /** Whether data files were deleted or replaced, so that the member takes no writes; any thread. */
+    public boolean areFilesLost() {
+        return fileGuard.isLost();
+    }
+
+    /** For a thread that has failed: the end of the process must not take the last copy of a deleted file with it. */
+    void saveLostFiles() {
+        if (fileGuard.isLost()) {
+            fileGuard.saveBeforeExit();
+        }
+    }
+
     /** Tells the agents how to wake each other; before threads start. */
     void wakers(Wakeable node, Wakeable sync, Wakeable checkpoint, Wakeable space) {
         nodeAgent.waker(node);
@@ -344,11 +361,12 @@ public final class Node implements AutoCloseable {
     public void close() {
         try {
             checkpointAgent.finishRetired();
-            if (clean && !state.isFenced()) {
+            if (clean && !state.isFenced() && !fileGuard.isLost()) {
                 state.finalCheckpoint();
             }
         } finally {
-            CloseHelper.closeAll(state, wal, metadata, files);
+            AutoCloseable log = fileGuard.isLost() ? wal::closeFiles : wal;
+            CloseHelper.closeAll(state, log, metadata, fileGuard::saveBeforeExit, files);
         }
     }
 }

@@ -16,6 +16,7 @@ import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.watch.WatchLimits;
 import io.stele.storage.file.FileStore;
+import io.stele.storage.file.WatchedFileStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.wal.WalContext;
 import io.stele.transport.client.ClientLink;
@@ -31,7 +32,9 @@ import org.agrona.concurrent.NanoClock;
 /** A node's environment: its disk, links and clock. All must be set; the node closes all but the clock. */
 public final class NodeContext {
     ServerConfig config;
-    FileStore files;
+    WatchedFileStore files;
+    boolean watchesFiles = true;
+    boolean recreatesDirectory;
     Supplier<KeyIndex> index;
     Function<NodeIdentity, ClientLink> clients;
     Function<PeerIdentity, PeerLink> peers = identity -> PeerLink.NONE;
@@ -70,7 +73,19 @@ public final class NodeContext {
 
     /** The disk. */
     public NodeContext files(FileStore value) {
-        files = value;
+        files = new WatchedFileStore(value, name -> watchesFiles && StorageRecovery.needs(name));
+        return this;
+    }
+
+    /** False for a member with scratch data, which need not notice that its files are deleted. */
+    public NodeContext watchesFiles(boolean value) {
+        watchesFiles = value;
+        return this;
+    }
+
+    /** Whether the member creates its directory again, in order to put deleted files back. */
+    public NodeContext recreatesDirectory(boolean value) {
+        recreatesDirectory = value;
         return this;
     }
 

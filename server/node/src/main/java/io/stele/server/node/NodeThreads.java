@@ -85,7 +85,13 @@ public final class NodeThreads implements AutoCloseable {
      */
     public <T extends IdleStrategy & Wakeable> NodeThreads(
             Node node, T nodeIdle, boolean dedicated, FailStop failStop) {
-        this.failStop = failStop;
+        this.failStop = (agent, cause) -> {
+            try {
+                node.saveLostFiles();
+            } finally {
+                failStop.stop(agent, cause);
+            }
+        };
         ParkingIdleStrategy syncIdle = new ParkingIdleStrategy(YIELD_NS, SLEEP_NS_MAX);
         PacedIdleStrategy checkpointIdle = new PacedIdleStrategy(
                 new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX), node.backgroundBudget());
@@ -100,7 +106,7 @@ public final class NodeThreads implements AutoCloseable {
             ends.addFirst(backup);
             backup.start();
         }
-        ReaderThreads readers = new ReaderThreads(nodeIdle, failStop);
+        ReaderThreads readers = new ReaderThreads(nodeIdle, this.failStop);
         node.readers(readers);
         ends.addFirst(readers);
         start(node.syncAgent(), dedicated ? new BusySpinIdleStrategy() : syncIdle, syncWaker);

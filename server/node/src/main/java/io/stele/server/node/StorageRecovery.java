@@ -91,6 +91,17 @@ final class StorageRecovery implements AutoCloseable {
                 .salt(context.seed));
     }
 
+    /**
+     * Whether a start without this file would lack a write, a vote or the member's identity. Only exact names count,
+     * because a data directory may hold unrelated files, such as an operator's copies.
+     */
+    static boolean needs(String name) {
+        return Wal.isOwnFile(name)
+                || SetAsideStates.isPageFile(name)
+                || name.equals(Superblock.NAME)
+                || name.equals(LineageFile.NAME);
+    }
+
     /** As many as one checkpoint releases at most: it covers up to three intervals. */
     private static int spareSegmentMax(ServerConfig config) {
         return (int) Math.min(SPARE_SEGMENTS_MAX, 1 + 3 * (config.checkpointBytes() / config.walSegmentBytes()));

@@ -25,6 +25,7 @@ import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -229,6 +230,16 @@ public final class SimHost {
     /** Deletes all files of a stopped host. */
     public void emptyDisk() {
         restore(new SimDisk());
+    }
+
+    /** Another program deletes the matching files, while the process may have them open. */
+    public void deleteFiles(Predicate<String> names) {
+        disk.names().stream().filter(names).forEach(disk::lose);
+    }
+
+    /** Another program puts the matching files of an image in the place of this host's, as rsync does. */
+    public void replaceFiles(SimDisk image, Predicate<String> names) {
+        image.names().stream().filter(names).forEach(name -> disk.replace(name, image.bytes(name)));
     }
 
     /** Another program takes all but so many bytes of the disk, until {@link #freeDisk}. */

@@ -321,6 +321,7 @@ public final class Main implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         readiness = new Readiness();
         LaunchSettings settings = options.launchSettings()
+                .recreatesDirectory(true)
                 .onCatchingUp(readiness::onLeader)
                 .inviting(() -> pod != null && pod.isInviting());
         ServerConfig config = configure();

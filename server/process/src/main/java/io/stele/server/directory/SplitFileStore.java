@@ -1,6 +1,7 @@
 package io.stele.server.directory;
 
 import io.stele.storage.file.FileStore;
+import io.stele.storage.file.HeldFile;
 import io.stele.storage.file.StoredFile;
 import java.util.List;
 import java.util.stream.Stream;
@@ -45,7 +46,7 @@ final class SplitFileStore implements FileStore {
 
     @Override
     public void rename(String from, String to) {
-        if (isWal(from) != isWal(to)) {
+        if (isInWalDirectory(from) != isInWalDirectory(to)) {
             throw new IllegalArgumentException("cannot rename " + from + " to " + to + " across directories");
         }
         home(from).rename(from, to);
@@ -73,11 +74,31 @@ final class SplitFileStore implements FileStore {
     }
 
     @Override
+    public HeldFile hold(String name) {
+        return home(name).hold(name);
+    }
+
+    @Override
+    public List<String> markers() {
+        return List.of(WalDirectory.LINK, WalDirectory.OWNER);
+    }
+
+    @Override
+    public void reclaim(boolean mayCreate) {
+        data.reclaim(mayCreate);
+        wal.reclaim(mayCreate);
+    }
+
+    @Override
     public void close() {
         CloseHelper.closeAll(wal, data);
     }
 
     private FileStore home(String name) {
-        return isWal(name) ? wal : data;
+        return isInWalDirectory(name) ? wal : data;
+    }
+
+    private static boolean isInWalDirectory(String name) {
+        return isWal(name) || name.startsWith(WalDirectory.OWNER);
     }
 }

@@ -9,6 +9,7 @@ public final class LaunchSettings {
     private int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
     private BooleanSupplier inviting = () -> false;
     private Runnable onCatchingUp = () -> {};
+    private boolean recreatesDirectory;
 
     /** How long a member with peers may warm up; by default not at all. */
     public LaunchSettings warmUpTimeoutNs(long value) {
@@ -51,5 +52,19 @@ public final class LaunchSettings {
 
     public Runnable onCatchingUp() {
         return onCatchingUp;
+    }
+
+    /**
+     * Whether a member whose whole directory is deleted creates it again, to put its files back. By default it only
+     * refuses writes until the directory exists, because an application may delete a temporary one before it closes
+     * the server.
+     */
+    public LaunchSettings recreatesDirectory(boolean value) {
+        recreatesDirectory = value;
+        return this;
+    }
+
+    public boolean recreatesDirectory() {
+        return recreatesDirectory;
     }
 }

@@ -3,6 +3,7 @@ package io.stele.server.node.agent;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.checkpoint.Checkpoint;
 import io.stele.storage.wal.Wal;
+import java.util.function.IntSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
@@ -16,7 +17,9 @@ import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
  */
 public final class CheckpointAgent implements Agent {
     private final Wal wal;
+    private final FileGuard files;
     private final NanoClock clock;
+    private final IntSupplier step = this::step;
     private final BackgroundBudget budget;
     private final Durations steps = Durations.ofDisk();
     private final OneToOneConcurrentArrayQueue<Runnable> retired = new OneToOneConcurrentArrayQueue<>(64);
@@ -31,7 +34,8 @@ public final class CheckpointAgent implements Agent {
 
     private StorageException incomingFailure;
 
-    public CheckpointAgent(Wal wal, NanoClock clock, BackgroundBudget budget) {
+    public CheckpointAgent(Wal wal, FileGuard files, NanoClock clock, BackgroundBudget budget) {
+        this.files = files;
         this.budget = budget;
         this.clock = clock;
         this.wal = wal;
@@ -124,6 +128,10 @@ public final class CheckpointAgent implements Agent {
 
     @Override
     public int doWork() {
+        return files.runUnlessLost(step);
+    }
+
+    private int step() {
         int workCount = workOnIncoming() + retired.drain(Runnable::run);
         Checkpoint checkpoint = submitted;
         if (checkpoint == null) {

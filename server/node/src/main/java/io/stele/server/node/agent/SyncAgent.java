@@ -3,6 +3,7 @@ package io.stele.server.node.agent;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.wal.Wal;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -32,7 +33,9 @@ public final class SyncAgent implements Agent {
 
     private final Wal wal;
     private final MemberMetadata metadata;
+    private final FileGuard files;
     private final NanoClock clock;
+    private final IntSupplier step = this::step;
     private Wakeable node = Wakeable.NEVER_ASLEEP;
     private Wakeable self = Wakeable.NEVER_ASLEEP;
     private volatile long logEpoch;
@@ -45,7 +48,8 @@ public final class SyncAgent implements Agent {
     private final Durations durations = Durations.ofDisk();
     private final AtomicLong slowestNs = new AtomicLong();
 
-    public SyncAgent(Wal wal, MemberMetadata metadata, NanoClock clock) {
+    public SyncAgent(Wal wal, MemberMetadata metadata, FileGuard files, NanoClock clock) {
+        this.files = files;
         this.metadata = metadata;
         this.wal = wal;
         this.clock = clock;
@@ -113,13 +117,22 @@ public final class SyncAgent implements Agent {
         return slowestNs.getAndSet(0);
     }
 
+    /** Any thread: whether it syncs nothing more; see {@link FileGuard}. */
+    public boolean isHalted() {
+        return files.isLost();
+    }
+
     /** For the thread that runs this agent. */
     public boolean hasWork() {
-        return isSavePending() || requestedPosition != syncedPosition;
+        return (isSavePending() || requestedPosition != syncedPosition) && !isHalted();
     }
 
     @Override
     public int doWork() {
+        return hasWork() ? files.runUnlessLost(step) : 0;
+    }
+
+    private int step() {
         if (isSavePending()) {
             isSaveRequested = false;
             metadata.saveStaged();

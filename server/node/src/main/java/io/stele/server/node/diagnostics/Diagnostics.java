@@ -155,7 +155,8 @@ public final class Diagnostics {
     /** See {@link QuorumMonitor#onDisk} for the first three. */
     public void onTick(String diskStall, boolean isDiskHung, String diskSlowness, long fsyncWaitNs, long nowNs) {
         lastTickNs = nowNs;
-        stalls.onTick(fsyncWaitNs, nowNs);
+        stalls.onTick(state.areFilesLost() ? 0 : fsyncWaitNs, nowNs);
+        quorum.onFiles(state.lostFilesProblem());
         quorum.onDisk(diskStall, isDiskHung, diskSlowness);
         if (state.lostReason() == null) { // it has no quorum by intent
             quorum.onTick(nowNs);

@@ -39,6 +39,7 @@ final class QuorumMonitor {
     private boolean hasTimedOut;
     private boolean isForwardingLost;
     private boolean isLeaderStuck;
+    private String lostFiles;
     private String diskStall;
     private boolean isDiskHung;
     private String diskSlowness;
@@ -97,6 +98,11 @@ final class QuorumMonitor {
         diskSlowness = slowness;
     }
 
+    /** What the operator must know of deleted data files; null if there are none. */
+    void onFiles(String text) {
+        lostFiles = text;
+    }
+
     /** What a survey of the members' logs has found; null if there is a leader. */
     String surveyFinding() {
         return surveyFinding;
@@ -127,7 +133,11 @@ final class QuorumMonitor {
         isForwardingLost &= isFollowing() && nowNs - timedOutNs < Envelope.TIMEOUT_NS;
         boolean commits =
                 hasCommitted || (raft.isLed() && commitIndex >= raft.lastIndex() && !hasTimedOut && !isLeaderStuck);
-        if (diskStall != null) {
+        if (lostFiles != null) {
+            // Never DISK_HUNG, for which a supervisor would kill the process, and with it the last copy of the files.
+            problemCode = MemberProblem.DISK_STALLED;
+            report(lostFiles, nowNs);
+        } else if (diskStall != null) {
             problemCode = isDiskHung ? MemberProblem.DISK_HUNG : MemberProblem.DISK_STALLED;
             report("cannot apply: " + diskStall + "; check this member's disk", nowNs);
         } else if (commits && !isForwardingLost && !lacksStreamsToLeader()) {

@@ -36,6 +36,14 @@ final class StorageMetrics {
                 "stele_diverged_state_kept",
                 "1 while a state that a repair has replaced waits for the operator.",
                 storage.hasDivergedState() ? 1 : 0);
+        page.gauge(
+                "stele_data_files_lost",
+                "1 from the deletion or replacement of a data file until the restart.",
+                storage.areFilesLost() ? 1 : 0);
+        page.gauge(
+                "stele_data_files_unsaved",
+                "1 while such a file exists only as an open file of the process.",
+                storage.areFilesUnsaved() ? 1 : 0);
         BackgroundBudget budget = storage.budget();
         page.family("stele_background_budget_percent", "Share of the time that a task may take.", MetricType.GAUGE);
         for (BackgroundBudget.Task task : BackgroundBudget.Task.values()) {

@@ -81,8 +81,12 @@ public final class LeaderHealth {
         isWarmingUp = value;
     }
 
+    private boolean takesNoWrites() {
+        return isStopping || state.isFenced() || state.areFilesLost();
+    }
+
     private long delayTicks() {
-        if (isStopping || state.isFenced()) {
+        if (takesNoWrites()) {
             return WriteDelay.UNBOUNDED;
         }
         long delayNs = Math.max(disk.delayNs(), keepsPausing() || isWarmingUp ? DiskWait.ROUND_SLOW_NS : 0);
@@ -95,7 +99,7 @@ public final class LeaderHealth {
             ledNs = nowNs;
         }
         boolean isHeldUp = disk.isHeldUp(OVERDUE_NS / 2);
-        if (isStopping || (hearsLeader && (isHeldUp || state.isFenced()))) {
+        if (isStopping || state.areFilesLost() || (hearsLeader && (isHeldUp || state.isFenced()))) {
             return ElectionPriority.INELIGIBLE;
         }
         if (!WriteDelay.isBounded(delayTicks)) {
@@ -113,13 +117,16 @@ public final class LeaderHealth {
 
     /** The least that a delay with a {@link #cause} counts as. The last report is rounded, and may be a cycle old. */
     long lastingDelayMs() {
-        return isStopping || state.isFenced() ? WriteDelay.UNBOUNDED : SuccessorRule.SLOW_MS;
+        return takesNoWrites() ? WriteDelay.UNBOUNDED : SuccessorRule.SLOW_MS;
     }
 
     /** The cause of a lasting delay, for the log; null if there is none. */
     String cause() {
         if (state.isFenced()) {
             return "the leader is fenced";
+        }
+        if (state.areFilesLost()) {
+            return "the leader's data files were deleted or replaced";
         }
         if (isStopping) {
             return "the leader is shutting down";

@@ -3,6 +3,7 @@ package io.stele.server.node.log;
 import io.stele.consensus.Leadership;
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageList;
+import io.stele.consensus.MessageType;
 import io.stele.consensus.Proposer;
 import io.stele.consensus.Raft;
 import io.stele.consensus.RaftStatus;
@@ -137,6 +138,9 @@ public final class ReplicatedLog {
 
     /** Entries are checked before Raft sees them: one that is too new changes neither the term nor the WAL. */
     public void step(Message message, int entryLimit) {
+        if (sync.isHalted() && message.type() == MessageType.APPEND) {
+            return; // no entry can become durable, and any reply would make the leader send it again at once
+        }
         int needed = FeatureLevel.BASE;
         for (int i = 0; i < message.entryCount(); i++) {
             needed = Math.max(needed, level.of(message.entries().get(i)));

@@ -61,6 +61,9 @@ final class Admission {
         if (!state.serves() && !isServedDespiteCorruption(request)) {
             return state.isFencedOrLost() ? ApiError.UNHEALTHY : ApiError.CORRUPT;
         }
+        if (state.areFilesLost() && !isServedWithoutFiles(request)) {
+            return ApiError.UNHEALTHY;
+        }
         boolean asksLearner =
                 request.origin() != Origin.INTERNAL && raft.membership().isLearner(raft.memberId());
         return asksLearner && !isServedByLearner(request) ? ApiError.NOT_FOR_LEARNER : null;
@@ -105,6 +108,17 @@ final class Admission {
             case SERVE_UNLESS_FENCED -> !state.isFencedOrLost();
             case SERVE -> true;
         };
+    }
+
+    /**
+     * A follower whose files are lost applies nothing more, so its clients should try another member. It still returns
+     * forwarded requests. A leader is up to date, and {@link Proposals} decides on its writes.
+     */
+    private boolean isServedWithoutFiles(Envelope request) {
+        Route route = tableRoute(request);
+        return raft.isLeader()
+                ? route != Route.RECONFIGURE
+                : route == Route.LOCAL || request.origin() == Origin.FORWARDED;
     }
 
     private boolean isServedByLearner(Envelope request) {

@@ -93,7 +93,9 @@ final class Proposals {
         }
         // Forwarded requests bypass the back pressure on clients, so the ring can be full.
         ApiError refusal = pending.isFull() ? ApiError.TOO_MANY_REQUESTS : refusal(request);
-        boolean awaitsSpace = refusal == ApiError.NO_SPACE && mayFindSpace(request, nowNs);
+        boolean awaitsSpace = state.areFilesLost()
+                ? refusal != null && expectsSuccessor(request, nowNs)
+                : refusal == ApiError.NO_SPACE && mayFindSpace(request, nowNs);
         if (refusal != null && !awaitsSpace) {
             responder.fail(request, refusal);
             return;
@@ -131,9 +133,9 @@ final class Proposals {
         return state.isDiskFull() || raft.needsFullFollower();
     }
 
-    /** A full leader is about to hand over to a member with space. It needs one reply from that member first. */
+    /** A leader that cannot store writes is about to hand over. It needs one reply from its successor first. */
     private boolean expectsSuccessor(Envelope request, long nowNs) {
-        return state.isDiskFull()
+        return (state.isDiskFull() || state.areFilesLost())
                 && raft.hasQuorumWithSpace(false)
                 && (raft.isTransferring()
                         || !request.arrivedBefore(nowNs - raft.replyTimeoutTicks(raft.memberId()) * tickNs));
@@ -163,6 +165,9 @@ final class Proposals {
     }
 
     private ApiError refusal(Envelope request) {
+        if (state.areFilesLost()) {
+            return ApiError.UNHEALTHY;
+        }
         DirectBuffer buffer = request.buffer();
         int offset = request.offset();
         int length = request.length();

@@ -150,9 +150,10 @@ final class WatchRequests implements WatchOutput {
     /** Delivers the events that were applied. */
     int deliver(boolean isNodeBusy, long nowNs) {
         restingNs = 0;
-        if (!state.serves()) {
+        boolean staysBehind = state.areFilesLost() && !raft.isLeader();
+        if (!state.serves() || staysBehind) {
             if (hub.watchCount() > 0) {
-                hub.endAll(state.isFencedOrLost() ? ApiError.UNHEALTHY : ApiError.CORRUPT);
+                hub.endAll(state.isFencedOrLost() || staysBehind ? ApiError.UNHEALTHY : ApiError.CORRUPT);
             }
             return 0;
         }

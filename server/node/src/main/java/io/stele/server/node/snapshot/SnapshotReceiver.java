@@ -164,7 +164,7 @@ public final class SnapshotReceiver {
                 return;
             }
             discard();
-            if (state.isDiskFull() || !spaceCheck.mayBegin(exchange.freeBytes(), nowNs)) {
+            if (state.areFilesLost() || state.isDiskFull() || !spaceCheck.mayBegin(exchange.freeBytes(), nowNs)) {
                 acknowledge(from, chunk.transferId(), 0, NO_DISK_SPACE);
                 return;
             }
@@ -257,6 +257,9 @@ public final class SnapshotReceiver {
     }
 
     public int doWork(long nowNs) {
+        if (phase != Phase.IDLE && state.areFilesLost()) {
+            giveUp(NO_DISK_SPACE);
+        }
         if (ackWanted && (isDiskKeepingUp() || nowNs - acknowledgedNs >= SLOW_ACK_NS)) {
             acknowledgedNs = nowNs;
             ackWanted = false; // one acknowledgement for all chunks of a cycle

@@ -52,6 +52,11 @@ public final class SetAsideStates {
         return !files.exists(PAGES) && files.exists(OUTGOING) ? OUTGOING : PAGES;
     }
 
+    /** Whether {@link #pageFile} may return this name. */
+    public static boolean isPageFile(String name) {
+        return name.equals(PAGES) || name.equals(OUTGOING);
+    }
+
     /** Makes {@code incoming} the page file, and keeps the closed old one if it exists. */
     synchronized void replacePages(String incoming, boolean isDiverged) {
         boolean hasOld = files.exists(PAGES);

@@ -8,6 +8,7 @@ import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.YieldHook;
 import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.Durations;
+import io.stele.server.node.agent.FileGuard;
 import io.stele.server.node.agent.SpaceAgent;
 import io.stele.server.node.agent.SpaceGuard;
 import io.stele.server.node.agent.StorageAgents;
@@ -35,6 +36,7 @@ public final class StateStore implements StateView, AutoCloseable {
     private final CheckpointAgent checkpointAgent;
     private final SpaceAgent spaceAgent;
     private final WriterAgent writerAgent;
+    private final FileGuard files;
     private final NanoClock clock;
     private final StateIntegrity integrity;
     private final RecentDigests digests = new RecentDigests();
@@ -62,6 +64,7 @@ public final class StateStore implements StateView, AutoCloseable {
         checkpointAgent = agents.checkpoint();
         spaceAgent = agents.space();
         writerAgent = agents.writer();
+        files = agents.files();
         this.clock = clock;
         integrity = new StateIntegrity(metadata);
         this.background = background;
@@ -104,6 +107,16 @@ public final class StateStore implements StateView, AutoCloseable {
     @Override
     public boolean isDiskFull() {
         return space.isExhausted();
+    }
+
+    @Override
+    public boolean areFilesLost() {
+        return files.isLost();
+    }
+
+    @Override
+    public String lostFilesProblem() {
+        return files.problem();
     }
 
     @Override
@@ -176,6 +189,8 @@ public final class StateStore implements StateView, AutoCloseable {
                 store.isConverting(),
                 store.pageCache().hasMissedLately(),
                 exchange.hasDivergedState(),
+                files.isLost(),
+                files.isUnsaved(),
                 clock.nanoTime());
     }
 
@@ -291,9 +306,9 @@ public final class StateStore implements StateView, AutoCloseable {
         background.budget().checkpointUrgent(isAwaited || isInstallExpected || checkpointAgent.isSavingIncoming());
     }
 
-    /** False during another checkpoint, and while a snapshot is about to be installed. */
+    /** False during another checkpoint, while a snapshot is about to be installed, and after a loss of files. */
     public boolean mayCheckpoint() {
-        return !isCheckpointing() && !isInstallExpected;
+        return !isCheckpointing() && !isInstallExpected && !areFilesLost();
     }
 
     /** Whether a checkpoint would persist changes or free space. */
@@ -351,7 +366,7 @@ public final class StateStore implements StateView, AutoCloseable {
         if (isNodeBusy) {
             background.budget().onForegroundWork(nowNs);
         }
-        if (isFenced()) {
+        if (isFenced() || areFilesLost()) {
             background.suspend();
             return 0;
         }

@@ -27,6 +27,12 @@ public interface StateView {
     /** Whether the free disk space is below the reserve; any thread. */
     boolean isDiskFull();
 
+    /** Whether data files were deleted or replaced, so that nothing more becomes durable here; any thread. */
+    boolean areFilesLost();
+
+    /** The operator's text for that; null if it has not happened. */
+    String lostFilesProblem();
+
     /** Whether the disk is full and pinned views keep a significant amount of space from being reused. */
     boolean arePinnedPagesNeeded();
 

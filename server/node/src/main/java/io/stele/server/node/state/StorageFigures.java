@@ -13,6 +13,8 @@ import io.stele.storage.file.DiskWrites;
  * @param cutBytes that have been returned to the file system since then
  * @param isConverting whether values of an older format may still have to be moved into extents
  * @param hasDivergedState see {@link SetAsideStates#hasDiverged}
+ * @param areFilesLost see {@link StateView#areFilesLost}
+ * @param areFilesUnsaved whether some of those files have not been put back
  * @param nowNs when the figures were taken
  */
 public record StorageFigures(
@@ -26,4 +28,6 @@ public record StorageFigures(
         boolean isConverting,
         boolean isPageCacheCold,
         boolean hasDivergedState,
+        boolean areFilesLost,
+        boolean areFilesUnsaved,
         long nowNs) {}
