@@ -48,9 +48,9 @@ final class HealthChecks {
             if (status.problem() == MemberProblem.DECLARED_LOST) {
                 sendHealth(call, status.problemText());
             } else if (alarm != null) {
-                sendHealth(call, alarm + lostWrites(status));
+                sendHealth(call, alarm + diskProblem(status) + lostWrites(status));
             } else if (!status.hasLeader() && !serializable) {
-                sendHealth(call, "RAFT NO LEADER" + lostWrites(status));
+                sendHealth(call, "RAFT NO LEADER" + diskProblem(status) + lostWrites(status));
             } else if (writeFailure(status) != null && !serializable) {
                 sendHealth(call, writeFailure(status) + lostWrites(status));
             } else {
@@ -60,6 +60,11 @@ final class HealthChecks {
                                 sendHealth(call, failure == null ? null : "RANGE ERROR:" + PageRoutes.text(failure)));
             }
         });
+    }
+
+    /** What follows one of etcd's reasons, which must not hide that a restart could lose deleted files. */
+    private static String diskProblem(MemberHealth status) {
+        return status.isDiskStalled() ? "; " + status.problemText() : "";
     }
 
     /** What follows the reason while the cluster waits for an operator; otherwise empty. */
