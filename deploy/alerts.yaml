@@ -27,6 +27,13 @@ groups:
           summary: "{{ $labels.instance }} cannot commit writes. Its log and /health give the reason."
           runbook_url: "file:///opt/stele/docs/runbook.md#stelecannotcommit"
 
+      - alert: SteleDataFilesLost
+        expr: stele_data_files_lost{job=~".*stele.*"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} takes no writes, because its files were deleted. Read /health before you restart it."
+          runbook_url: "file:///opt/stele/docs/runbook.md#steledatafileslost"
+
       - alert: StelePeerUnreachable
         expr: etcd_network_active_peers{job=~".*stele.*"} < etcd_network_known_peers{job=~".*stele.*"}
         for: 3m
