@@ -45,12 +45,22 @@ final class Failures {
     /** Whether the request was refused for its length or its number of operations. */
     static boolean isTooLarge(Throwable failure) {
         return cause(failure) instanceof SteleException e
-                && !e.isOutcomeUnknown()
+                && isNotApplied(e)
                 && (e.reason() == Reason.REQUEST_TOO_LARGE || e.reason() == Reason.TOO_MANY_OPERATIONS);
     }
 
     static boolean isOutcomeUnknown(Throwable failure) {
         return cause(failure) instanceof SteleException e && e.isOutcomeUnknown();
+    }
+
+    /** Whether the request has had no effect, and never will. Only then may a write without a fence be sent again. */
+    static boolean isNotApplied(Throwable failure) {
+        return cause(failure) instanceof SteleException e && e.outcome() == Outcome.NOT_APPLIED;
+    }
+
+    /** Whether a write was applied, but its reply is lost. That does not say whether its comparisons held. */
+    static boolean isApplied(Throwable failure) {
+        return cause(failure) instanceof SteleException e && e.outcome() == Outcome.APPLIED;
     }
 
     /** Precedes each request that acquires something: see {@link ClientView#beforeClose}. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Names, reads and watches the keys of a {@link WorkQueue}.
@@ -39,8 +40,13 @@ final class QueueKeys {
     private static final Bytes ORDERED = Bytes.of("~");
     private static final GetOptions KEYS = GetOptions.DEFAULT.withKeysOnly();
 
-    /** The first items that are not reserved, without their values, and all tickets, oldest first. */
-    record Head(List<KeyValue> free, List<Bytes> tickets, long revision) {}
+    /**
+     * The first items that are not reserved, and all tickets, oldest first.
+     *
+     * @param hasValues whether the items were read with their values
+     * @param hasMore whether further items follow these
+     */
+    record Head(List<KeyValue> free, List<Bytes> tickets, long revision, boolean hasValues, boolean hasMore) {}
 
     final ClientView client;
     final Bytes prefix;
@@ -90,9 +96,20 @@ final class QueueKeys {
         return List.of(Compare.unchanged(item), Compare.absent(reservation(item)));
     }
 
-    /** Reads a free item for each ticket and this many more, as far as there are any. */
+    /** Reads the key of a free item for each ticket and of this many more, as far as there are any. */
     CompletableFuture<Head> read(int count) {
-        GetOptions first = KEYS.withLimit(2L * busyCount + count);
+        return read(count, false);
+    }
+
+    /** Like {@link #read(int)}, but a read of a single item includes its value. */
+    CompletableFuture<Head> readForRemoval(int count) {
+        return read(count, true);
+    }
+
+    private CompletableFuture<Head> read(int count, boolean wantsValue) {
+        long limit = 2L * busyCount + count;
+        boolean hasValues = wantsValue && limit == 1;
+        GetOptions first = (hasValues ? GetOptions.DEFAULT : KEYS).withLimit(limit);
         return client.kv()
                 .txn()
                 .then(
@@ -113,18 +130,19 @@ final class QueueKeys {
                     busyCount = reserved.size() + line.size();
                     List<KeyValue> free = without(reserved, items);
                     if (items.more() && free.size() < line.size() + count) {
-                        return read(count);
+                        return read(count, wantsValue);
                     }
                     long revision = result.header().revision();
+                    Function<List<KeyValue>, CompletableFuture<Head>> head =
+                            chosen -> CompletableFuture.completedFuture(
+                                    new Head(chosen, line, revision, hasValues, items.more()));
                     if (free.isEmpty() || isOrderedByKey(free.get(0))) {
-                        return CompletableFuture.completedFuture(new Head(
-                                free.stream().takeWhile(this::isOrderedByKey).toList(), line, revision));
+                        return head.apply(
+                                free.stream().takeWhile(this::isOrderedByKey).toList());
                     }
                     return oldestLike(free.get(0), first)
                             .thenApply(found -> without(reserved, found))
-                            .thenCompose(oldest -> oldest.isEmpty()
-                                    ? read(count)
-                                    : CompletableFuture.completedFuture(new Head(oldest, line, revision)));
+                            .thenCompose(oldest -> oldest.isEmpty() ? read(count, wantsValue) : head.apply(oldest));
                 });
     }
 

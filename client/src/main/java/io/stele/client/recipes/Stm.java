@@ -96,7 +96,8 @@ public final class Stm {
                     return result;
                 }
             } catch (SteleException e) {
-                if (e.code() != ErrorCode.OUT_OF_RANGE) { // retry only if the revision being read was compacted
+                // Retry only if the revision being read was compacted.
+                if (e.code() != ErrorCode.OUT_OF_RANGE || !Failures.isNotApplied(e)) {
                     throw e;
                 }
             }
