@@ -268,24 +268,29 @@ final class Claim {
                 List.of(isOwned(), Compare.modRevision(key, CompareResult.EQUAL, modRevision)),
                 List.of(Op.put(key, newValue, PutOptions.DEFAULT.withLease(leaseId))),
                 List.of(Op.get(key)));
-        return onLease(FencedWrite.commit(client, txn), request.session() != null)
-                .thenCompose(result -> {
-                    if (result.succeeded()) {
-                        modRevision = result.header().revision();
-                        value = newValue;
-                        return CompletableFuture.completedFuture(modRevision);
-                    }
-                    KeyValue pair = lastPair(result);
-                    if (!isOwn(pair)) {
-                        throw onKeyGone();
-                    }
-                    modRevision = pair.modRevision();
-                    if (pair.lease() == leaseId && pair.value().equals(newValue)) { // as after an earlier copy
-                        value = newValue;
-                        return CompletableFuture.completedFuture(modRevision);
-                    }
-                    return put(newValue);
-                });
+        CompletableFuture<TxnResult> sent = FencedWrite.send(
+                client,
+                copy -> copy.kv().commit(txn),
+                () -> client.kv()
+                        .commit(new Op.Txn(List.of(), txn.failure(), List.of()))
+                        .thenApply(read -> new TxnResult(read.header(), false, read.results())));
+        return onLease(sent, request.session() != null).thenCompose(result -> {
+            if (result.succeeded()) {
+                modRevision = result.header().revision();
+                value = newValue;
+                return CompletableFuture.completedFuture(modRevision);
+            }
+            KeyValue pair = lastPair(result);
+            if (!isOwn(pair)) {
+                throw onKeyGone();
+            }
+            modRevision = pair.modRevision();
+            if (pair.lease() == leaseId && pair.value().equals(newValue)) { // as after an earlier copy
+                value = newValue;
+                return CompletableFuture.completedFuture(modRevision);
+            }
+            return put(newValue);
+        });
     }
 
     private static <T> CompletableFuture<T> onLease(CompletableFuture<T> write, boolean isOnSession) {

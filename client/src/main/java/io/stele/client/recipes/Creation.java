@@ -3,6 +3,7 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
+import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.PutOptions;
@@ -29,15 +30,23 @@ interface Creation {
      * @return the key as it is afterwards, whoever has written it; its pair is null if it does not exist
      */
     static CompletableFuture<Created> put(ClientView client, Bytes key, Bytes value, long leaseId, long modRevision) {
-        Op get = Op.get(key); // etcd 3.7 may leave the lease out of a result that has only keys
         Op.Txn txn = new Op.Txn(
                 List.of(Compare.modRevision(key, CompareResult.EQUAL, modRevision)),
-                List.of(Op.put(key, value, PutOptions.DEFAULT.withLease(leaseId)), get),
-                List.of(get));
+                List.of(
+                        Op.put(key, value, PutOptions.DEFAULT.withLease(leaseId)),
+                        Op.get(key, GetOptions.DEFAULT.withKeysOnly())), // keeps the reply short enough to be stored
+                List.of(Op.get(key)));
         return FencedWrite.send(
                 client,
-                copy -> copy.kv()
-                        .commit(txn)
-                        .thenApply(result -> new Created(Claim.lastPair(result), copy.isRepeated())));
+                copy -> copy.kv().commit(txn).thenApply(result -> {
+                    KeyValue pair = Claim.lastPair(result);
+                    return new Created(result.succeeded() ? with(pair, value, leaseId) : pair, copy.isRepeated());
+                }),
+                () -> client.kv().get(key).thenApply(found -> new Created(found.first(), true)));
+    }
+
+    /** etcd 3.7 may also leave the lease out of a result that has only keys. */
+    private static KeyValue with(KeyValue pair, Bytes value, long leaseId) {
+        return new KeyValue(pair.key(), value, pair.createRevision(), pair.modRevision(), pair.version(), leaseId);
     }
 }

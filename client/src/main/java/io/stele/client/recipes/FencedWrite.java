@@ -4,6 +4,7 @@ import io.stele.client.ClientView;
 import io.stele.client.KvClient;
 import io.stele.client.LeaseClient;
 import io.stele.client.Op;
+import io.stele.client.Outcome;
 import io.stele.client.SteleException;
 import io.stele.client.TxnResult;
 import io.stele.client.UnknownOutcomeException;
@@ -13,10 +14,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Sends a write again when its connection breaks, until the request timeout. The client does that by itself only where
  * the server deduplicates writes. Here the caller must make sure that a second copy does no harm, whenever it arrives.
+ * A write that is known to be applied is never sent again, even if its reply is lost.
  */
 final class FencedWrite<T> {
     private static final long PAUSE_MIN_NS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -47,6 +50,37 @@ final class FencedWrite<T> {
     /** For a transaction whose result means the same after an earlier copy. */
     static CompletableFuture<TxnResult> commit(ClientView client, Op.Txn txn) {
         return send(client, copy -> copy.kv.commit(txn));
+    }
+
+    /**
+     * For a write whose reply holds values, and so may be too long for its deduplication session. If the write was
+     * applied and its reply is lost, {@code readBack} gets the result from the keys.
+     */
+    static <T> CompletableFuture<T> send(
+            ClientView client, Function<Copy, CompletableFuture<T>> write, Supplier<CompletableFuture<T>> readBack) {
+        long restoreCount = client.restoreCount();
+        return send(client, write).exceptionallyCompose(failure -> {
+            if (!Failures.isApplied(failure)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            return Unblocked.call(readBack).handle((result, unread) -> {
+                if (unread != null) {
+                    throw unknownAfter(unread, failure);
+                }
+                if (restoreCount != client.restoreCount()) {
+                    throw replyLost();
+                }
+                return result;
+            });
+        });
+    }
+
+    /** A later request's failure says nothing about the write. Its reason tells an overload from a lasting refusal. */
+    private static SteleException unknownAfter(Throwable later, Throwable earlier) {
+        String text = Failures.message(later) + ", after: " + Failures.message(earlier);
+        return Failures.cause(later) instanceof SteleException e
+                ? SteleException.of(e.status(), e.reason(), Outcome.UNKNOWN, text)
+                : new UnknownOutcomeException(ErrorCode.INTERNAL, text);
     }
 
     /** For a transaction that makes its own comparison fail for good. If a repeated one fails, the cause is unknown. */
@@ -94,11 +128,8 @@ final class FencedWrite<T> {
     private CompletableFuture<T> sendAgain(Duration timeout, UnknownOutcomeException lost) {
         Copy copy = new Copy(client.kv().withTimeout(timeout), client.lease().withTimeout(timeout), true);
         return Unblocked.call(() -> write.apply(copy))
-                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof SteleException e
-                                && !e.isOutcomeUnknown()
-                                && !Failures.isLeaseGone(e)
-                        ? CompletableFuture.failedFuture(
-                                new UnknownOutcomeException(e.code(), e.getMessage() + ", after: " + lost.getMessage()))
+                .exceptionallyCompose(failure -> Failures.isNotApplied(failure) && !Failures.isLeaseGone(failure)
+                        ? CompletableFuture.failedFuture(unknownAfter(failure, lost))
                         : repeat(failure));
     }
 }

@@ -182,18 +182,22 @@ final class QueueReserver {
                     client,
                     copy -> copy.kv()
                             .commit(new Op.Txn(compares, reserve, copy.isRepeated() ? outcome : queueUp))
-                            .thenApply(result ->
-                                    result.succeeded() || copy.isRepeated() ? onOutcome(result, copy) : null));
+                            .thenApply(result -> result.succeeded() || copy.isRepeated()
+                                    ? onOutcome(result, copy.isRepeated())
+                                    : null),
+                    () -> client.kv()
+                            .commit(new Op.Txn(List.of(), outcome, List.of()))
+                            .thenApply(result -> onOutcome(result, true)));
         }
 
         /** If the reservation is not on this lease, the claim fails, and its revocation fences the earlier copy. */
-        private Created onOutcome(TxnResult result, FencedWrite.Copy copy) {
+        private Created onOutcome(TxnResult result, boolean isRepeated) {
             item = result.get(result.results().size() - 2).first();
             unseenCount = result.get(result.results().size() - 3)
                     .findFirst()
                     .map(KeyValue::version)
                     .orElse(0L);
-            return new Created(item == null ? null : Claim.lastPair(result), copy.isRepeated());
+            return new Created(item == null ? null : Claim.lastPair(result), isRepeated);
         }
     }
 }
