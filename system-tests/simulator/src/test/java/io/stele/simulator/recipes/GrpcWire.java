@@ -179,7 +179,16 @@ final class GrpcWire implements SimulatedConnection, Cable {
 
         void respond(Message response) {
             R parsed = method.parseResponse(response.toByteString().newInput());
-            toClient(() -> listener.onMessage(parsed), true);
+            boolean isTxn = "Txn".equals(method.getBareMethodName());
+            toClient(
+                    () -> {
+                        if (isTxn && process.drawsLostReply(response.getSerializedSize())) {
+                            close();
+                        } else {
+                            listener.onMessage(parsed);
+                        }
+                    },
+                    true);
             if (method.getType().serverSendsOneMessage()) {
                 end(Status.OK);
             }

@@ -135,6 +135,12 @@ final class PlantedRecipeFaultsTest {
                         "recipes/ReservedItem.java",
                         "Op.put(keys.unseen(item), Bytes.EMPTY)",
                         ""),
+                new Fault(
+                        "a removal whose reply is lost is repeated",
+                        9,
+                        "recipes/QueueRemoval.java",
+                        "CompletableFuture.failedFuture(Failures.isApplied(failure) ? replyLost(failure) : failure)",
+                        "Failures.isApplied(failure) ? send() : CompletableFuture.failedFuture(failure)"),
                 // This one is rare, so its search begins at a seed that has found it.
                 new Fault(
                         "a late creation brings back a released key",

@@ -13,8 +13,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -25,6 +27,9 @@ import java.util.stream.Stream;
  * attempts that a worker got are counted. Those of the other are taken: none is delivered twice, and none goes before
  * an item whose put had returned before its own began. In the end, each item of both is delivered, is still there, or
  * its possible loss was reported.
+ *
+ * <p>Half of the items are too long for a reply that a deduplication session stores, and connections break at such
+ * replies.
  */
 final class Queues implements Workload, Store.Observer {
     private static final int ATTEMPTS_MAX = 2;
@@ -57,10 +62,29 @@ final class Queues implements Workload, Store.Observer {
 
     private final Map<String, WorkQueue> handles = new HashMap<>();
 
-    /** The application of each poll that has not returned an item. */
-    private final List<App> polls = new ArrayList<>();
+    private final Map<String, Bytes> values = new HashMap<>();
 
-    private int unknownCount;
+    /** When each item was last deleted. */
+    private final Map<String, Long> deletedNs = new HashMap<>();
+
+    private final List<Removal> removals = new ArrayList<>();
+
+    /** A call of {@code take} or {@code poll}. */
+    private static final class Removal {
+        private final App app;
+        private final long startNs;
+        private boolean isDelivered;
+        private boolean isReported;
+
+        Removal(App app, long startNs) {
+            this.app = app;
+            this.startNs = startNs;
+        }
+
+        boolean mayHaveLostItem() {
+            return isReported || (!isDelivered && app.process.isDead);
+        }
+    }
 
     Queues(Events events, Store store, Holders holders) {
         this.events = events;
@@ -71,6 +95,8 @@ final class Queues implements Workload, Store.Observer {
 
     @Override
     public CompletableFuture<?> step(App app) {
+        app.process.losesReply =
+                length -> length > SimProcess.STORED_REPLY_MAX && app.process.faultPeriod > 0 && events.oneIn(3);
         String handle = app.process + "-" + events.random.nextInt(2);
         WorkQueue jobs = handles.computeIfAbsent(
                 "jobs" + handle, name -> new WorkQueue(app.client, "jobs").withMaxAttempts(ATTEMPTS_MAX));
@@ -87,7 +113,7 @@ final class Queues implements Workload, Store.Observer {
                         reserving(app, app.timed(timeout -> jobs.tryReserve(app.ttl, timeout))),
                         job -> work(app, job, true));
             case 4, 5 -> several(app, () -> put(app, mail));
-            default -> several(app, () -> poll(app, mail));
+            default -> several(app, () -> remove(app, events.oneIn(4) ? take(app, mail) : app.timed(mail::poll)));
         };
     }
 
@@ -113,26 +139,47 @@ final class Queues implements Workload, Store.Observer {
     private CompletableFuture<Void> put(App app, WorkQueue queue) {
         String item = Long.toString(events.now());
         sources.put(item, queue);
-        return app.unfenced(queue.put(Bytes.of(item))).thenRun(() -> {
+        values.put(item, Bytes.of(item + " ".repeat(events.oneIn(2) ? SimProcess.STORED_REPLY_MAX : 0)));
+        return app.unfenced(queue.put(values.get(item))).thenRun(() -> {
             putNs.put(item, events.now());
             events.check(stored.contains(item), "queue", () -> item + " was never stored");
         });
     }
 
-    private CompletableFuture<Void> poll(App app, WorkQueue mail) {
-        polls.add(app);
-        var call = app.timed(mail::poll)
-                .whenComplete((item, failure) ->
-                        unknownCount += App.cause(failure) instanceof UnknownOutcomeException ? 1 : 0);
-        return App.ifPresent(app.unfenced(call), item -> {
-            polls.remove(app);
-            return onTaken(item);
+    private CompletableFuture<Optional<Bytes>> take(App app, WorkQueue mail) {
+        return app.impatient(limited(mail.take())).thenApply(Optional::of);
+    }
+
+    private CompletableFuture<Void> remove(App app, CompletableFuture<Optional<Bytes>> call) {
+        Removal removal = new Removal(app, events.now());
+        removals.add(removal);
+        var ended = call.exceptionallyCompose(failure -> {
+            removal.isReported = App.cause(failure) instanceof UnknownOutcomeException;
+            boolean isAllowed = removal.isReported && isLongReplyLost(removal, failure);
+            return CompletableFuture.failedFuture(isAllowed ? new CancellationException() : failure);
+        });
+        return App.ifPresent(app.unfenced(ended), value -> {
+            String item = nameOf(value);
+            removal.isDelivered = true;
+            events.check(taken.add(item), "queue", () -> item + " was taken twice");
+            return CompletableFuture.completedFuture(null);
         });
     }
 
-    private CompletableFuture<Void> onTaken(Bytes item) {
-        events.check(taken.add(item.utf8()), "queue", () -> item + " was taken twice");
-        return CompletableFuture.completedFuture(null);
+    /** With deduplication, the manual allows an unknown outcome after a reconnection only for a long item. */
+    private boolean isLongReplyLost(Removal removal, Throwable failure) {
+        return App.cause(failure) instanceof SteleException e
+                && e.code() == ErrorCode.ABORTED
+                && removal.app.process.wasDisturbed(events.now(), removal.startNs)
+                && values.entrySet().stream()
+                        .anyMatch(item -> item.getValue().length() > SimProcess.STORED_REPLY_MAX
+                                && deletedNs.getOrDefault(item.getKey(), 0L) > removal.startNs);
+    }
+
+    private String nameOf(Bytes value) {
+        String item = value.utf8().stripTrailing();
+        events.check(value.equals(values.get(item)), "queue", () -> "'" + item + "' is not an item as it was put");
+        return item;
     }
 
     private CompletableFuture<Void> work(App app, WorkQueue.Reservation job, boolean isTimed) {
@@ -145,7 +192,7 @@ final class Queues implements Workload, Store.Observer {
                 guard,
                 job::isValid,
                 job.lost());
-        String item = job.item().utf8();
+        String item = nameOf(job.item());
         deliveryCounts.merge(item, 1, Integer::sum);
         long uncounted = job.attempts() - attemptCounts.getOrDefault(item, 0);
         events.check(
@@ -229,17 +276,28 @@ final class Queues implements Workload, Store.Observer {
                                 .count(),
                 "attempts",
                 () -> attemptCounts + " were counted, but workers got " + deliveryCounts);
+        checkMissing(warningCount);
+    }
+
+    /** Each item that is neither delivered nor queued needs a report of its own, from a call that could remove it. */
+    private void checkMissing(int warningCount) {
         Set<String> missing = new TreeSet<>(stored);
         missing.removeAll(taken);
         missing.removeAll(acknowledged);
         store.keys.values().forEach(pair -> missing.remove(pair.value()));
-        long killedCount = polls.stream().filter(app -> app.process.isDead).count();
-        events.check(
-                missing.size() <= unknownCount + warningCount + killedCount, "queue", () -> missing + " were dropped");
+        List<Long> lossesNs = missing.stream().map(deletedNs::get).sorted().toList();
+        for (int i = 0; i < lossesNs.size(); i++) {
+            long lossNs = lossesNs.get(i);
+            long reportCount = removals.stream()
+                    .filter(removal -> removal.startNs < lossNs && removal.mayHaveLostItem())
+                    .count();
+            events.check(i < reportCount + warningCount, "queue", () -> missing + " were dropped");
+        }
     }
 
     @Override
     public void onDelete(Pair pair, boolean isByOperator) {
+        deletedNs.put(pair.value(), events.now());
         if (!mayStay(pair.key()) || pair.key().startsWith(UNSEEN) || !removed.add(pair.value())) {
             return;
         }

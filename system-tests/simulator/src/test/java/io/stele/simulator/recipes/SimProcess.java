@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /** An application's process with one real client. It can be paused, cut off and killed. */
@@ -30,6 +31,9 @@ final class SimProcess implements Scheduler {
     /** Of a client whose settings the seed chooses. */
     static final long MEMORY_MAX = 1 << 20;
 
+    /** The longest reply that a deduplication session stores. */
+    static final int STORED_REPLY_MAX = 2048;
+
     final SteleClient client;
     final Contract contract;
     final long latencyNs;
@@ -42,6 +46,9 @@ final class SimProcess implements Scheduler {
 
     /** One request in this many meets a fault; 0 for none. */
     int faultPeriod;
+
+    /** Whether the connection breaks instead of delivering a transaction's reply of this length. */
+    IntPredicate losesReply = length -> false;
 
     /** The end of the last pause, and of the last fault of any kind. */
     long pausedNs;
@@ -136,6 +143,15 @@ final class SimProcess implements Scheduler {
 
     boolean drawsFault() {
         return faultPeriod > 0 && events.oneIn(faultPeriod);
+    }
+
+    boolean drawsLostReply(int length) {
+        if (!losesReply.test(length)) {
+            return false;
+        }
+        events.log(() -> this + " loses a reply of " + length + " bytes with its connection");
+        disturbUntil(events.now());
+        return true;
     }
 
     void disturbUntil(long endNs) {

@@ -32,7 +32,7 @@ final class Store implements ChangeListener {
     private static final long TICK_NS = 200 * MS;
     private static final int QUIET_CYCLES = 1;
 
-    /** A key's state after a put, or before a deletion. */
+    /** A key's state after a put, or before a deletion. The value lacks the spaces that only make it long. */
     record Pair(String key, String value, long createRevision, long lease) {}
 
     /** Receives each change. The store's keys already show it. */
@@ -150,7 +150,8 @@ final class Store implements ChangeListener {
             events.log(() -> "store deletes " + before + (isOperating ? " for the operator" : ""));
             List.copyOf(observers).forEach(observer -> observer.onDelete(before, isOperating));
         } else {
-            String value = text(change.valueBuffer(), change.valueOffset(), change.valueLength());
+            String value = text(change.valueBuffer(), change.valueOffset(), change.valueLength())
+                    .stripTrailing();
             Pair pair = new Pair(key, value, change.createRevision(), change.lease());
             keys.put(key, pair);
             events.log(() -> "store puts " + pair);

@@ -10,6 +10,7 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PingRequestDecoder;
 import io.stele.transport.codec.ProbeRequestDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.transport.codec.TxnReplyDecoder;
 import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
 import java.util.HashSet;
@@ -139,7 +140,14 @@ final class Wire implements Network.Link, Cable {
             if (process.bytesPerSecond > 0) {
                 replyNs = Math.max(replyNs, events.now()) + frame.length * MS * 1000 / process.bytesPerSecond;
             }
-            toClient(() -> receiver.onReply(reply, 0, reply.capacity()));
+            boolean isTxn = RequestFrame.templateId(reply, 0) == TxnReplyDecoder.TEMPLATE_ID;
+            toClient(() -> {
+                if (isTxn && process.drawsLostReply(reply.capacity())) {
+                    end("connection reset");
+                } else {
+                    receiver.onReply(reply, 0, reply.capacity());
+                }
+            });
         }
         if (server.isClosed()) {
             onServerGone();
