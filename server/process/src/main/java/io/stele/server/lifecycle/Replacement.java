@@ -11,7 +11,8 @@ import java.util.function.LongUnaryOperator;
 
 /**
  * Checks that a volume's member has lost its place, before its pod makes way for the member that a quorum has added
- * there. That addition alone is no proof: a sole voter on an old image is a quorum too, and adds the pods that it lacks.
+ * there. That addition alone is no proof: a sole voter on an old image is a quorum too, and adds the pods that it
+ * lacks.
  */
 final class Replacement {
     private Replacement() {}

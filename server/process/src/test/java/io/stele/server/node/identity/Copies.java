@@ -17,7 +17,7 @@ final class Copies {
                 || JoinRule.admitsMembers(leader.members().membership().voters(), isElsewhere, id -> true);
     }
 
-    /** Whether the frames of a member can reach its peer. As in {@code AddressChange}, a sole voter announces nothing. */
+    /** Whether a member's frames can reach its peer. As in {@code AddressChange}, a sole voter announces nothing. */
     boolean reaches(World world, Host member, Host peer) {
         if (peer.id != 0 || !listsOriginal(world, member)) {
             return true;
