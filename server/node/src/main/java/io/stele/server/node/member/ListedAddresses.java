@@ -6,7 +6,6 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.node.identity.JoinRule;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
-import io.stele.transport.peer.PeerLink;
 import java.util.Collections;
 import java.util.List;
 import org.slf4j.Logger;
@@ -24,19 +23,19 @@ public final class ListedAddresses {
     private final boolean isListening;
     private final List<String> advertised;
     private final StateView state;
-    private final PeerLink link;
+    private final PeerRegistry peers;
 
     /** The URLs at which a query has reached this process, and those at which another one with its ID has answered. */
     private List<String> urlsOfThisProcess = List.of();
 
     private List<String> urlsOfAnotherProcess = List.of();
 
-    ListedAddresses(NodeConfig config, StateView state, PeerLink link) {
+    ListedAddresses(NodeConfig config, StateView state, PeerRegistry peers) {
         selfId = config.memberId();
         isListening = config.listensForPeers();
         advertised = advertised(config.server().cluster());
         this.state = state;
-        this.link = link;
+        this.peers = peers;
     }
 
     /** The advertised peer URLs, without wildcards. */
@@ -51,8 +50,8 @@ public final class ListedAddresses {
     public boolean admitsMembers() {
         return JoinRule.admitsMembers(
                 state.machine().members().membership().voters(),
-                id -> id == selfId ? isSelfElsewhere() : link.usesAnnouncedAddress(id),
-                id -> id == selfId || link.isConnected(id));
+                id -> id == selfId ? isSelfElsewhere() : peers.usesAnnouncedAddress(id),
+                id -> id == selfId || peers.isConnected(id));
     }
 
     /** This member's listed URLs; empty while its state lacks it. */

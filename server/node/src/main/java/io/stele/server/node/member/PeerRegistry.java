@@ -72,7 +72,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     /** Connects to the members. {@code seedMembers} stand in for them until a joining member has a state. */
     public PeerRegistry(NodeConfig config, PeerLink link, StateView state, List<MemberRecord> seedMembers, long nowNs) {
         selfId = config.memberId();
-        listedAddresses = new ListedAddresses(config, state, link);
+        listedAddresses = new ListedAddresses(config, state, this);
         this.link = link;
         this.state = state;
         this.seedMembers = seedMembers;
@@ -193,6 +193,10 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     @Override
     public ListedAddresses listedAddresses() {
         return listedAddresses;
+    }
+
+    boolean usesAnnouncedAddress(long memberId) {
+        return link.usesAnnouncedAddress(memberId);
     }
 
     ForeignMembers foreign() {
