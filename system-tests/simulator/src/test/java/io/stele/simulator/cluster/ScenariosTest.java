@@ -115,7 +115,7 @@ class ScenariosTest {
                 .seeds()
                 .limit(3)
                 .forEach(seed -> Seeds.passed(ClusterSimulation.runScript(seed, ClusterPorts.NO_BUGS, world -> {
-                    long longEnoughNs = 2 * world.options.electionMs * MS_NS;
+                    long longEnoughNs = 2L * world.options.electionMs * MS_NS;
                     awaitLeader(world, 0);
                     world.runTo(world.time.nanoTime() + longEnoughNs);
                     SimMember deposed = awaitLeader(world, 0);
