@@ -61,6 +61,11 @@ public enum ApiError {
             ErrorCode.FAILED_PRECONDITION,
             Prefix.STELE_AS_ETCD,
             "members do not run at their listed peer URLs: run member update for them before adding a member"),
+    /** Stele's own: the members that are added to a copy would find its original's learners. */
+    LEARNER_NOT_MOVED(
+            ErrorCode.FAILED_PRECONDITION,
+            Prefix.STELE_AS_ETCD,
+            "a learner has not reached this member at its new address: remove it, or start it with --moved-members"),
     PERMISSION_DENIED(ErrorCode.PERMISSION_DENIED, "permission denied"),
     INVALID_AUTH_TOKEN(ErrorCode.UNAUTHENTICATED, "invalid auth token"),
     NO_LEADER(ErrorCode.UNAVAILABLE, "no leader"),

@@ -54,6 +54,20 @@ public final class ListedAddresses {
                 id -> id == selfId || peers.isConnected(id));
     }
 
+    /**
+     * Whether this member may change its own listed URL. A sole voter at another address does that without any peer's
+     * consent, and may grow afterwards. If it is a copy, the learners in its list are still its original's.
+     */
+    public boolean mayUpdateSelf() {
+        if (!state.machine().members().membership().isSoleVoter(selfId) || !isSelfElsewhere()) {
+            return true;
+        }
+        boolean isCopy = ownUrls().equals(urlsOfAnotherProcess);
+        return peers.others().stream()
+                .filter(learner -> isCopy || !learner.name().isEmpty())
+                .allMatch(learner -> peers.hasAcknowledged(learner.memberId()));
+    }
+
     /** This member's listed URLs; empty while its state lacks it. */
     List<String> ownUrls() {
         MemberRecord self = state.machine().members().member(selfId);

@@ -292,6 +292,10 @@ public final class MemberRequests {
             case ADD_LEARNER, ADD_AUTO_PROMOTED -> check.addLearner();
             case REPLACE -> check.replace(memberId);
             case PROMOTE -> check.promote(memberId);
+            case UPDATE ->
+                memberId != raft.memberId() || peers.listedAddresses().mayUpdateSelf()
+                        ? null
+                        : ApiError.LEARNER_NOT_MOVED;
             case REMOVE -> check.remove(memberId);
             default -> null;
         };

@@ -51,6 +51,36 @@ final class ListedAddressesTest implements SimPeerFaults {
         assertEquals("ok", copy.change(addition, 0, url("new")));
     }
 
+    /** The members that were added to the copy would introduce themselves to that learner. */
+    @Test
+    void shouldNotGiveACopyItsOwnUrlWhileItListsALearnerOfItsOriginal() {
+        Member copy = start(1);
+        Member learner = addWithoutContact(copy, MemberOperation.ADD_LEARNER);
+        learner.start();
+        cluster.untilReady(learner);
+        cluster.rounds(3_000);
+        learner.kill();
+        move(copy);
+        String ownUrl = url(copy.peerHost);
+        assertEquals(ApiError.LEARNER_NOT_MOVED.text(), copy.change(MemberOperation.UPDATE, copy.id(), ownUrl));
+        assertEquals("ok", copy.change(MemberOperation.REMOVE, copy.idOf("new"), ""));
+        assertEquals("ok", copy.change(MemberOperation.UPDATE, copy.id(), ownUrl));
+    }
+
+    @Test
+    void shouldUpdateASoleVoterThatItsLearnerHasFollowed() {
+        Member voter = start(1);
+        Member learner = addWithoutContact(voter, MemberOperation.ADD_LEARNER);
+        learner.start();
+        cluster.untilReady(learner);
+        cluster.rounds(3_000);
+        move(voter);
+        cluster.movedMembers = "m1=" + url(voter.peerHost);
+        learner.restart();
+        cluster.untilReady(learner);
+        assertEquals("ok", voter.change(MemberOperation.UPDATE, voter.id(), url(voter.peerHost)));
+    }
+
     @Test
     void shouldNotGrowACloneThatStillAdvertisesTheUrlOfItsOriginal() {
         Member copy = start(1);
