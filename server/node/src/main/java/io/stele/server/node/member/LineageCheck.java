@@ -125,7 +125,7 @@ public final class LineageCheck {
                 send(peer);
             }
         }
-        if (peers.listedAddresses().needsOwnQuery()) {
+        if (peers.listedAddresses().takeOwnQuery()) {
             send(new Target(
                     published.member().memberId(), peers.listedAddresses().ownUrls()));
         }

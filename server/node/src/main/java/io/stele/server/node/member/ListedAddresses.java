@@ -29,6 +29,8 @@ public final class ListedAddresses {
     private List<String> urlsOfThisProcess = List.of();
 
     private List<String> urlsOfAnotherProcess = List.of();
+    private List<String> queriedUrls = List.of();
+    private long roundCount;
 
     ListedAddresses(NodeConfig config, StateView state, PeerRegistry peers) {
         selfId = config.memberId();
@@ -79,10 +81,23 @@ public final class ListedAddresses {
         return !Collections.disjoint(ownUrls(), urlsOfThisProcess);
     }
 
-    /** Whether this member should query its own listed URL. Peers challenge that URL, but a sole voter has none. */
-    boolean needsOwnQuery() {
+    /**
+     * Whether this member should query its own listed URL in this round. Peers challenge that URL, but a sole voter has
+     * none. The URL may never answer, so the pause between queries doubles until the URL changes or a request waits.
+     */
+    boolean takeOwnQuery() {
+        if (!ownUrls().equals(queriedUrls)) {
+            queriedUrls = ownUrls();
+            roundCount = 0;
+        }
         boolean isAlone = state.machine().members().membership().isSoleVoter(selfId);
-        return isListening && !isSelfConfirmed() && (isAlone || isSelfElsewhere());
+        boolean isDue = Long.bitCount(++roundCount) == 1;
+        return isDue && isListening && !isSelfConfirmed() && (isAlone || isSelfElsewhere());
+    }
+
+    /** Makes the next round query this member's listed URL, if it is in doubt. */
+    public void queryAgain() {
+        roundCount = 0;
     }
 
     /** A query that has this member's ID as its sender was sent to these URLs. */

@@ -145,6 +145,9 @@ public final class MemberRequests {
         if (error == ApiError.LEARNER_NOT_READY && awaitsLearner(envelope, memberId, nowNs)) {
             return false;
         }
+        if (error == ApiError.NOT_AT_LISTED_URL) {
+            peers.listedAddresses().queryAgain();
+        }
         boolean mayPass = error == ApiError.NOT_AT_LISTED_URL // the next query may find this member there
                 || (error == ApiError.UNHEALTHY && check().mayHavePausedVoter());
         if (mayPass && hasWaitedLess(envelope, REPORT_WAIT_NS, nowNs)) {

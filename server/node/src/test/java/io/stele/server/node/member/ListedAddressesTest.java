@@ -113,6 +113,19 @@ final class ListedAddressesTest implements SimPeerFaults {
         assertEquals("ok", member.change(MemberOperation.ADD, 0, url("new")));
     }
 
+    @Test
+    void shouldQueryASilentListedUrlEverMoreRarely() {
+        Member member = start(1);
+        int[] queryCount = {0};
+        cluster.lineageQuery = (urls, sender) -> {
+            queryCount[0]++;
+            return CompletableFuture.completedFuture(null);
+        };
+        member.restart();
+        cluster.rounds(40_000);
+        assertEquals(5, queryCount[0]);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"ADD", "ADD_LEARNER"})
     void shouldNotTakeInAMemberThatWasAddedBeforeTheCopy(MemberOperation addition) {
