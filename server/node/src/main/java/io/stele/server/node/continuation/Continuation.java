@@ -153,6 +153,8 @@ public final class Continuation {
         if (rule.awaitsLostWrites() && !Objects.equals(text, finding)) {
             LOG.error("no leader, because {}", text);
             firstWait.complete(null);
+        } else if (rule.remedy() != null && !Objects.equals(text, finding)) {
+            LOG.warn("no leader: {}", text);
         }
         finding = text;
         findings.accept(text, rule.awaitsLostWrites());

@@ -172,7 +172,7 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
         String host = "' on the host of " + names.apply(remedy.memberId());
         String otherwise = "bring back the missing members and their current disks, or give up their writes: run";
         return switch (remedy.command()) {
-            case ASK -> "this member's list is out of date, so follow the /health of " + names.apply(remedy.memberId());
+            case ASK -> "this member's list is out of date, so follow the log of " + names.apply(remedy.memberId());
             case CONTINUE -> "bring back the current disks, or run 'stele continue' on that member's host";
             case RECOVER -> otherwise + " 'stele recover" + lost + host;
             case RESTORE -> otherwise + " 'stele restore" + lost + host + ", as no member that answers has intact data";
