@@ -81,8 +81,14 @@ public final class PodStart {
         return flags;
     }
 
-    /** Without a proof the member starts, so that it can tell a peer on an old disk of itself. */
+    /**
+     * Without a proof the member starts, so that it can tell a peer on an old disk of itself. One that has no state yet
+     * could not do that, because it lacks its own member list.
+     */
     private Decision verified(Decision setAside, Survey survey) {
+        if (!data.hasMembers()) {
+            return setAside;
+        }
         try (FileStore files = DiskFileStore.openExisting(volume.data());
                 MemberMetadata metadata = MemberMetadata.open(files)) {
             MemberTimeline own = MemberTimeline.of(metadata.clusterId(), metadata.origin(), metadata.memberId());
