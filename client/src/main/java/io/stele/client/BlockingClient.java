@@ -206,15 +206,17 @@ public final class BlockingClient {
         return await(lease().timeToLive(leaseId, keys));
     }
 
-    private KvClient kv() {
+    private void beginCall() { client.lease().owner().dispatcher.callers.onBlockingCall(); }
+
+private KvClient kv() { beginCall();
         return timeout == null ? client.kv() : client.kv().withTimeout(timeout);
     }
 
-    private LeaseClient lease() {
+    private LeaseClient lease() { beginCall();
         return timeout == null ? client.lease() : client.lease().withTimeout(timeout);
     }
 
-    private IndexClient index() {
+    private IndexClient index() { beginCall();
         return timeout == null ? client.index() : client.index().withTimeout(timeout);
     }
 }

@@ -41,10 +41,10 @@ public final class BufferClient {
     private final ClientContext context;
     private final Namespace namespace;
     private final CapacityQueue queue;
-    private final CapacityQueue.Caller caller;
+    private final MemoryBudget.Account replies;
     private final MemoryBudget.Account events;
     private final Queue<EventBuffer> starvedWatches = new ConcurrentLinkedQueue<>();
-    private final CapacityQueue.Place ticket = new CapacityQueue.Place(null, this::onTurn);
+    private final CapacityQueue.Place ticket = new CapacityQueue.Place(null, this::onTurn, null);
     private final BufferRequest claim;
     private final BufferReply reply;
     private final ArrayDeque<Sent> unused = new ArrayDeque<>();
@@ -63,6 +63,9 @@ public final class BufferClient {
     /** Whether the ticket's turn has come since the last claim or wait. */
     private volatile boolean hasTurn;
 
+    /** Whether the ticket's turn has come since the last request, which may then exceed the limits. */
+    private volatile boolean hasPass;
+
     private volatile Thread waiter;
     private Reason refusal;
     private int pendingCount;
@@ -73,8 +76,7 @@ public final class BufferClient {
         this.client = client;
         this.context = context;
         queue = client.dispatcher.queue;
-        caller = new CapacityQueue.Caller(
-                client.dispatcher.budget.newAccount(this), true, new Passes(context.scheduler, Long.MAX_VALUE));
+        replies = client.dispatcher.budget.newAccount(this);
         events = client.dispatcher.budget.newAccount(this);
         claim = new BufferRequest(this, client.requests, namespace.prefix());
         reply = new BufferReply(namespace.prefix().length());
@@ -103,8 +105,9 @@ public final class BufferClient {
             refusal = endedCount > 0 ? Reason.TOO_MANY_RESULTS : Reason.TOO_MANY_IN_FLIGHT;
             return null;
         }
-        refusal = queue.shortage(caller, true);
-        if (refusal != null && !caller.account.isFull()) {
+        boolean isFull = replies.isFull() && !client.dispatcher.isClosed;
+        refusal = isFull ? Reason.TOO_MANY_RESULTS : hasPass ? null : queue.shortage();
+        if (refusal != null && !isFull) {
             isQueued = true;
             queue.addTicket(ticket);
         }
@@ -192,21 +195,24 @@ public final class BufferClient {
         Sent sent = unused.isEmpty() ? new Sent() : unused.pop();
         sent.token = token;
         request.begin(sent, timeoutNs, context.requestTimeoutNs, context.tracer);
-        queue.admitClaimed(request, caller);
+        if (hasPass) {
+            hasPass = false;
+        }
+        queue.admitClaimed(request, replies);
     }
 
     private void deliver(Sent sent, Handler handler) {
         pendingCount--;
         Request request = sent.answered;
         if (request == null) {
-            caller.account.consume(0);
+            replies.consume(0);
             handler.onFailure(sent.token, sent.failure);
             return;
         }
         long token = sent.token;
         sent.answered = null;
         unused.push(sent);
-        caller.account.consume(request.charge.replyBytes());
+        replies.consume(request.charge.replyBytes());
         handler.onReply(token, reply.wrap(request));
         request.recycle();
     }
@@ -228,7 +234,7 @@ public final class BufferClient {
     }
 
     private void onTurn() {
-        queue.givePass(caller);
+        hasPass = true;
         isQueued = false;
         hasTurn = true;
         LockSupport.unpark(waiter);

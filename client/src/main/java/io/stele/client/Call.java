@@ -15,9 +15,13 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
     /** The thread that is starting the request; null afterwards. */
     Thread starter;
 
+    private final SteleClient client;
+    
+
     Call(Request request) {
         super(request.client.networkThreadTest, request.client.callbacks(), request.client.isForStreams());
         this.request = request;
+        client = request.client;
     }
 
     Call(SteleClient client, byte[] frame, boolean isWrite) {
@@ -55,6 +59,14 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
     public boolean restart() {
         return true;
     }
+
+    @Override
+    final void onWait() {
+        
+        client.dispatcher.queue.onAwaited(this);
+    }
+
+    
 
     @Override
     public final boolean isAbandoned() {

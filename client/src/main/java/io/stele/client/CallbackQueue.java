@@ -83,9 +83,8 @@ final class CallbackQueue {
     private boolean isWatched;
     private long nextWarningNs = System.nanoTime();
 
-    // Null until the client has them:
+    /** Null until the client has it. */
     private volatile Connector connector;
-    private volatile CapacityQueue capacity;
 
     // Written under the lock:
     private volatile Worker worker;
@@ -96,9 +95,8 @@ final class CallbackQueue {
         this.threads = threads;
     }
 
-    void attach(Connector clientsConnector, CapacityQueue clientsCapacity) {
+    void attach(Connector clientsConnector) {
         connector = clientsConnector;
-        capacity = clientsCapacity;
     }
 
     static void runLogged(Runnable task) {
@@ -300,7 +298,7 @@ final class CallbackQueue {
     private boolean awaitsQueue(Thread thread) {
         Object wait = LockSupport.getBlocker(thread);
         return (wait instanceof CompletableFuture.AsynchronousCompletionTask || wait instanceof ReplyFuture<?>)
-                && (worker.mayAwaitQueue || (capacity != null && capacity.isHeldUp(thread)))
+                && worker.mayAwaitQueue
                 && wait.equals(LockSupport.getBlocker(thread));
     }
 

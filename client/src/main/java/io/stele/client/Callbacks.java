@@ -68,8 +68,8 @@ final class Callbacks implements Executor {
 
     /** Call before the first request. */
     void attach(Connector connector, Dispatcher dispatcher) {
-        reports = dispatcher.budget.newAccount();
-        queue.attach(connector, dispatcher.queue);
+        reports = dispatcher.budget.newAccount(this);
+        queue.attach(connector);
     }
 
     /** Runs a listener in its turn. */
@@ -118,7 +118,7 @@ final class Callbacks implements Executor {
      * requests, and for request listeners that have fallen far behind, but not for the callbacks of other callers.
      */
     boolean mayRelease(ReplyFuture<?> future) {
-        return executor != null || queue.mayRelease() || (future.isCallersOnlyResult() && !reports.isBacklogged());
+        return executor != null || queue.mayRelease() || (future.isCallersOnlyResult() && !reports.isBacklogged(0));
     }
 
     /** Runs a stream's handler on the calling thread, but not at the same time as other callbacks. */

@@ -1,71 +1,38 @@
 package io.stele.client;
 
+import io.stele.client.MemoryBudget.Account;
 import io.stele.client.Request.Trait;
 import io.stele.client.SteleException.Reason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The one queue for capacity, in order of arrival. A blocked thread and a callback wait in it with their request.
- * {@link SteleClient#awaitCapacity} and a refused claim wait with a <em>ticket</em>, whose turn gives the caller a
- * <em>pass</em>: its next request is neither refused nor blocked. A pass reserves nothing, so it may lapse unused.
+ * {@link SteleClient#awaitCapacity} and a refused claim wait with a <em>ticket</em>.
  *
  * <pre>
  *   arrivals ──────────────────────────────► in flight ──► connection
- *       └──► set aside, while the caller's ──┘    └──► admitted, while the socket is full
+ *       └──► held, while the consumer's ─────┘    └──► admitted, while the socket is full
  *            account is full
  * </pre>
  *
+ * <p>A read is held unless a thread waits for it. A write is held only together with its thread, so the writes of one
+ * thread keep their order.
+ *
  * <p>A network thread moves the queue, and then wakes the callers. So no caller polls, and none has to be scheduled for
- * the queue to move. The state is guarded by the {@link MemoryBudget}'s lock, under which no other code runs.
+ * the queue to move. The state is guarded by the {@link MemoryBudget}'s lock, under which no application code runs.
  */
+@SuppressWarnings("ReferenceEquality")
 final class CapacityQueue {
-    /** A thread that uses futures, or a {@link BufferClient}. Its requests keep their order. */
-    static final class Caller {
-        final MemoryBudget.Account account;
-
-        /** Whether a full account makes its requests wait. Otherwise they are refused at the account's limit. */
-        private final boolean waitsForResults;
-
-        private final ArrayDeque<Place> setAside = new ArrayDeque<>(0);
-        private final Passes passes;
-
-        /** Holds the reads that are repeated for lack of memory. Those always wait for the account. */
-        private final Caller repeater;
-
-        private CapacityWaiters waiters;
-
-        /** The caller for which this thread completes a wait for capacity, or null. It pays for one request. */
-        private Caller lender;
-
-        private boolean hasBorrowed;
-
-        // When the caller last consumed a result, as far as the queue has noticed:
-        private long consumedCount;
-        private long progressNs;
-
-        Caller(MemoryBudget.Account account, boolean waitsForResults, Passes passes) {
-            this.account = account;
-            this.waitsForResults = waitsForResults;
-            this.passes = passes;
-            repeater = waitsForResults ? this : new Caller(account, true, passes);
-        }
-
-        private boolean isFull() {
-            return waitsForResults && account.isFull();
-        }
-
-        private boolean isHeldUp() {
-            return !setAside.isEmpty() && isFull();
-        }
-    }
-
     /** The place of a request, or a ticket. */
     static final class Place {
         /** Null for a ticket. */
@@ -73,51 +40,47 @@ final class CapacityQueue {
 
         private final Runnable onTurn;
 
-        /** Null if the place does not depend on an account. */
-        private Caller caller;
-
-        /** The caller that has started the request. */
-        private Caller origin;
+        /** The account that holds this place while it is full; null if none does. */
+        private Account account;
 
         private int footprint;
 
         /** Opens when the request leaves the queue; null unless its thread is blocked. */
         private CountDownLatch left;
 
-        Place(Request request) {
+/** Whether that thread stays blocked while the place is held. */
+private boolean isBehind;
+
+        Place(Request request, Runnable onTurn, Account account) {
             this.request = request;
-            onTurn = null;
-        }
-
-        /** A ticket. With a caller, its turn does not come while that one's account is full. */
-        Place(Caller caller, Runnable onTurn) {
-            request = null;
-            this.caller = caller;
             this.onTurn = onTurn;
+            this.account = account;
         }
 
-        private boolean hasPriority() {
-            return request != null && request.is(Trait.PRIORITY);
+        private Object key() {
+            return request == null ? this : request.receiver();
         }
 
         private int length() {
             return request == null ? 0 : request.body.length();
         }
+
+        private boolean hasPriority() {
+            return request != null && request.is(Trait.PRIORITY);
+        }
     }
 
-    private final SteleClient client;
     private final Dispatcher dispatcher;
     private final MemoryBudget budget;
     private final ClientContext context;
     private final Connector connector;
-    private final Map<Thread, Caller> threads = new WeakHashMap<>();
     private final ArrayDeque<Place> arrivals = new ArrayDeque<>();
 
     /** Requests that count as in flight, such as retries. They go first. */
     private final ArrayDeque<Place> admitted = new ArrayDeque<>();
 
-    /** The callers with places that were set aside. */
-    private final List<Caller> heldUp = new ArrayList<>();
+    /** The places that each account holds, in order. */
+    private final Map<Account, Map<Object, Place>> held = new LinkedHashMap<>();
 
     private final AtomicInteger drainsAsked = new AtomicInteger();
     private final AtomicBoolean isDrainDue = new AtomicBoolean();
@@ -135,13 +98,7 @@ final class CapacityQueue {
     private volatile int placeCount;
     private volatile int requestCount;
 
-    CapacityQueue(
-            SteleClient client,
-            Dispatcher dispatcher,
-            MemoryBudget budget,
-            ClientContext context,
-            Connector connector) {
-        this.client = client;
+    CapacityQueue(Dispatcher dispatcher, MemoryBudget budget, ClientContext context, Connector connector) {
         this.dispatcher = dispatcher;
         this.budget = budget;
         this.context = context;
@@ -159,37 +116,34 @@ final class CapacityQueue {
 
     // ---- entering
 
-    /** Sends, queues or refuses a request of the calling thread. That thread may block until the request has left. */
-    void admit(Request request) {
-        Caller caller;
+    /** Sends, queues or refuses the request of a future. The calling thread may block until the request has left. */
+    void admit(Request request, Call<?> call) {
         boolean hasPass;
-        boolean isOverLimit;
+        boolean isBehind;
         boolean isAdmitted;
         synchronized (budget) {
-            Caller own = currentCaller();
-            caller = own.lender == null || own.hasBorrowed ? own : own.lender;
-            own.hasBorrowed = true;
-            hasPass = open(request, caller);
-            isOverLimit = !caller.waitsForResults && !request.is(Trait.PRIORITY) && !caller.account.isWithinLimit();
-            isAdmitted = !isOverLimit && tryAdmit(request, caller);
+            Callers.Caller caller = dispatcher.callers.current();
+            call.startedBy(caller, caller.takeIsBlockingCall());
+            request.charge.reset(budget.futures);
+            hasPass = !request.is(Trait.PRIORITY) && caller.tryUsePass();
+            isBehind = !hasPass && !request.is(Trait.PRIORITY) && !call.isAwaited() && isBehind(caller) && dispatcher.mayBlock();
+            isAdmitted = !isBehind && tryAdmit(request);
         }
         if (isAdmitted) {
             dispatch(request);
-        } else if (isOverLimit) {
-            dispatcher.refuse(request, Reason.TOO_MANY_RESULTS);
         } else {
-            enqueue(request, caller, hasPass);
+            enqueue(request, hasPass, isBehind);
         }
     }
 
     /** Sends or queues a request for which there was no {@link #shortage} when its encoding began. Never blocks. */
-    void admitClaimed(Request request, Caller caller) {
+    void admitClaimed(Request request, Account account) {
         boolean isAdmitted;
         synchronized (budget) {
-            open(request, caller);
-            isAdmitted = tryAdmit(request, caller);
+            request.charge.reset(account);
+            isAdmitted = tryAdmit(request);
             if (!isAdmitted) {
-                addArrival(request, caller, null);
+                addArrival(request, null, false);
             }
         }
         if (isAdmitted) {
@@ -204,21 +158,32 @@ final class CapacityQueue {
         read.deadline.onProgress(context.scheduler.nanoTime());
         synchronized (budget) {
             budget.withdraw(read);
-            addArrival(read, read.place.origin.repeater, null);
+            addArrival(read, null, false);
             hasMixedTimeouts = true;
         }
         onAdded();
     }
 
-    /** Returns whether the request has used a pass. */
-    private static boolean open(Request request, Caller caller) {
-        request.charge.open(caller.account);
-        request.place.origin = caller;
-        return !request.is(Trait.PRIORITY) && caller.passes.tryUse();
+    /** Whether the thread adds to a backlog of callbacks. An executor's thread may be the one that has to run them. */
+    private boolean isBehind(Callers.Caller caller) {
+        return context.callbackExecutor == null
+                && caller.resultCount.get() > 0
+                && (budget.futures.isBacklogged(heldBy(budget.futures).size()) || !budget.futures.isWithinLimit());
     }
 
-    private boolean tryAdmit(Request request, Caller caller) {
-        boolean isNext = request.is(Trait.PRIORITY) || (!isDispatching && !caller.isFull() && next() == null);
+    /** The limit that a new request would meet; null if there is none. A closed client fails a request at once. */
+    Reason shortage() {
+        synchronized (budget) {
+            return dispatcher.isClosed ? null : budget.shortage(arrivals.size(), arrivalBytes);
+        }
+    }
+
+    private boolean tryAdmit(Request request) {
+        boolean isNext = request.is(Trait.PRIORITY)
+                || (!isDispatching
+                        && !(request.mayWaitForConsumer()
+                                && request.charge.account().isFull())
+                        && next() == null);
         return dispatcher.isClosed || (isNext && budget.tryAcquire(request));
     }
 
@@ -228,21 +193,21 @@ final class CapacityQueue {
         }
     }
 
-    /** Within the limits, a request waits only for a socket or for earlier replies, and its caller does not. */
-    private void enqueue(Request request, Caller caller, boolean hasPass) {
+    /** Within the limits, a request waits only for a socket, for earlier replies or for its consumer. */
+    private void enqueue(Request request, boolean hasPass, boolean isBehind) {
         boolean mayBlock = !hasPass && !context.failFast && dispatcher.mayBlock();
-        if (!mayBlock) {
+        if (!mayBlock || budget.futures.isFull()) {
             request.body.shrink();
         }
         CountDownLatch left;
         Reason refusal;
         synchronized (budget) {
-            Reason shortage = hasPass ? null : shortageWithoutPass(caller);
-            Reason full = request.is(Trait.PRIORITY) || caller.account.mayQueue() ? null : Reason.BACKLOG_FULL;
+            Reason shortage = hasPass ? null : isBehind ? Reason.TOO_MANY_RESULTS : shortage();
+            Reason full = request.is(Trait.PRIORITY) || budget.mayQueue() ? null : Reason.BACKLOG_FULL;
             left = mayBlock && (shortage != null || full != null) ? new CountDownLatch(1) : null;
             refusal = context.failFast && shortage != null ? shortage : left == null ? full : null;
             if (refusal == null) {
-                addArrival(request, caller, left);
+                addArrival(request, left, isBehind);
             }
         }
         if (refusal != null) {
@@ -251,21 +216,26 @@ final class CapacityQueue {
         }
         onAdded();
         if (left != null) {
-            await(left);
+            await(request.place, left);
         }
     }
 
     /** The request of a blocked thread is not charged: the thread would hold that memory anyway. */
-    private void addArrival(Request request, Caller caller, CountDownLatch left) {
+    private void addArrival(Request request, CountDownLatch left, boolean isBehind) {
         Place place = request.place;
-        place.caller = caller;
+        place.account = isBehind || request.mayWaitForConsumer() ? request.charge.account() : null;
         place.left = left;
-        place.footprint = left == null ? request.body.footprint() : 0;
-        caller.account.chargeQueued(place.footprint);
+place.isBehind = isBehind;
+if (left == null) { charge(place); }
         add(arrivals, place, place.hasPriority());
     }
 
-    /** Queues a request that counts as in flight, or that needs no capacity. */
+    private void charge(Place place) {
+place.footprint = place.request.body.footprint();
+budget.chargeQueued(place.footprint);
+}
+
+/** Queues a request that counts as in flight, or that needs no capacity. */
     void addAdmitted(Request request) {
         synchronized (budget) {
             add(admitted, request.place, request.is(Trait.PRIORITY));
@@ -288,16 +258,16 @@ final class CapacityQueue {
 
     private void add(ArrayDeque<Place> places, Place place, boolean isFirst) {
         hasMixedTimeouts = (hasMixedTimeouts && !isEmpty()) || place.request == null || place.request.deadline.isOwn();
-        count(places, place, 1);
         if (isFirst) {
             places.addFirst(place);
         } else {
             places.addLast(place);
         }
+        count(places, place, 1);
     }
 
-    @SuppressWarnings({"ReferenceEquality", "NonAtomicVolatileUpdate"}) // under the lock
-    private void count(ArrayDeque<Place> places, Place place, int change) {
+    @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock
+    private void count(Collection<Place> places, Place place, int change) {
         placeCount += change;
         requestCount += place.request == null ? 0 : change;
         arrivalBytes += places == arrivals ? (long) change * place.length() : 0;
@@ -308,12 +278,19 @@ final class CapacityQueue {
         dispatcher.watchDeadlines();
     }
 
-    /** An interrupt ends the wait, and the request stays queued. */
-    private static void await(CountDownLatch left) {
+    /**
+     * The callbacks may need a lock that this thread has, so it waits for them for one timeout at most. An interrupt ends
+     * the wait, and the request stays queued.
+     */
+    private void await(Place place, CountDownLatch left) {
         boolean wasInterrupted = Thread.interrupted(); // an earlier interrupt must not switch back pressure off
         try {
-            left.await();
+            if (!left.await(context.requestTimeoutNs, TimeUnit.NANOSECONDS)) {
+                release(place, left);
+                left.await();
+            }
         } catch (InterruptedException e) {
+            release(place, left);
             wasInterrupted = true;
         }
         if (wasInterrupted) {
@@ -321,74 +298,37 @@ final class CapacityQueue {
         }
     }
 
-    // ---- callers
-
-    /** An executor's thread may be the one that has to run its own callbacks, so it never waits for them. */
-    private Caller currentCaller() {
-        Caller caller = threads.get(Thread.currentThread());
-        if (caller == null) {
-            caller = new Caller(
-                    budget.newAccount(),
-                    context.callbackExecutor == null,
-                    new Passes(context.scheduler, context.requestTimeoutNs));
-            threads.put(Thread.currentThread(), caller);
-        }
-        return caller;
-    }
-
-    /** Those of the calling thread. */
-    CapacityWaiters waiters() {
-        synchronized (budget) {
-            Caller caller = currentCaller();
-            if (caller.waiters == null) {
-                caller.waiters = new CapacityWaiters(client, this, caller);
+    /** A thread has begun to wait for this future, so its read passes a full account. */
+    void onAwaited(Call<?> call) {
+        if (!isEmpty()) {
+            synchronized (budget) {
+                Place place = heldBy(budget.futures).get(call);
+                if (place != null) {
+                    release(place, place.left);
+                }
             }
-            return caller.waiters;
+            wake();
         }
     }
 
-    /** Why this caller cannot start a request now; null if it can. A closed client fails a request at once. */
-    Reason shortage(Caller caller, boolean usesPass) {
+    /** The place no longer depends on its account, unless its request has left and was reused meanwhile. */
+    private void release(Place place, CountDownLatch left) {
         synchronized (budget) {
-            boolean hasPass = usesPass && !caller.passes.isEmpty() && !caller.isFull();
-            return dispatcher.isClosed || hasPass ? null : shortageWithoutPass(caller);
+            if (place.left == left && place.account != null) {
+                Map<Object, Place> places = heldBy(place.account);
+                if (places.containsKey(place.key())) {
+                    places.remove(place.key());
+                    count(places.values(), place, -1);
+                    place.request.deadline.onProgress(context.scheduler.nanoTime());
+                    add(arrivals, place, false);
+                }
+                place.account = null;
+            }
         }
     }
 
-    private Reason shortageWithoutPass(Caller caller) {
-        return caller.isFull() ? Reason.TOO_MANY_RESULTS : budget.shortage(arrivals.size(), arrivalBytes);
-    }
-
-    void givePass(Caller caller) {
-        synchronized (budget) {
-            caller.passes.add();
-        }
-    }
-
-    /** The first request that the code starts is this caller's, and so has its pass. */
-    void runAs(Caller caller, Runnable code) {
-        lend(caller);
-        try {
-            code.run();
-        } finally {
-            lend(null);
-        }
-    }
-
-    private void lend(Caller lender) {
-        synchronized (budget) {
-            Caller own = currentCaller();
-            own.lender = lender;
-            own.hasBorrowed = false;
-        }
-    }
-
-    /** Whether requests of this thread wait for the callbacks of its earlier ones. */
-    boolean isHeldUp(Thread thread) {
-        synchronized (budget) {
-            Caller caller = threads.get(thread);
-            return caller != null && (caller.isHeldUp() || (caller.lender != null && caller.lender.isHeldUp()));
-        }
+    private Map<Object, Place> heldBy(Account account) {
+        return held.getOrDefault(account, Map.of());
     }
 
     // ---- leaving
@@ -417,31 +357,38 @@ final class CapacityQueue {
         if (isEmpty() || drainsAsked.getAndIncrement() != 0) {
             return;
         }
-        for (int asked = 1; asked != 0; asked = drainsAsked.addAndGet(-asked)) {
-            long nowNs = context.scheduler.nanoTime();
-            while (serveNext(nowNs)) {
-                // each call serves one place
+        try {
+            for (int asked = 1; asked != 0; asked = drainsAsked.addAndGet(-asked)) {
+                long nowNs = context.scheduler.nanoTime();
+                while (serveNext(nowNs)) {
+                    // each call serves one place
+                }
             }
+        } catch (RuntimeException | Error e) {
+            drainsAsked.set(0); // a later call has to reach the other places, if only to fail them
+            throw e;
         }
     }
 
-    @SuppressWarnings("ReferenceEquality")
     private boolean serveNext(long nowNs) {
         Place place;
         Reason refusal;
         CountDownLatch left;
         synchronized (budget) {
             isDispatching = false;
-            ArrayDeque<Place> places = next();
+            Collection<Place> places = next();
             if (places == null) {
                 return false;
             }
-            place = places.peek();
+            place = places instanceof ArrayDeque<Place> deque
+                    ? deque.peek()
+                    : places.iterator().next();
             refusal = refusal(places, place, nowNs);
             if (refusal == null && places != admitted && !tryAcquire(place)) {
                 return false;
             }
-            left = remove(places, places.poll());
+            places.remove(place);
+            left = onRemoved(places, place);
             isDispatching = true;
         }
         boolean isServed = true;
@@ -469,61 +416,56 @@ final class CapacityQueue {
                 : budget.tryAcquire(place.request);
     }
 
-    /** Where the next place is; null if all places wait for their callers. */
-    private ArrayDeque<Place> next() {
+    /** Where the next place is; null if all places wait for their consumers. */
+    private Collection<Place> next() {
         if (!admitted.isEmpty()) {
             return admitted;
         }
         if (!arrivals.isEmpty() && arrivals.peek().hasPriority()) {
             return arrivals;
         }
-        for (int i = 0; i < heldUp.size(); i++) {
-            if (dispatcher.isClosed || !heldUp.get(i).isFull()) {
-                return heldUp.get(i).setAside;
+        if (!held.isEmpty()) {
+            held.values().removeIf(Map::isEmpty);
+            for (Map.Entry<Account, Map<Object, Place>> entry : held.entrySet()) {
+                if (dispatcher.isClosed || !entry.getKey().isFull()) {
+                    return entry.getValue().values();
+                }
             }
         }
         for (Place first = arrivals.peek(); first != null; first = arrivals.peek()) {
-            if (dispatcher.isClosed || first.caller == null || !first.caller.isFull()) {
+            if (dispatcher.isClosed
+                    || first.account == null
+                    || !first.account.isFull()
+                    || (first.request != null && first.request.receiver().isAwaited())) {
                 return arrivals;
             }
-            setAside(arrivals.poll());
+            held.computeIfAbsent(first.account, full -> new LinkedHashMap<>()).put(first.key(), first);
+            arrivalBytes -= arrivals.remove().length();
+if (first.left != null && !first.isBehind && budget.mayQueue()) { // its thread may be the consumer
+first.left.countDown();
+first.left = null;
+charge(first);
+}
         }
         return null;
     }
 
-    private void setAside(Place place) {
-        if (place.caller.setAside.isEmpty()) {
-            heldUp.add(place.caller);
-            place.caller.progressNs = progressNs;
-        }
-        if (place.request != null) {
-            place.request.deadline.onProgress(progressNs);
-        }
-        arrivalBytes -= place.length();
-        place.caller.setAside.add(place);
-    }
-
     /** Returns the latch of a blocked thread, or null. */
-    private CountDownLatch remove(ArrayDeque<Place> places, Place place) {
+    private CountDownLatch onRemoved(Collection<Place> places, Place place) {
         count(places, place, -1);
-        if (place.caller != null && place.caller.setAside.isEmpty()) {
-            heldUp.remove(place.caller);
-        }
         CountDownLatch left = place.left;
-        if (place.request != null && place.caller != null) {
-            place.caller.account.chargeQueued(-place.footprint);
-            place.caller = null;
-            place.left = null;
-        }
+        budget.chargeQueued(-place.footprint);
+        place.footprint = 0;
+        place.left = null;
         return left;
     }
 
     /**
-     * What a request that is over has waited for; null for any other place. A new request's timeout does not run while
-     * those ahead of it succeed, as if the caller had waited for a semaphore.
+     * What a request that is over has waited for; null for any other place. The client's timeout does not run for a new
+     * request while those ahead of it succeed, as if the caller had waited for a semaphore. Nor does it run while the
+     * request is held: the consumer would not see the failure any sooner than a result.
      */
-    @SuppressWarnings("ReferenceEquality")
-    private Reason refusal(ArrayDeque<Place> places, Place place, long nowNs) {
+    private Reason refusal(Collection<Place> places, Place place, long nowNs) {
         if (place.request == null) {
             return null;
         }
@@ -531,24 +473,15 @@ final class CapacityQueue {
             hasProgressed = false;
             progressNs = nowNs;
         }
-        boolean isSetAside = places != admitted && places != arrivals;
+        boolean isHeld = places != admitted && places != arrivals;
         if (places != admitted && !place.hasPriority()) {
-            place.request.deadline.onProgress(isSetAside ? progressNs(place.caller, nowNs) : progressNs);
+            place.request.deadline.onProgress(isHeld ? nowNs : progressNs);
         }
         if (!dispatcher.isClosed && !place.request.isOver(nowNs)) {
             return null;
         }
-        Reason shortage = isSetAside ? Reason.TOO_MANY_RESULTS : budget.shortage(0, 0);
+        Reason shortage = isHeld ? Reason.TOO_MANY_RESULTS : budget.shortage(0, 0);
         return shortage == null ? Reason.TOO_MANY_IN_FLIGHT : shortage;
-    }
-
-    /** While an account is full, only its own consumer makes progress for it. */
-    private long progressNs(Caller caller, long nowNs) {
-        if (caller.consumedCount != caller.account.consumedCount()) {
-            caller.consumedCount = caller.account.consumedCount();
-            caller.progressNs = nowNs;
-        }
-        return caller.isFull() || caller.progressNs - progressNs > 0 ? caller.progressNs : progressNs;
     }
 
     /** Fails the requests that are over, but that {@link #drain} does not reach. */
@@ -557,25 +490,24 @@ final class CapacityQueue {
         synchronized (budget) {
             expire(admitted, nowNs, failures);
             expire(arrivals, nowNs, failures);
-            List.copyOf(heldUp).forEach(caller -> expire(caller.setAside, nowNs, failures));
+            held.values().forEach(places -> expire(places.values(), nowNs, failures));
         }
         failures.forEach(Runnable::run);
     }
 
-    /** One turn through the places keeps their order. Without mixed timeouts, the first live request ends it. */
-    private void expire(ArrayDeque<Place> places, long nowNs, List<Runnable> failures) {
-        for (int count = places.size(); count > 0; count--) {
-            Place place = places.peek();
+    /** Without mixed timeouts, the first live request ends the search. */
+    private void expire(Collection<Place> places, long nowNs, List<Runnable> failures) {
+        for (Iterator<Place> all = places.iterator(); all.hasNext(); ) {
+            Place place = all.next();
             Reason refusal = refusal(places, place, nowNs);
             if (refusal != null) {
-                CountDownLatch left = remove(places, places.poll());
+                all.remove();
+                CountDownLatch left = onRemoved(places, place);
                 failures.add(() -> dispatcher.expire(place.request, refusal));
                 if (left != null) {
                     failures.add(left::countDown);
                 }
-            } else if (hasMixedTimeouts) {
-                places.add(places.poll());
-            } else {
+            } else if (!hasMixedTimeouts) {
                 return;
             }
         }

@@ -327,7 +327,7 @@ public final class ClientContext {
     }
 
     /**
-     * The limit of the bytes of outstanding requests, which the last one may exceed. A caller's new requests also wait
+     * The limit of the bytes of outstanding requests, which the last one may exceed. A consumer's new reads also wait
      * while its replies of this length wait for their callbacks or to be polled. At most half of {@link #memoryMax}
      * applies. Default: a sixteenth of the heap, and at most 32 MiB.
      *
@@ -344,8 +344,8 @@ public final class ClientContext {
 
     /**
      * The bytes that the client may hold for the application: queued and outstanding requests, replies that wait for
-     * their callbacks or to be polled, and the events of polled watches. A caller that does not consume its replies
-     * waits, and leaves memory for the other callers. A single long reply may exceed it. Default: a third of the heap.
+     * their callbacks or to be polled, and the events of polled watches. The reads of a consumer that falls
+     * behind wait. Replies to writes, replies that a thread waits for, and a single long reply may exceed it. Default: a third of the heap.
      *
      * @throws IllegalArgumentException unless it is between 1 MiB and 1 TiB
      * @since 0.8.0

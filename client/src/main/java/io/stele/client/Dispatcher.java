@@ -35,6 +35,7 @@ final class Dispatcher {
     final DedupSessions dedupSessions;
     final MemoryBudget budget;
     final CapacityQueue queue;
+    final Callers callers;
     final AtomicLong retryCount = new AtomicLong();
 
     /** Requests that are on no connection at the moment: they wait for one, for a session slot or for a retry. */
@@ -52,7 +53,8 @@ final class Dispatcher {
         this.connector = connector;
         this.connectionSlots = connectionSlots;
         budget = new MemoryBudget(context, this::onConsumed);
-        queue = new CapacityQueue(client, this, budget, context, connector);
+        queue = new CapacityQueue(this, budget, context, connector);
+        callers = new Callers(client, context, budget, queue);
         dedupSessions = new DedupSessions(client, context);
     }
 

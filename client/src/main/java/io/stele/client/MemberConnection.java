@@ -557,7 +557,7 @@ final class MemberConnection implements ServerHandler {
             return false;
         }
         if (!isError && !call.tryCharge(length)) {
-            if (!pending.isWrite && ReplySplitter.isPartial(buffer, offset)) {
+            if (ReplySplitter.isPartial(buffer, offset)) {
                 restartTimeout(pending); // the next attempt needs the whole length
             } else {
                 cancel(pending);

@@ -15,46 +15,48 @@ import java.util.Map;
  *   queued request ──► request in flight, and the expected length of its reply ──► result ──► consumed
  * </pre>
  *
- * <p>What is in flight ends whatever the application does. A result stays until its callback has run or it is polled,
- * so each caller has an {@link Account}, with two limits that follow the free memory. At its <em>share</em>, half of
- * what is free, its further requests wait. At its <em>limit</em>, three times what is free, its long replies are
- * dropped: a read is then repeated later, and a write fails. So no socket ever stops being read.
- *
- * <p>One long reply or revision can take an account beyond its limit. That <em>excess</em> does not count against the
- * other callers, which so keep a quarter of what was free. All excess together is at most as much as the budget.
+ * <p>What is in flight ends whatever the application does. A result stays until its callback begins or it is polled, so
+ * each consumer has an {@link Account}, with two limits that follow the free memory. At its <em>share</em>, half of
+ * what is free, its further reads wait. At its <em>limit</em>, three times what is free, an unexpectedly long reply to
+ * a read is dropped, and the read is repeated later. The reply to a write is always kept.
  *
  * <p>Each limit is checked before the charge, so a long request or reply neither starves nor needs a limit that fits
- * it. This object's lock guards the accounts, the charges and the {@link CapacityQueue}.
+ * it. This object's lock guards the accounts, the charges, the {@link Callers} and the {@link CapacityQueue}.
  */
 final class MemoryBudget {
-    static final String NO_MEMORY = "too many results wait for their callbacks or to be polled; see memoryMax";
+    /** More results would delay the callbacks behind them for too long. */
+    private static final int RESULTS_MAX = 16 * 1024;
 
     /** What each result is charged, for its objects and the first half of that in bytes. */
     private static final int RESULT_BYTES = 1024;
-
-    /** More results of one caller would delay the callbacks of the others for too long. */
-    private static final int RESULTS_MAX = 16 * 1024;
 
     /** The expected length of a reply with pairs, until one has arrived. */
     private static final int FIRST_REPLY_LENGTH = 1024 * 1024;
 
     /** What the client holds for one consumer. */
     final class Account {
+        private final boolean countsShortResults;
         private volatile int resultCount;
         private long replyBytes;
-        private long excessBytes;
-        private long queuedBytes;
-        private long consumedCount;
 
-        /** Whether the caller's further requests have to wait until it has consumed results. */
+        private Account(boolean countsShortResults) {
+            this.countsShortResults = countsShortResults;
+        }
+
+        boolean hasResults() { return resultCount > 0; }
+
+/** Whether further reads have to wait until the consumer has taken results. */
         boolean isFull() {
             synchronized (MemoryBudget.this) {
-                return resultCount > 0 && (isBacklogged() || replyBytes >= inFlightBytesMax || !isWithinShare());
+                return resultCount > 0
+                        && bytes() > 0
+                        && (isBacklogged(0) || replyBytes >= inFlightBytesMax || !isWithinShare());
             }
         }
 
-        boolean isBacklogged() {
-            return resultCount >= RESULTS_MAX;
+        /** Whether the consumer would be too many results behind, with so many more. */
+        boolean isBacklogged(int comingCount) {
+            return countsShortResults && resultCount + comingCount >= RESULTS_MAX;
         }
 
         boolean isWithinShare() {
@@ -69,61 +71,24 @@ final class MemoryBudget {
             }
         }
 
-        boolean mayQueue() {
-            synchronized (MemoryBudget.this) {
-                return queuedBytes < limit(free());
-            }
-        }
-
-        int resultCount() {
-            return resultCount;
-        }
-
-        long consumedCount() {
-            synchronized (MemoryBudget.this) {
-                return consumedCount;
-            }
-        }
-
-        /** A negative number frees bytes. */
-        void chargeQueued(long bytes) {
-            synchronized (MemoryBudget.this) {
-                queuedBytes += bytes;
-                allQueuedBytes += bytes;
-            }
-        }
-
         /** Negative numbers free results and bytes. */
         void charge(int results, long bytes) {
             synchronized (MemoryBudget.this) {
-                allResultBytes -= bytes() - excessBytes;
-                allExcessBytes -= excessBytes;
+                resultBytes -= bytes();
                 resultCount += results;
                 replyBytes += bytes;
-                long beyondLimit = replyBytes - limit(Math.max(0, memoryMax - allResultBytes - expectedBytes) / 4);
-                excessBytes = Math.max(0, Math.min(beyondLimit, memoryMax - allExcessBytes));
-                allResultBytes += bytes() - excessBytes;
-                allExcessBytes += excessBytes;
+                resultBytes += bytes();
             }
         }
 
-        /** The application has taken a reply, whose result still counts until {@link #consume}. */
-        void releaseReply(long bytes) {
-            charge(0, -bytes);
-            onConsumed.run();
-        }
-
-        /** The application has finished with a result of this {@link Charge#replyBytes}. */
+        /** The application has taken a result of this {@link Charge#replyBytes}. */
         void consume(long bytes) {
-            synchronized (MemoryBudget.this) {
-                charge(-1, -bytes);
-                consumedCount++;
-            }
+            charge(-1, -bytes);
             onConsumed.run();
         }
 
         private long bytes() {
-            return (long) resultCount * RESULT_BYTES + replyBytes;
+            return (countsShortResults ? (long) resultCount * RESULT_BYTES : 0) + replyBytes;
         }
     }
 
@@ -143,12 +108,9 @@ final class MemoryBudget {
         /** The length of the reply that was dropped last; 0 if none was. */
         private long droppedBytes;
 
-        void open(Account payer) {
+        /** Starts over, for a request of this account or of none. */
+        void reset(Account payer) {
             account = payer;
-        }
-
-        void reset() {
-            account = null;
             droppedBytes = 0;
             receivedBytes = 0;
             replyBytes = 0;
@@ -163,6 +125,9 @@ final class MemoryBudget {
         }
     }
 
+    /** The account of all futures. An executor's short results are not counted, because nothing could limit them. */
+    final Account futures;
+
     private final long memoryMax;
     private final long countMax;
     private final long inFlightBytesMax;
@@ -172,9 +137,8 @@ final class MemoryBudget {
     private int inFlightCount;
     private long inFlightBytes;
     private long expectedBytes;
-    private long allQueuedBytes;
-    private long allResultBytes;
-    private long allExcessBytes;
+    private long queuedBytes;
+    private long resultBytes;
 
     /** The moving average of the length of replies with pairs; 0 before the first. */
     private long meanReplyLength;
@@ -183,17 +147,14 @@ final class MemoryBudget {
         memoryMax = context.memoryMax;
         countMax = (long) context.inFlightMax * context.connectionCount;
         inFlightBytesMax = Math.min(context.inFlightBytesMax, memoryMax / 2);
+        futures = new Account(context.callbackExecutor == null);
         this.onConsumed = onConsumed;
-    }
-
-    Account newAccount() {
-        return new Account();
     }
 
     /** The account is emptied once its owner, which needs no closing, has been garbage collected. */
     synchronized Account newAccount(Object owner) {
         reclaim();
-        Account account = new Account();
+        Account account = new Account(true);
         accountsByOwner.put(new WeakReference<>(owner, collectedOwners), account);
         return account;
     }
@@ -205,25 +166,32 @@ final class MemoryBudget {
         }
     }
 
-    /** The limit that a request behind so many others would meet, whichever account pays; null if there is none. */
+    /** The limit that a request behind so many others would meet; null if there is none. */
     synchronized Reason shortage(int aheadCount, long aheadBytes) {
         if (inFlightBytes + aheadBytes >= inFlightBytesMax) {
             return Reason.TOO_MANY_BYTES_IN_FLIGHT;
         }
-        if ((long) inFlightCount + aheadCount >= countMax) {
-            return Reason.TOO_MANY_IN_FLIGHT;
-        }
-        return free() + allQueuedBytes > 0 ? null : Reason.TOO_MANY_RESULTS;
+        return (long) inFlightCount + aheadCount >= countMax ? Reason.TOO_MANY_IN_FLIGHT : null;
     }
 
     String describe(Reason shortage) {
-        if (shortage == Reason.TOO_MANY_BYTES_IN_FLIGHT) {
-            return "too many bytes in flight: inFlightBytesMax is " + inFlightBytesMax;
-        }
-        if (shortage == Reason.BACKLOG_FULL) {
-            return "the requests that wait for capacity take too much memory; see awaitCapacity and memoryMax";
-        }
-        return shortage == Reason.TOO_MANY_RESULTS ? NO_MEMORY : "too many requests in flight";
+        return switch (shortage) {
+            case TOO_MANY_BYTES_IN_FLIGHT -> "too many bytes in flight: inFlightBytesMax is " + inFlightBytesMax;
+            case BACKLOG_FULL ->
+                "the requests that wait for capacity take too much memory; see awaitCapacity and memoryMax";
+            case TOO_MANY_RESULTS -> "too many results wait for their callbacks or to be polled; see memoryMax";
+            default -> "too many requests in flight";
+        };
+    }
+
+    /** Results never take the last quarter of the memory from the queue, because callbacks cannot wait for it. */
+    synchronized boolean mayQueue() {
+        return queuedBytes < Math.max(limit(free()), memoryMax / 4);
+    }
+
+    /** A negative number frees bytes. */
+    synchronized void chargeQueued(long bytes) {
+        queuedBytes += bytes;
     }
 
     /** Counts a request as in flight, if the limits allow it. Together, the expected replies have one share. */
@@ -247,19 +215,20 @@ final class MemoryBudget {
     }
 
     /**
-     * Charges a frame of a reply. Returns false if the account is at its limit without this reply, unless the reply was
-     * expected. Expected replies have half of the free memory, so they may be twice as long.
+     * Charges a frame of a reply. Returns false if the read may wait and its account is at its limit without this reply,
+     * unless the reply was expected. Expected replies have half of the free memory, so they may be twice as long.
      */
-    boolean tryCharge(Charge charge, int frameLength) {
+    boolean tryCharge(Request request, int frameLength) {
+        Charge charge = request.charge;
         charge.receivedBytes += frameLength;
         if (charge.receivedBytes <= RESULT_BYTES / 2 || charge.account == null) {
             return true;
         }
         synchronized (this) {
             long otherBytes = charge.account.bytes() - charge.replyBytes;
-            long freeWithoutReply = free() - charge.account.excessBytes + charge.replyBytes + charge.expectedBytes;
-            charge.isDropped |=
-                    charge.receivedBytes > 2 * charge.expectedBytes && otherBytes >= limit(freeWithoutReply);
+            charge.isDropped |= charge.receivedBytes > 2 * charge.expectedBytes
+                    && otherBytes >= Math.max(1, limit(free() + charge.replyBytes + charge.expectedBytes))
+                    && request.mayWaitForConsumer();
             // One reply counts up to the limit of a sole account, so that it may be longer than the budget.
             setReplyBytes(charge, charge.isDropped ? 0 : Math.min(charge.receivedBytes, limit(memoryMax / 4)));
             return !charge.isDropped;
@@ -273,11 +242,11 @@ final class MemoryBudget {
         setReplyBytes(charge, 0);
     }
 
-    /** The request's reply was dropped, and it returns to the queue. Its next attempt expects the same length. */
-    synchronized void withdraw(Request request) {
-        endFlight(request);
-        request.charge.droppedBytes = request.charge.receivedBytes;
-        discardReply(request.charge);
+    /** The read's reply was dropped, and it returns to the queue. Its next attempt expects the same length. */
+    synchronized void withdraw(Request read) {
+        endFlight(read);
+        read.charge.droppedBytes = read.charge.receivedBytes;
+        discardReply(read.charge);
     }
 
     /** The request has ended. Its result or failure stays charged until {@link Account#consume}. */
@@ -314,7 +283,7 @@ final class MemoryBudget {
     }
 
     synchronized long usedBytes() {
-        return memoryMax - free() + allExcessBytes;
+        return queuedBytes + inFlightBytes + expectedBytes + resultBytes;
     }
 
     private static void setReplyBytes(Charge charge, long bytes) {
@@ -325,7 +294,7 @@ final class MemoryBudget {
     }
 
     private long free() {
-        return memoryMax - allQueuedBytes - inFlightBytes - expectedBytes - allResultBytes;
+        return memoryMax - usedBytes();
     }
 
     private static long limit(long freeBytes) {

@@ -1,7 +1,7 @@
 package io.stele.client;
 
 /**
- * The turns that one caller has had in the {@link CapacityQueue} and has not used yet. Not thread-safe.
+ * The turns that one thread has had in the {@link CapacityQueue} and has not used yet. Not thread-safe.
  *
  * <p>An event loop may collect many before it starts the first request, so only time tells an unused pass from one that
  * is about to be used. A pass lasts for the rest of its period and for the next.
@@ -38,7 +38,7 @@ final class Passes {
     }
 
     /** Also drops the passes that have lapsed. */
-    boolean isEmpty() {
+    private boolean isEmpty() {
         long periods = currentCount + previousCount == 0 ? 0 : (scheduler.nanoTime() - periodStartNs) / periodNs;
         if (periods > 0) {
             previousCount = periods == 1 ? currentCount : 0;

@@ -24,7 +24,6 @@ import java.util.function.Supplier;
 class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task {
     private static final VarHandle WAITER = handle("waiter", Thread.class);
     private static final VarHandle ACCOUNT = handle("account", MemoryBudget.Account.class);
-    private static final VarHandle REPLY_BYTES = handle("replyBytes", long.class);
 
     private final BooleanSupplier inProducerThread;
 
@@ -37,11 +36,13 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     private T value;
     private Throwable failure;
 
-    /** The account that is charged for the outcome until this future and its stages have run; or null. */
+    /** The account that is charged for the outcome until the stages begin; or null. */
     private volatile MemoryBudget.Account account;
 
-    /** The bytes that the account is charged for the reply, until the stages begin. */
-    private volatile long replyBytes;
+    private long replyBytes;
+
+    /** The thread that has started the request; null for one of the client's own. */
+    private Callers.Caller caller;
 
     /** Whether this future may be in the callback queue. */
     private volatile boolean isQueued;
@@ -58,6 +59,8 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     /** Whether the blocked caller is the callback that the queue waits for. */
     private volatile boolean waiterHasTurn;
 
+private volatile boolean isAwaited;
+
     ReplyFuture(BooleanSupplier inProducerThread, Callbacks callbacks, boolean followsHandler) {
         this.inProducerThread = inProducerThread;
         this.callbacks = callbacks;
@@ -72,16 +75,26 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         hasOutcome = true;
     }
 
+    void startedBy(Callers.Caller thread, boolean isBlockingCall) { caller = thread; if (isBlockingCall) { isAwaited = true; } }
+
+/** Whether a thread waits for the outcome, or has said that it will. */
+public final boolean isAwaited() { return isAwaited; }
+
+/** A thread is about to wait for the outcome. */
+void onWait() {}
+
     /** Call before {@link #settle}. */
     void charge(MemoryBudget.Account payer, long bytes) {
         replyBytes = bytes;
+        if (payer != null) {
+            caller.resultCount.incrementAndGet();
+        }
         account = payer;
     }
 
-    /** Whether the callbacks of all other results of the same caller have finished. */
+    /** Whether the callbacks of all other results of the same thread have finished. */
     boolean isCallersOnlyResult() {
-        MemoryBudget.Account payer = account;
-        return payer != null && payer.resultCount() == 1;
+        return account != null && caller.resultCount.get() == 1;
     }
 
     void onQueued() {
@@ -117,18 +130,18 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         if (!hasOutcome) {
             return;
         }
-        MemoryBudget.Account charged = account;
-        if (charged != null && replyBytes > 0) { // first, because a stage may wait for a request of the same account
-            charged.releaseReply((long) REPLY_BYTES.getAndSet(this, 0L));
+        MemoryBudget.Account payer = (MemoryBudget.Account) ACCOUNT.getAndSet(this, (MemoryBudget.Account) null);
+        if (payer != null) { // first, because a stage may wait for a read that the account holds
+            payer.consume(replyBytes);
         }
         if (failure == null) {
             complete(value);
         } else {
             completeExceptionally(failure);
         }
-        MemoryBudget.Account payer = (MemoryBudget.Account) ACCOUNT.getAndSet(this, (MemoryBudget.Account) null);
+
         if (payer != null) {
-            payer.consume(0);
+            caller.resultCount.decrementAndGet();
         }
     }
 
@@ -181,7 +194,9 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         if (inProducerThread.getAsBoolean()) {
             throw GuardedFuture.selfWait();
         }
-        callbacks.queue().endBatch();
+        isAwaited = true;
+onWait();
+callbacks.queue().endBatch();
         boolean hasStages = getNumberOfDependents() > 0 || waiter != null;
         callbacks.queue().mayAwaitQueue(hasStages || followsHandler);
         if (hasStages) {

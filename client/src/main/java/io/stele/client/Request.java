@@ -24,7 +24,7 @@ import org.agrona.DirectBuffer;
 final class Request implements ReplyHandler {
     static final String TIMED_OUT = "context deadline exceeded";
 
-    /** Takes a request's reply or failure to the application, and then frees it in the caller's account. */
+    /** Takes a request's reply or failure to the application, and then frees it in the consumer's account. */
     interface Receiver {
         /** A whole reply, or a chunk of a range or snapshot. After the last, it must call {@link Request#succeed}. */
         void onReply(Request request, DirectBuffer buffer, int offset, int length, boolean isLast);
@@ -36,6 +36,11 @@ final class Request implements ReplyHandler {
 
         /** Whether the application no longer wants the result. */
         boolean isAbandoned();
+
+        /** Whether a thread waits for this result, and so takes it whatever the other results of the consumer do. */
+        default boolean isAwaited() {
+            return false;
+        }
     }
 
     /** What sets a request apart from an application's ordinary one. Traits are given before the start. */
@@ -62,7 +67,7 @@ final class Request implements ReplyHandler {
     final Attempts attempts = new Attempts();
     final DedupSessions.Numbering numbering = new DedupSessions.Numbering();
     final MemoryBudget.Charge charge = new MemoryBudget.Charge();
-    final CapacityQueue.Place place = new CapacityQueue.Place(this);
+    final CapacityQueue.Place place = new CapacityQueue.Place(this, null, null);
 
     private final EnumSet<Trait> traits = EnumSet.noneOf(Trait.class);
 
@@ -111,7 +116,7 @@ final class Request implements ReplyHandler {
             receiver = null;
             span = null;
             attempts.reset();
-            charge.reset();
+            charge.reset(null);
             traits.clear();
             use.lazySet(use.get() + 1);
             client.requests.give(this);
@@ -121,6 +126,10 @@ final class Request implements ReplyHandler {
     /** Identifies the current use of this object. */
     int use() {
         return use.get() & ~1;
+    }
+
+    Receiver receiver() {
+        return receiver;
     }
 
     long threadId() {
@@ -163,12 +172,17 @@ final class Request implements ReplyHandler {
         return !body.isWrite() || numbering.isNumbered();
     }
 
+    /** Whether this is a read that can be held, or dropped and repeated, while its consumer is behind. */
+    boolean mayWaitForConsumer() {
+        return !body.isWrite() && !is(Trait.PRIORITY) && !receiver.isAwaited();
+    }
+
     // ---- the reply
 
-    /** Charges a frame that has arrived. Without memory for it, drops the reply and returns false. */
+    /** Charges a frame that has arrived. Without memory for a read's reply, drops that and returns false. */
     boolean tryCharge(int frameLength) {
         boolean hasEnded = use.get() % 2 != 0; // the rest of its frames is dropped
-        boolean fits = hasEnded || is(Trait.STREAMED) || client.dispatcher.budget.tryCharge(charge, frameLength);
+        boolean fits = hasEnded || is(Trait.STREAMED) || client.dispatcher.budget.tryCharge(this, frameLength);
         if (!fits) {
             frames.clear();
             receiver.restart();
@@ -176,15 +190,11 @@ final class Request implements ReplyHandler {
         return fits;
     }
 
-    /** Ends an attempt whose reply, which has this revision, did not fit the memory budget. */
+    /** Ends an attempt of a read whose reply, which has this revision, did not fit the memory budget. */
     void onReplyDropped(long revision) {
         onRevision(revision);
-        if (body.isWrite()) {
-            fail(use(), ErrorCode.RESOURCE_EXHAUSTED, Reason.TOO_MANY_RESULTS, Outcome.APPLIED, MemoryBudget.NO_MEMORY);
-        } else {
-            client.dispatcher.retryCount.incrementAndGet();
-            client.dispatcher.queue.repeat(this);
-        }
+        client.dispatcher.retryCount.incrementAndGet();
+        client.dispatcher.queue.repeat(this);
     }
 
     @Override

@@ -274,7 +274,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
      * @since 0.7.0
      */
     public CompletableFuture<Void> awaitCapacity() {
-        return dispatcher.queue.waiters().await();
+        return dispatcher.callers.current().awaitCapacity();
     }
 
     /**
@@ -490,7 +490,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         request.begin(call, options.timeoutNs(), context.requestTimeoutNs, tracer);
         callbacks.queue().mayAwaitQueue(true);
         call.starter = Thread.currentThread(); // a request that is rejected at once is returned as failed
-        dispatcher.queue.admit(request);
+        dispatcher.queue.admit(request, call);
         call.starter = null;
         return call;
     }

@@ -48,12 +48,12 @@ class BackPressureTest {
         server.close();
     }
 
-    /** Returns once the new thread is parked without a timeout, which a polling thread never is. */
+    /** Returns once the new thread is blocked in the queue. */
     private CompletableFuture<PutResult> blockedPut(int number) throws InterruptedException {
         CompletableFuture<CompletableFuture<PutResult>> started = new CompletableFuture<>();
         Thread thread = new Thread(() -> started.complete(client.kv().put("key", "v" + number)));
         thread.start();
-        while (thread.getState() != Thread.State.WAITING) {
+        while (thread.getState() != Thread.State.TIMED_WAITING) {
             Thread.sleep(1);
         }
         return started.thenCompose(put -> put);

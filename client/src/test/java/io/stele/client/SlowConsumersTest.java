@@ -9,11 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.SteleException.Reason;
 import io.stele.client.internal.Unblocked;
+import io.stele.harness.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -22,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A caller that does not consume its results stays within the memory budget, and delays no other caller. */
+/** A consumer that falls behind stays within the memory budget, loses nothing, and delays no waiting thread. */
 @Timeout(60)
 final class SlowConsumersTest {
     private static final int MEMORY_MAX = 1 << 20;
@@ -86,10 +89,10 @@ final class SlowConsumersTest {
         }
     }
 
-    /** Waits until the calling thread's account is full, and nothing is in flight. */
+    /** Waits until the account of the futures is full, and nothing is in flight. */
     private void awaitFullAccount() throws InterruptedException {
-        await(() -> client.dispatcher.queue.isHeldUp(Thread.currentThread())
-                && client.statistics().requestsInFlight() == 0);
+        await(() ->
+                client.dispatcher.budget.futures.isFull() && client.statistics().requestsInFlight() == 0);
     }
 
     private void assertOthersAreServed() {
@@ -132,7 +135,7 @@ final class SlowConsumersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, LONG_LENGTH})
-    void shouldHoldBackOnlyTheCallerWhoseCallbacksWait(int valueLength) throws Exception {
+    void shouldHoldBackOnlyTheReadsThatNoThreadWaitsFor(int valueLength) throws Exception {
         context.inFlightMax(16);
         connect(valueLength);
         blockCallbacks();
@@ -159,10 +162,14 @@ final class SlowConsumersTest {
         times(100, () -> client.kv().get("k"));
         awaitFullAccount();
 
-        BlockingClient hasty = client.blocking().withTimeout(Duration.ofMillis(1));
+        int heldCount = client.statistics().requestsQueued();
+        CompletableFuture<GetResult> hasty =
+                client.kv().withTimeout(Duration.ofMillis(1)).get("k");
+        await(() -> client.statistics().requestsQueued() == heldCount);
         assertEquals(
                 Reason.TOO_MANY_RESULTS,
-                assertThrows(SteleException.class, () -> hasty.get("k")).reason());
+                assertThrows(SteleException.class, () -> BlockingClient.await(hasty))
+                        .reason());
     }
 
     @Test
@@ -174,6 +181,7 @@ final class SlowConsumersTest {
 
         assertTrue(gets.get(98).cancel(false));
         client.schedule(client::close, 0);
+        await(() -> client.dispatcher.isClosed);
 
         assertEquals(
                 SteleException.Status.CANCELLED,
@@ -184,7 +192,7 @@ final class SlowConsumersTest {
     }
 
     @Test
-    void shouldRunTheCallbacksForWhichTheRequestOfABlockedCallbackWaits() {
+    void shouldSendAHeldReadThatACallbackWaitsFor() {
         connect(LONG_LENGTH);
         CompletableFuture<Long> last = new CompletableFuture<>();
 
@@ -329,22 +337,126 @@ final class SlowConsumersTest {
     }
 
     @Test
-    void shouldRefuseRatherThanBlockTheThreadOfAnExecutorThatFallsBehind() throws Exception {
+    void shouldNeitherRefuseNorBlockTheThreadOfAnExecutorThatFallsBehind() throws Exception {
         LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
         context.callbackExecutor(tasks::add);
         connect(LONG_LENGTH);
-        CompletableFuture<GetResult> get;
-        do {
-            get = client.kv().get("k");
-            await(() -> client.statistics().requestsInFlight() == 0);
-        } while (!get.isDone());
 
-        CompletableFuture<GetResult> refused = get;
-        assertEquals(
-                Reason.TOO_MANY_RESULTS,
-                assertThrows(SteleException.class, () -> BlockingClient.await(refused))
-                        .reason());
+        List<CompletableFuture<?>> all = new ArrayList<>();
+        for (int i = 0; i < 3000; i++) { // as results, these would be three times the budget
+            all.add(client.kv().put("short", "v"));
+        }
+        for (int i = 0; i < 200; i++) {
+            all.add(client.kv().get("k"));
+        }
+        awaitFullAccount();
+        assertEquals(3001, server.puts.get());
         assertOthersAreServed();
+
+        while (!all.stream().allMatch(CompletableFuture::isDone)) {
+            tasks.take().run();
+        }
+        all.forEach(CompletableFuture::join);
+        awaitEmptyBudget();
+    }
+
+    @Test
+    void shouldKeepTheRepliesOfWritesBeyondTheBudget() throws Exception {
+        connect(1);
+        client.blocking().get("short");
+        for (int i = 0; i < 200; i++) {
+            server.store().put(Bytes.of("item" + i), Bytes.of(new byte[LONG_LENGTH]));
+        }
+        blockCallbacks();
+
+        List<CompletableFuture<Integer>> removals = Unblocked.call(() -> IntStream.range(0, 200)
+                .mapToObj(i -> client.kv()
+                        .delete(Bytes.of("item" + i), DeleteOptions.DEFAULT.withPrevious())
+                        .thenApply(removed -> removed.previous().get(0).value().length()))
+                .toList());
+        await(() -> server.store().size() == 1 && client.statistics().requestsInFlight() == 0);
+        assertEquals(
+                1,
+                client.blocking().withTimeout(Duration.ofSeconds(30)).get("k").count());
+
+        gate.countDown();
+        removals.forEach(removal -> assertEquals(LONG_LENGTH, removal.join()));
+        awaitEmptyBudget();
+    }
+
+    @Test
+    void shouldBlockAThreadThatAddsToABacklogAndKeepTheOrderOfItsWrites() throws Exception {
+        context.inFlightMax(16);
+        connect(1);
+        blockCallbacks();
+        List<CompletableFuture<PutResult>> puts = new ArrayList<>();
+        Thread loader = new Thread(() -> {
+            for (int i = 0; i < 3000; i++) {
+                puts.add(client.kv().put("k", "v" + i));
+            }
+        });
+
+        loader.start();
+        await(() -> client.statistics().requestsQueued() == 1
+                && !client.dispatcher.budget.futures.isWithinLimit()
+                && client.statistics().requestsInFlight() == 0);
+        assertOthersAreServed();
+        assertTrue(server.puts.get() < 1000, server.puts + " puts were sent");
+
+        gate.countDown();
+        loader.join();
+        List<Long> revisions =
+                puts.stream().map(put -> put.join().header().revision()).toList();
+        assertEquals(revisions.stream().sorted().toList(), revisions);
+        awaitEmptyBudget();
+    }
+
+    /** Callbacks and threads start any mix of requests, and wait for some. */
+    @Test
+    void shouldCompleteEveryRequestAndRunOneCallbackAtATime() throws Exception {
+context.memoryMax(4 * MEMORY_MAX);
+        connect(LONG_LENGTH);
+        for (int seed = 0; seed < Tier.count(3, 30); seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            AtomicInteger running = new AtomicInteger();
+            List<CompletableFuture<?>> all = new ArrayList<>();
+            CompletableFuture<Void> started = new CompletableFuture<>();
+            String name = "seed " + seed;
+
+            client.callbacks()
+                    .execute(
+                            () -> { // so that no stage runs on the thread that attaches it
+                                for (int i = 0; i < 300; i++) {
+                                    int kind = random.nextInt(8);
+                                    all.add(anyRequest(random.nextInt(20) == 0 ? 3 : random.nextInt(3))
+                                            .thenRun(() -> {
+                                                assertEquals(1, running.incrementAndGet(), name);
+                                                if (kind < 4) {
+                                                    anyRequest(kind).join();
+                                                }
+                                                running.decrementAndGet();
+                                            }));
+                                }
+                                started.complete(null);
+                            });
+            for (int i = 0; i < 20; i++) {
+                anyRequest(i % 4).join();
+            }
+
+            started.join();
+            all.forEach(CompletableFuture::join);
+            awaitEmptyBudget();
+        }
+    }
+
+    private CompletableFuture<?> anyRequest(int kind) {
+        return switch (kind) {
+            case 0 -> client.kv().get("k");
+            case 1 -> client.kv().get("short");
+            case 2 -> client.kv().put("short", "v");
+            default ->
+                client.kv().put(Bytes.of("k"), Bytes.of(new byte[LONG_LENGTH]), PutOptions.DEFAULT.withPrevious());
+        };
     }
 
     @Test

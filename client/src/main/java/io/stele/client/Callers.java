@@ -1,0 +1,127 @@
+package io.stele.client;
+
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * What the client knows of each thread that uses futures: its results, and its calls of {@link
+ * SteleClient#awaitCapacity}. A thread has no memory of its own. The {@link MemoryBudget}'s lock guards the state.
+ */
+final class Callers {
+    private final SteleClient client;
+    private final ClientContext context;
+    private final MemoryBudget budget;
+    private final CapacityQueue queue;
+    private final Map<Thread, Caller> threads = new WeakHashMap<>();
+
+    Callers(SteleClient client, ClientContext context, MemoryBudget budget, CapacityQueue queue) {
+        this.client = client;
+        this.context = context;
+        this.budget = budget;
+        this.queue = queue;
+    }
+
+    Caller current() {
+        synchronized (budget) {
+            Caller caller = threads.get(Thread.currentThread());
+            if (caller == null) {
+                caller = new Caller();
+                threads.put(Thread.currentThread(), caller);
+            }
+            return caller;
+        }
+    }
+
+    /** The calling thread will wait for its next request. That matters only while results wait for their callbacks. */
+void onBlockingCall() {
+if (budget.futures.hasResults()) { current().isBlockingCall = true; }
+}
+
+/**
+ * One thread. Its waits take turns with one ticket in the {@link CapacityQueue}, so each sees the requests that the
+     * earlier ones have started. A turn gives a <em>pass</em>: the next request is neither refused nor blocked.
+     */
+    final class Caller {
+        /** The results of its requests whose callbacks have not finished. */
+        final AtomicInteger resultCount = new AtomicInteger();
+
+        private final Passes passes = new Passes(context.scheduler, context.requestTimeoutNs);
+        private final ArrayDeque<CompletableFuture<Void>> waits = new ArrayDeque<>(0);
+
+        /** What the next request uses: while this thread runs the stages of another's wait, that one's passes. */
+        private Passes nextPasses = passes;
+
+        /** Whether the ticket is in the queue, or its callback has not begun yet. */
+        private boolean hasTicket;
+
+        private boolean isBlockingCall;
+
+boolean takeIsBlockingCall() { boolean was = isBlockingCall; isBlockingCall = false; return was; }
+
+/** Call under the lock. */
+        boolean tryUsePass() {
+            boolean hasPass = nextPasses.tryUse();
+            nextPasses = passes;
+            return hasPass;
+        }
+
+        CompletableFuture<Void> awaitCapacity() {
+            CompletableFuture<Void> available;
+            synchronized (budget) {
+                if (waits.isEmpty() && hasCapacity()) {
+                    passes.add();
+                    return CompletableFuture.completedFuture(null);
+                }
+                available = client.newCompoundFuture();
+                waits.add(available);
+            }
+            takeTicket();
+            return available;
+        }
+
+        private boolean hasCapacity() {
+            return client.dispatcher.isClosed || (queue.shortage() == null && !budget.futures.isFull());
+        }
+
+        private void takeTicket() {
+            synchronized (budget) {
+                if (hasTicket || waits.isEmpty()) {
+                    return;
+                }
+                hasTicket = true;
+            }
+            Runnable onTurn = () -> client.callbacks().execute(this::completeNext);
+            if (hasCapacity()) {
+                onTurn.run();
+            } else {
+                queue.addTicket(new CapacityQueue.Place(null, onTurn, budget.futures));
+            }
+        }
+
+        /** Skips the waits that were cancelled. */
+        private void completeNext() {
+            Caller running = current();
+            CompletableFuture<Void> next;
+            synchronized (budget) {
+                hasTicket = false;
+                do {
+                    next = waits.poll();
+                } while (next != null && next.isDone());
+                if (next == null) {
+                    return;
+                }
+                passes.add();
+            }
+            takeTicket(); // first, because the stages may block
+            running.nextPasses = passes;
+            try {
+                next.complete(null);
+            } finally {
+                running.nextPasses = running.passes;
+            }
+        }
+    }
+}
