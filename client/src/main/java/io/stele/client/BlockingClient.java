@@ -206,17 +206,22 @@ public final class BlockingClient {
         return await(lease().timeToLive(leaseId, keys));
     }
 
-    private void beginCall() { client.lease().owner().dispatcher.callers.onBlockingCall(); }
+    private void beginCall() {
+        client.lease().owner().dispatcher.callers.onBlockingCall();
+    }
 
-private KvClient kv() { beginCall();
+    private KvClient kv() {
+        beginCall();
         return timeout == null ? client.kv() : client.kv().withTimeout(timeout);
     }
 
-    private LeaseClient lease() { beginCall();
+    private LeaseClient lease() {
+        beginCall();
         return timeout == null ? client.lease() : client.lease().withTimeout(timeout);
     }
 
-    private IndexClient index() { beginCall();
+    private IndexClient index() {
+        beginCall();
         return timeout == null ? client.index() : client.index().withTimeout(timeout);
     }
 }

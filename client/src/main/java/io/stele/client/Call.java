@@ -16,7 +16,6 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
     Thread starter;
 
     private final SteleClient client;
-    
 
     Call(Request request) {
         super(request.client.networkThreadTest, request.client.callbacks(), request.client.isForStreams());
@@ -62,11 +61,9 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
 
     @Override
     final void onWait() {
-        
+
         client.dispatcher.queue.onAwaited(this);
     }
-
-    
 
     @Override
     public final boolean isAbandoned() {

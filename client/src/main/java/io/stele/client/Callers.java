@@ -36,12 +36,14 @@ final class Callers {
     }
 
     /** The calling thread will wait for its next request. That matters only while results wait for their callbacks. */
-void onBlockingCall() {
-if (budget.futures.hasResults()) { current().isBlockingCall = true; }
-}
+    void onBlockingCall() {
+        if (budget.futures.hasResults()) {
+            current().isBlockingCall = true;
+        }
+    }
 
-/**
- * One thread. Its waits take turns with one ticket in the {@link CapacityQueue}, so each sees the requests that the
+    /**
+     * One thread. Its waits take turns with one ticket in the {@link CapacityQueue}, so each sees the requests that the
      * earlier ones have started. A turn gives a <em>pass</em>: the next request is neither refused nor blocked.
      */
     final class Caller {
@@ -59,9 +61,13 @@ if (budget.futures.hasResults()) { current().isBlockingCall = true; }
 
         private boolean isBlockingCall;
 
-boolean takeIsBlockingCall() { boolean was = isBlockingCall; isBlockingCall = false; return was; }
+        boolean takeIsBlockingCall() {
+            boolean was = isBlockingCall;
+            isBlockingCall = false;
+            return was;
+        }
 
-/** Call under the lock. */
+        /** Call under the lock. */
         boolean tryUsePass() {
             boolean hasPass = nextPasses.tryUse();
             nextPasses = passes;

@@ -48,8 +48,8 @@ final class CapacityQueue {
         /** Opens when the request leaves the queue; null unless its thread is blocked. */
         private CountDownLatch left;
 
-/** Whether that thread stays blocked while the place is held. */
-private boolean isBehind;
+        /** Whether that thread stays blocked while the place is held. */
+        private boolean isBehind;
 
         Place(Request request, Runnable onTurn, Account account) {
             this.request = request;
@@ -126,7 +126,11 @@ private boolean isBehind;
             call.startedBy(caller, caller.takeIsBlockingCall());
             request.charge.reset(budget.futures);
             hasPass = !request.is(Trait.PRIORITY) && caller.tryUsePass();
-            isBehind = !hasPass && !request.is(Trait.PRIORITY) && !call.isAwaited() && isBehind(caller) && dispatcher.mayBlock();
+            isBehind = !hasPass
+                    && !request.is(Trait.PRIORITY)
+                    && !call.isAwaited()
+                    && isBehind(caller)
+                    && dispatcher.mayBlock();
             isAdmitted = !isBehind && tryAdmit(request);
         }
         if (isAdmitted) {
@@ -225,17 +229,19 @@ private boolean isBehind;
         Place place = request.place;
         place.account = isBehind || request.mayWaitForConsumer() ? request.charge.account() : null;
         place.left = left;
-place.isBehind = isBehind;
-if (left == null) { charge(place); }
+        place.isBehind = isBehind;
+        if (left == null) {
+            charge(place);
+        }
         add(arrivals, place, place.hasPriority());
     }
 
     private void charge(Place place) {
-place.footprint = place.request.body.footprint();
-budget.chargeQueued(place.footprint);
-}
+        place.footprint = place.request.body.footprint();
+        budget.chargeQueued(place.footprint);
+    }
 
-/** Queues a request that counts as in flight, or that needs no capacity. */
+    /** Queues a request that counts as in flight, or that needs no capacity. */
     void addAdmitted(Request request) {
         synchronized (budget) {
             add(admitted, request.place, request.is(Trait.PRIORITY));
@@ -441,11 +447,11 @@ budget.chargeQueued(place.footprint);
             }
             held.computeIfAbsent(first.account, full -> new LinkedHashMap<>()).put(first.key(), first);
             arrivalBytes -= arrivals.remove().length();
-if (first.left != null && !first.isBehind && budget.mayQueue()) { // its thread may be the consumer
-first.left.countDown();
-first.left = null;
-charge(first);
-}
+            if (first.left != null && !first.isBehind && budget.mayQueue()) { // its thread may be the consumer
+                first.left.countDown();
+                first.left = null;
+                charge(first);
+            }
         }
         return null;
     }

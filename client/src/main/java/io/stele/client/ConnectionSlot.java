@@ -86,12 +86,8 @@ final class ConnectionSlot implements ConnectionOwner {
         return isGet && current.confirmer() != null ? reads.send(request, current) : current.send(request);
     }
 
-    RequestPool requests() {
-        return client.requests;
-    }
-
     MemberConnection newConnection(ConnectionOwner owner, Endpoint endpoint) {
-        return new MemberConnection(this, owner, endpoint, context.inFlightMax, context.requestTimeoutNs);
+        return new MemberConnection(client, owner, endpoint);
     }
 
     MemberConnection connection() {
@@ -104,7 +100,7 @@ final class ConnectionSlot implements ConnectionOwner {
 
     /** How long a server with pending requests may be silent. */
     long silenceLimitNs() {
-        return endpoints.silenceLimitNs(context.answerTimeoutNs, nanoTime());
+        return client.silenceLimitNs();
     }
 
     Authenticator authenticator() {
@@ -117,16 +113,6 @@ final class ConnectionSlot implements ConnectionOwner {
 
     Endpoints endpoints() {
         return endpoints;
-    }
-
-    void onRepliesRead() {
-        client.callbacks().queue().flush();
-        client.dispatcher.queue.drain();
-    }
-
-    /** Whether streamed ranges use this connection. */
-    boolean carriesStreams() {
-        return client.isForStreams() || context.directCallbacks;
     }
 
     @Override
@@ -331,7 +317,7 @@ final class ConnectionSlot implements ConnectionOwner {
         void send() {
             if (connection != queried) {
                 done();
-            } else if (queried.sendLookup(membersRequest, this) < 0) {
+            } else if (queried.sendReserved(membersRequest, this) < 0) {
                 connector.schedule(this::send, NO_LEADER_NS);
             }
         }

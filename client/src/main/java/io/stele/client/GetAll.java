@@ -103,8 +103,10 @@ final class GetAll {
             return CompletableFuture.failedFuture(
                     new SteleException(ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED, Request.TIMED_OUT));
         }
-        if (Thread.currentThread().equals(waiter)) { client.dispatcher.callers.onBlockingCall(); }
-List<Op> gets = new ArrayList<>(count);
+        if (Thread.currentThread().equals(waiter)) {
+            client.dispatcher.callers.onBlockingCall();
+        }
+        List<Op> gets = new ArrayList<>(count);
         keys.subList(from, Math.min(keys.size(), from + count)).forEach(key -> gets.add(Op.get(key, at)));
         return kv.with(new CallOptions(remainingNs, callOptions.tracer()))
                 .commit(new Op.Txn(List.of(), gets, List.of()));

@@ -43,9 +43,11 @@ final class MemoryBudget {
             this.countsShortResults = countsShortResults;
         }
 
-        boolean hasResults() { return resultCount > 0; }
+        boolean hasResults() {
+            return resultCount > 0;
+        }
 
-/** Whether further reads have to wait until the consumer has taken results. */
+        /** Whether further reads have to wait until the consumer has taken results. */
         boolean isFull() {
             synchronized (MemoryBudget.this) {
                 return resultCount > 0
@@ -199,7 +201,7 @@ final class MemoryBudget {
         long knownLength = request.charge.droppedBytes;
         boolean expectsPairs = knownLength > 0 || (request.body.returnsPairs() && !request.is(Trait.STREAMED));
         boolean fits = request.is(Trait.PRIORITY)
-                ? inFlightCount < countMax + MemberConnection.RENEWALS_MAX
+                ? inFlightCount < countMax + PendingRequests.RENEWALS_MAX
                 : shortage(0, 0) == null && (!expectsPairs || expectedBytes == 0 || expectedBytes < free() / 2);
         if (fits) {
             long length = knownLength > 0

@@ -44,7 +44,8 @@ public final class RawClient {
         for (int i = 0; i < connectionSlots.length && result != SendResult.QUEUED; i++) {
             MemberConnection connection = connectionSlots[(first + i) % connectionSlots.length].connection();
             if (connection != null) {
-                result = connection.put(key, keyOffset, keyLength, value, valueOffset, valueLength, handler, token);
+                result = connection.rawPuts.send(
+                        key, keyOffset, keyLength, value, valueOffset, valueLength, handler, token);
             }
         }
         return result == SendResult.CLOSED ? SendResult.NOT_CONNECTED : result;

@@ -59,7 +59,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     /** Whether the blocked caller is the callback that the queue waits for. */
     private volatile boolean waiterHasTurn;
 
-private volatile boolean isAwaited;
+    private volatile boolean isAwaited;
 
     ReplyFuture(BooleanSupplier inProducerThread, Callbacks callbacks, boolean followsHandler) {
         this.inProducerThread = inProducerThread;
@@ -75,13 +75,20 @@ private volatile boolean isAwaited;
         hasOutcome = true;
     }
 
-    void startedBy(Callers.Caller thread, boolean isBlockingCall) { caller = thread; if (isBlockingCall) { isAwaited = true; } }
+    void startedBy(Callers.Caller thread, boolean isBlockingCall) {
+        caller = thread;
+        if (isBlockingCall) {
+            isAwaited = true;
+        }
+    }
 
-/** Whether a thread waits for the outcome, or has said that it will. */
-public final boolean isAwaited() { return isAwaited; }
+    /** Whether a thread waits for the outcome, or has said that it will. */
+    public final boolean isAwaited() {
+        return isAwaited;
+    }
 
-/** A thread is about to wait for the outcome. */
-void onWait() {}
+    /** A thread is about to wait for the outcome. */
+    void onWait() {}
 
     /** Call before {@link #settle}. */
     void charge(MemoryBudget.Account payer, long bytes) {
@@ -195,8 +202,8 @@ void onWait() {}
             throw GuardedFuture.selfWait();
         }
         isAwaited = true;
-onWait();
-callbacks.queue().endBatch();
+        onWait();
+        callbacks.queue().endBatch();
         boolean hasStages = getNumberOfDependents() > 0 || waiter != null;
         callbacks.queue().mayAwaitQueue(hasStages || followsHandler);
         if (hasStages) {

@@ -50,11 +50,11 @@ public final class SteleClient implements ClientView, AutoCloseable {
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
     }
 
-    private final ClientContext context;
+    final ClientContext context;
     private final Connector connector;
     private final ConnectionSlot[] connectionSlots;
     private final CompletableFuture<Void> firstOpen = new CompletableFuture<>();
-    private final Endpoints endpoints;
+    final Endpoints endpoints;
     final Dispatcher dispatcher;
     final Releases releases;
     final UpdateQueues updates = new UpdateQueues();
@@ -416,6 +416,16 @@ public final class SteleClient implements ClientView, AutoCloseable {
                 callbacks.onClusterChange(this::clusterState);
             }
         }
+    }
+
+    /** How long a server with pending requests may be silent. */
+    long silenceLimitNs() {
+        return endpoints.silenceLimitNs(context.answerTimeoutNs, context.scheduler.nanoTime());
+    }
+
+    void onRepliesRead() {
+        callbacks.queue().flush();
+        dispatcher.queue.drain();
     }
 
     Timeline timeline() {

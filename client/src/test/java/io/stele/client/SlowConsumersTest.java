@@ -414,7 +414,7 @@ final class SlowConsumersTest {
     /** Callbacks and threads start any mix of requests, and wait for some. */
     @Test
     void shouldCompleteEveryRequestAndRunOneCallbackAtATime() throws Exception {
-context.memoryMax(4 * MEMORY_MAX);
+        context.memoryMax(4 * MEMORY_MAX);
         connect(LONG_LENGTH);
         for (int seed = 0; seed < Tier.count(3, 30); seed++) {
             SplittableRandom random = new SplittableRandom(seed);

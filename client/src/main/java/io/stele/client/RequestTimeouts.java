@@ -1,0 +1,171 @@
+package io.stele.client;
+
+import io.stele.transport.codec.ErrorCode;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Sweeps the pending requests of one connection, for as long as there are any. It fails those that are overdue, and
+ * tells the connection's owner of a {@link Silence}. Used only by the connection's network thread.
+ */
+final class RequestTimeouts {
+    static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    private final MemberConnection connection;
+    private final PendingRequests pendings;
+    private final Silence silence;
+    private final Scheduler scheduler;
+    private final long timeoutNs;
+    private final Runnable sweep = this::sweep;
+    private boolean isSweeping;
+    private long sweptNs;
+
+    /** Whether the last sweep was put off, because this process had been paused. */
+    private boolean hasWaited;
+
+    /** Whether a write has succeeded since the last sweep. */
+    private boolean hasWritten;
+
+    RequestTimeouts(MemberConnection connection, PendingRequests pendings, Silence silence, ClientContext context) {
+        this.connection = connection;
+        this.pendings = pendings;
+        this.silence = silence;
+        scheduler = context.scheduler;
+        timeoutNs = context.requestTimeoutNs;
+    }
+
+    void onSent(Pending pending, long nowNs) {
+        pending.deadlineNs = pending.handler instanceof Request call ? call.deadline.atNs() : nowNs + timeoutNs;
+        if (pendings.sentCount() == 1) {
+            silence.onHeard(nowNs);
+        }
+        if (!isSweeping) {
+            isSweeping = true;
+            sweptNs = nowNs;
+            connection.schedule(sweep, SWEEP_INTERVAL_NS);
+        }
+    }
+
+    void onWritten() {
+        hasWritten = true;
+    }
+
+    /** A part of the reply has arrived. */
+    void restart(Pending pending) {
+        pending.deadlineNs = scheduler.nanoTime()
+                + (pending.handler instanceof Request call && call.deadline.isOwn()
+                        ? call.deadline.timeoutNs()
+                        : timeoutNs);
+    }
+
+    long nextSweepNs() {
+        return sweptNs + SWEEP_INTERVAL_NS;
+    }
+
+    private void sweep() {
+        long nowNs = scheduler.nanoTime();
+        boolean wasPaused = nowNs - sweptNs > 4 * SWEEP_INTERVAL_NS;
+        sweptNs = nowNs;
+        if (wasPaused) {
+            silence.onResumed(nowNs);
+        }
+        hasWaited = wasPaused && !hasWaited;
+        if (!hasWaited) { // otherwise replies may be waiting unread in the socket
+            if (hasWritten && connection.isEtcd()) {
+                hasWritten = false;
+                restartHeld(nowNs);
+            }
+            check(nowNs);
+        }
+
+        isSweeping = pendings.sentCount() > 0;
+        if (isSweeping) {
+            connection.schedule(sweep, SWEEP_INTERVAL_NS);
+        } else if (!connection.isWritable()) {
+            connection.close(); // the expired request is still unsent, and blocks all later ones
+        }
+    }
+
+    private void check(long nowNs) {
+        boolean isDead = false;
+        long patienceNs = Long.MAX_VALUE;
+        List<Pending> used = pendings.used();
+        for (int i = 0; i < used.size(); i++) {
+            Pending pending = used.get(i);
+            if (pending.isSent) {
+                patienceNs = Math.min(patienceNs, pending.patienceNs);
+                if (pending.needsVerdict) {
+                    connection.confirmer().onPending(pending.probeNumber);
+                }
+                isDead |= expire(pending, nowNs);
+            }
+        }
+
+        ConnectionOwner owner = connection.owner();
+        if (owner.watchesSilence() && pendings.sentCount() > 0) {
+            checkSilence(owner, nowNs, patienceNs);
+        } else if (!owner.watchesSilence() && !connection.isRetired() && isDead) {
+            owner.leave(connection); // the host may be gone, and TCP would retransmit for 15 minutes
+        }
+    }
+
+    /** Fails the request if it is overdue. Returns whether it did, and the server has sent nothing since it was asked. */
+    private boolean expire(Pending pending, long nowNs) {
+        // A probe may wait behind long replies, as do the gets that depend on it.
+        boolean mayExpire = !pending.isProbe() || nowNs - silence.heardNs() > timeoutNs;
+        if (!mayExpire || pending.deadlineNs - nowNs >= 0 || detachCall(pending)) {
+            return false;
+        }
+        boolean isDead = !connection.isHeld(pending) && silence.heardNs() - pending.sentNs <= 0;
+        connection.fail(pending, ErrorCode.DEADLINE_EXCEEDED, Request.TIMED_OUT);
+        return isDead;
+    }
+
+    /** As in the {@link CapacityQueue}, the client's timeout does not run while a request waits and others succeed. */
+    private void restartHeld(long nowNs) {
+        for (Pending pending : pendings.used()) {
+            if (pending.isSent
+                    && pending.handler instanceof Request call
+                    && !call.deadline.isOwn()
+                    && connection.isHeld(pending)) {
+                call.deadline.onProgress(nowNs);
+                pending.deadlineNs = call.deadline.atNs();
+            }
+        }
+    }
+
+    /**
+     * Fails an overdue call that has a timeout of its own. That timeout says nothing about the server's health, so the
+     * request stays pending until the client's timeout. One that is held must not be sent any more, and one whose result
+     * waits for a verdict has been answered.
+     */
+    private boolean detachCall(Pending pending) {
+        if (!(pending.handler instanceof Request call)
+                || !call.deadline.isOwn()
+                || connection.isHeld(pending)
+                || pending.resultLength > 0) {
+            return false;
+        }
+        pending.handler = SteleClient.IGNORE_REPLY;
+        pending.deadlineNs = pending.sentNs + timeoutNs;
+
+        call.onFailure(
+                0,
+                ErrorCode.DEADLINE_EXCEEDED,
+                call.body.isWrite() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
+                Request.TIMED_OUT);
+        return true;
+    }
+
+    private void checkSilence(ConnectionOwner owner, long nowNs, long patienceNs) {
+        if (!silence.isTooLong(nowNs, patienceNs)) {
+            if (silence.isSuspect(nowNs)) {
+                owner.onSuspect(connection);
+            }
+        } else if (connection.isRetired()) {
+            connection.abandon(); // a retired connection gets no leader lookup
+        } else {
+            owner.onSilent(connection);
+        }
+    }
+}
