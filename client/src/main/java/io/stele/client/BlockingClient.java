@@ -207,7 +207,9 @@ public final class BlockingClient {
     }
 
     private void beginCall() {
-        client.lease().owner().dispatcher.callers.onBlockingCall();
+        if (client instanceof SteleClient || client instanceof NamespacedView) { // an application's view may be a mock
+            client.lease().owner().dispatcher.callers.onBlockingCall();
+        }
     }
 
     private KvClient kv() {

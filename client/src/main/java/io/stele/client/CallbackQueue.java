@@ -66,9 +66,13 @@ final class CallbackQueue {
                 if (hasMore && connector != null) {
                     connector.beginBatch();
                 }
-                runLogged(task);
-                if (!hasMore) {
-                    endBatch();
+                try {
+                    runLogged(task);
+                    if (!hasMore) {
+                        endBatch();
+                    }
+                } catch (OutOfMemoryError e) {
+                    // Even the task's failure could not be logged. This thread has to stay for the tasks behind it.
                 }
                 Thread.interrupted(); // one callback's interrupt must not reach the next
             }
@@ -76,6 +80,8 @@ final class CallbackQueue {
     }
 
     private final Executor threads;
+    private final long idleNs;
+    private final Runnable flush = this::flush;
     private final ArrayDeque<Task> queue = new ArrayDeque<>();
 
     private long startedCount;
@@ -91,8 +97,10 @@ final class CallbackQueue {
     private volatile boolean isBusy;
     private volatile boolean isLate;
 
-    CallbackQueue(Executor threads) {
+    /** A thread that other clients can use is given back as soon as the queue is quiet. */
+    CallbackQueue(Executor threads, boolean isShared) {
         this.threads = threads;
+        idleNs = isShared ? 2 * TICK_NS : IDLE_NS;
     }
 
     void attach(Connector clientsConnector) {
@@ -137,9 +145,16 @@ final class CallbackQueue {
 
     /** Starts running the queued tasks. */
     void flush() {
-        if (!isBusy) {
-            return;
+        try {
+            if (isBusy) {
+                start();
+            }
+        } catch (OutOfMemoryError e) { // no thread could be started
+            connector.schedule(flush, TICK_NS);
         }
+    }
+
+    private void start() {
         Thread parked = null;
         synchronized (this) {
             if (queue.isEmpty()) {
@@ -244,11 +259,22 @@ final class CallbackQueue {
                     return null;
                 }
             }
-            LockSupport.parkNanos(this, IDLE_NS);
+            LockSupport.parkNanos(this, idleNs);
         }
     }
 
     private void watch() {
+        while (true) {
+            try {
+                watchUntilQuiet();
+                return;
+            } catch (OutOfMemoryError e) {
+                // No other watchdog would start, so this one begins again.
+            }
+        }
+    }
+
+    private void watchUntilQuiet() {
         long seen = -1;
         int ticks = 0;
         while (true) {

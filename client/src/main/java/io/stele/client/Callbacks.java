@@ -52,11 +52,12 @@ final class Callbacks implements Executor {
     Callbacks(ClientContext context) {
         scheduler = context.scheduler;
         hasOwnThreads = context.threads == null;
-        threads = hasOwnThreads
-                ? new ThreadPoolExecutor(
-                        0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), CallbackThread::new)
-                : context.threads;
-        queue = new CallbackQueue(threads);
+        if (context.resources == null) {
+            threads = hasOwnThreads ? newThreads() : context.threads;
+        } else {
+            threads = context.resources.callbackThreads;
+        }
+        queue = new CallbackQueue(threads, context.resources != null);
         stateChanges = new SerialExecutor(task -> threads.execute(() -> forward(task)));
         executor = context.callbackExecutor;
         isDirect = context.directCallbacks;
@@ -64,6 +65,12 @@ final class Callbacks implements Executor {
         connectionListeners = List.copyOf(context.connectionListeners);
         clusterListeners = List.copyOf(context.clusterListeners);
         requestListeners = List.copyOf(context.requestListeners);
+    }
+
+    /** Threads start on demand, and end when they are idle. */
+    static Executor newThreads() {
+        return new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), CallbackThread::new);
     }
 
     /** Call before the first request. */

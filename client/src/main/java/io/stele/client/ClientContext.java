@@ -50,6 +50,7 @@ public final class ClientContext {
     Executor callbackExecutor;
     boolean directCallbacks;
     RequestTracer tracer;
+    ClientResources resources;
     Scheduler scheduler = new SystemScheduler();
 
     /** Creates what replaces the sockets, once for requests and once for each watch thread; null for sockets. */
@@ -299,7 +300,7 @@ public final class ClientContext {
         return null;
     }
 
-    /** The timeout of one connection attempt to one endpoint. Default: 5 seconds. */
+    /** How long an attempt to connect to one endpoint may make no progress. Default: 5 seconds. */
     public ClientContext connectTimeout(Duration value) {
         connectTimeoutNs = value.toNanos();
         return this;
@@ -407,16 +408,20 @@ public final class ClientContext {
         return this;
     }
 
-    Connector newConnector(DialerContext sockets) {
-        return networks == null
-                ? new SocketConnector(
-                        new Dialer(sockets.useEpoll(useEpoll)
-                                .loadsNativeCode(tls != null && tls.isNative())
-                                .replyWaitNs(spinLimitNs)
-                                .connectTimeoutNs(connectTimeoutNs)),
-                        this,
-                        tls)
-                : new NetworkConnector(networks.get(), scheduler);
+    /** The threads are shared with those of other clients for the same purpose, unless that is null. */
+    Connector newConnector(DialerContext sockets, String purpose, Consumer<Throwable> onFailure) {
+        if (networks != null) {
+            return new NetworkConnector(networks.get(), scheduler);
+        }
+        sockets.useEpoll(useEpoll)
+                .loadsNativeCode(tls != null && tls.isNative())
+                .replyWaitNs(spinLimitNs)
+                .connectTimeoutNs(connectTimeoutNs)
+                .onFailure(onFailure);
+        Dialer dialer = resources == null || purpose == null
+                ? new Dialer(sockets)
+                : resources.newDialer(purpose, useEpoll, sockets);
+        return new SocketConnector(dialer, this, tls, onFailure);
     }
 
     boolean isCluster() {
@@ -438,6 +443,17 @@ public final class ClientContext {
         return this;
     }
 
+    /**
+     * Runs the client on threads that it shares with other clients. It uses {@link #threadCount} of them, and they never
+     * spin. Closing the client leaves them to the others. Default: threads of its own.
+     *
+     * @since 0.9.0
+     */
+    public ClientContext resources(ClientResources value) {
+        resources = Objects.requireNonNull(value);
+        return this;
+    }
+
     /** The number of network threads. Default: 1. */
     public ClientContext threadCount(int value) {
         threadCount = value;
@@ -454,6 +470,9 @@ public final class ClientContext {
     }
 
     void conclude() {
+        if (resources != null) {
+            resources.requireOpen();
+        }
         if (urls.isEmpty()) {
             endpoints("127.0.0.1:" + PORT_DEFAULT);
         }

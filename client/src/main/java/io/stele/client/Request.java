@@ -214,6 +214,9 @@ final class Request implements ReplyHandler {
                 }
             }
         } catch (RuntimeException | Error e) { // the connection has released the request, so it must be failed here
+            if (e instanceof OutOfMemoryError && use.get() != current) { // its result may not reach the application
+                throw e;
+            }
             ErrorCode code = e instanceof OutOfMemoryError ? ErrorCode.RESOURCE_EXHAUSTED : ErrorCode.INTERNAL;
             fail(current, code, Outcome.UNKNOWN, "cannot process the reply: " + e);
         }

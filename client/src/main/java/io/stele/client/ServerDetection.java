@@ -65,6 +65,11 @@ final class ServerDetection implements ServerHandler {
     }
 
     @Override
+    public void onHandshakeProgress() {
+        handler.onHandshakeProgress();
+    }
+
+    @Override
     public void onConnected(ServerConnection connection, ServerIdentity server) {
         isStele = true;
         if (candidate != null) {

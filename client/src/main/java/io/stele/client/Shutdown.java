@@ -27,7 +27,6 @@ final class Shutdown {
         if (isStarted) {
             return;
         }
-        isStarted = true;
         if (executor != null) {
             executor.execute(task);
         } else {
@@ -35,6 +34,7 @@ final class Shutdown {
             thread.setDaemon(true);
             thread.start();
         }
+        isStarted = true; // only now, because a full heap may prevent the start
     }
 
     boolean inShutdownThread() {

@@ -5,6 +5,7 @@ import io.stele.client.internal.EtcdTransport;
 import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.ServerHandler;
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
 
 /** Connects over sockets: with Stele's own protocol, or with gRPC if the server turns out to be etcd. */
 final class SocketConnector implements Connector {
@@ -17,9 +18,11 @@ final class SocketConnector implements Connector {
     /** Null until a server has rejected Stele's protocol. */
     private volatile EtcdTransport etcd;
 
+    private final Consumer<Throwable> onFailure;
     private volatile boolean isClosing;
 
-    SocketConnector(Dialer dialer, ClientContext context, ClientTls tlsSettings) {
+    SocketConnector(Dialer dialer, ClientContext context, ClientTls tlsSettings, Consumer<Throwable> onFailure) {
+        this.onFailure = onFailure;
         this.dialer = dialer;
         this.context = context;
         this.tlsSettings = tlsSettings;
@@ -50,6 +53,9 @@ final class SocketConnector implements Connector {
             etcd = ServiceLoader.load(EtcdTransport.class, EtcdTransport.class.getClassLoader())
                     .findFirst()
                     .orElse(null);
+            if (etcd != null) {
+                etcd.onFailure(onFailure);
+            }
         }
         return etcd;
     }

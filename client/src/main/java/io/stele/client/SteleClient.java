@@ -79,6 +79,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final Authenticator authenticator;
     final BooleanSupplier networkThreadTest;
     private final boolean isForStreams;
+    final Breakdown breakdown;
     private final Shutdown shutdown;
     private final Object streamsLock = new Object();
 
@@ -127,13 +128,15 @@ public final class SteleClient implements ClientView, AutoCloseable {
         shutdown = new Shutdown("stele-client-close", this::end, context.threads);
         lastFailure = context.endpoints.get(0) + ": no answer in time";
         isForStreams = parent != null;
+        breakdown = isForStreams ? parent.breakdown : new Breakdown(this);
         endpoints = isForStreams ? parent.endpoints : new Endpoints(context.endpoints, context.loadTls());
         callbacks = isForStreams ? parent.callbacks : new Callbacks(context);
         authenticator =
                 isForStreams ? parent.authenticator : new Authenticator(Logins.source(this, context), this::findLeader);
         timeline = isForStreams ? parent.timeline : new Timeline(this, this::onRestore);
         leaderMonitor = new LeaderMonitor(this, context);
-        connector = context.newConnector(new DialerContext().loopCount(context.threadCount));
+        connector = context.newConnector(
+                new DialerContext().loopCount(context.threadCount), isForStreams ? null : "requests", breakdown);
 
         networkThreadTest = connector::inNetworkThread;
         writeTrackers = new WriteTrackers(networkThreadTest);
@@ -146,7 +149,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
             connectionSlots[i] = new ConnectionSlot(this, context, connector, endpoints, i);
         }
         raw = new RawClient(connectionSlots);
-        watch = new WatchClient(context, endpoints, authenticator, timeline);
+        watch = new WatchClient(this);
         for (ConnectionSlot connectionSlot : connectionSlots) {
             connectionSlot.dial();
         }
@@ -321,7 +324,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
     }
 
-    private void close(boolean mayWait) {
+    void close(boolean mayWait) {
         long deadlineNs = System.nanoTime() + Shutdown.WAIT_NS;
         releases.close(() -> mayWait && !dispatcher.isClosed && dispatcher.isConnected());
         dispatcher.closeSessions();
@@ -348,7 +351,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     /**
-     * Returns whether a member is connected at the moment.
+     * Returns whether a member is connected at the moment. A client also closes itself, after an error such as a full
+     * heap has interrupted the work of its network threads.
      *
      * @since 0.2.0
      */

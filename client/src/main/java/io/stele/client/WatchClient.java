@@ -36,6 +36,7 @@ public final class WatchClient implements AutoCloseable {
         POLLED
     }
 
+    private final SteleClient client;
     private final ClientContext context;
     /** Shared with the request connections, which discover new endpoints. */
     private final Endpoints endpoints;
@@ -71,22 +72,22 @@ public final class WatchClient implements AutoCloseable {
     private int failureCount;
     private String lastTlsFailure;
 
-    WatchClient(ClientContext context, Endpoints endpoints, Authenticator authenticator, Timeline timeline) {
-        this(context, endpoints, authenticator, timeline, Kind.LISTENED);
+    WatchClient(SteleClient client) {
+        this(client, Kind.LISTENED);
     }
 
-    private WatchClient(
-            ClientContext context, Endpoints endpoints, Authenticator authenticator, Timeline timeline, Kind kind) {
-        this.timeline = timeline;
-        this.authenticator = authenticator;
+    private WatchClient(SteleClient client, Kind kind) {
+        this.client = client;
         this.kind = kind;
+        timeline = client.timeline();
+        authenticator = client.authenticator();
+        context = client.context;
+        endpoints = client.endpoints;
         next = switch (kind) {
-            case LISTENED -> new WatchClient(context, endpoints, authenticator, timeline, Kind.NON_BLOCKING);
-            case NON_BLOCKING -> new WatchClient(context, endpoints, authenticator, timeline, Kind.POLLED);
+            case LISTENED -> new WatchClient(client, Kind.NON_BLOCKING);
+            case NON_BLOCKING -> new WatchClient(client, Kind.POLLED);
             case POLLED -> null;
         };
-        this.context = context;
-        this.endpoints = endpoints;
         shutdown = new Shutdown("stele-watch-close", this::end, context.threads);
         // Clients begin at different members. The kinds whose events no application code delays begin at the same one.
         nextEndpoint = kind == Kind.NON_BLOCKING ? next.nextEndpoint : (int) context.scheduler.random(0, 1 << 16);
@@ -295,7 +296,8 @@ public final class WatchClient implements AutoCloseable {
             return false;
         }
         if (connector == null) {
-            connector = context.newConnector(new DialerContext().clientName("stele-java-watch"));
+            connector = context.newConnector(
+                    new DialerContext().clientName("stele-java-watch"), kind.name(), client.breakdown);
         }
         connector.execute(task);
         return true;

@@ -17,7 +17,7 @@ final class SpinLimitTest {
             DialerContext sockets = new DialerContext().replyWaitNs(1);
             new ClientContext()
                     .spinLimit(Duration.ofNanos(limitNs))
-                    .newConnector(sockets)
+                    .newConnector(sockets, null, error -> {})
                     .close();
             assertEquals(limitNs, replyWaitNs.getLong(sockets));
         }

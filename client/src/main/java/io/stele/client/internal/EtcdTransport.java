@@ -1,6 +1,7 @@
 package io.stele.client.internal;
 
 import java.net.SocketAddress;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
@@ -24,6 +25,9 @@ public interface EtcdTransport extends EventLoop {
 
     /** Starts to connect. The link and its receiver run on the given loop, which may be this transport's own. */
     void open(Target target, EventLoop loop, Network.Receiver receiver);
+
+    /** Sets what is told when an error has lost a task of the thread or cut it short. The heap may be full. */
+    default void onFailure(Consumer<Throwable> listener) {}
 
     /** Closes all links and stops the thread. The other loops that links run on must have ended. */
     void close();

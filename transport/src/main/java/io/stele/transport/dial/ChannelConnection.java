@@ -15,6 +15,10 @@ import org.agrona.DirectBuffer;
 final class ChannelConnection implements ServerConnection, Runnable {
     private static final int WRITE_CHUNKS_MAX = 4;
 
+    final HandshakeProgress progress;
+
+    private final Dialer dialer;
+    private final Runnable guardedRun;
     private final ServerHandler handler;
     private final SendBatch batch;
     private final Runnable wakeUp = this::wake;
@@ -28,13 +32,19 @@ final class ChannelConnection implements ServerConnection, Runnable {
     private ReplyWait replyWait;
 
     private volatile int wireVersion;
+    /** The task that was passed to {@link #execute} last, or null. */
+    private Dialer.Guarded last;
+
     private int dueCount;
     private boolean isOpen;
     private boolean isEnded;
 
-    ChannelConnection(DialerContext context, ServerHandler handler, SendBatch batch) {
+    ChannelConnection(Dialer dialer, DialerContext context, ServerHandler handler) {
+        this.dialer = dialer;
         this.handler = handler;
-        this.batch = batch;
+        batch = dialer.batch();
+        progress = new HandshakeProgress(handler);
+        guardedRun = dialer.new Guarded(this);
         queue = new SendQueue(context.ringCapacity);
         reader = new ServerReader(this, context, handler);
     }
@@ -62,21 +72,50 @@ final class ChannelConnection implements ServerConnection, Runnable {
     }
 
     void wake() {
-        execute(this);
+        executeGuarded(guardedRun);
     }
 
     @Override
     public void execute(Runnable task) {
+        Dialer.Guarded guarded = last;
+        if (guarded == null || !task.equals(guarded.task)) {
+            guarded = dialer.new Guarded(task);
+            last = guarded;
+        }
+        executeGuarded(guarded);
+    }
+
+    private void executeGuarded(Runnable task) {
         try {
             channel.eventLoop().execute(task);
         } catch (RejectedExecutionException e) {
             queue.close(); // the network threads have ended
+        } catch (OutOfMemoryError e) {
+            dialer.fail(e);
         }
     }
 
     @Override
     public void schedule(Runnable task, long delayNs) {
-        channel.eventLoop().schedule(task, delayNs, TimeUnit.NANOSECONDS);
+        try {
+            channel.eventLoop().schedule(dialer.new Guarded(task), delayNs, TimeUnit.NANOSECONDS);
+        } catch (OutOfMemoryError e) {
+            abort();
+        }
+    }
+
+    /** Only this connection depends on what was lost, so a new one cures it. */
+    void abort() {
+        try {
+            channel.close();
+        } catch (OutOfMemoryError e) {
+            dialer.fail(e);
+        }
+    }
+
+    /** The handler was cut short, and may have lost a reply or an event. */
+    void onHandlerFailed(Error error) {
+        dialer.fail(error);
     }
 
     @Override
@@ -108,6 +147,7 @@ final class ChannelConnection implements ServerConnection, Runnable {
     void open(ServerIdentity server, int agreedVersion) {
         wireVersion = agreedVersion;
         isOpen = true;
+        channel.pipeline().remove(progress);
         channel.eventLoop().execute(() -> NativeRecords.takeOver(channel));
         handler.onConnected(this, server);
         run();

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
@@ -23,21 +24,20 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.stream.StreamSupport;
 import javax.net.ssl.SSLEngine;
 
-/** Connects to servers; owns the client's network threads. */
+/** Connects to servers; runs their handlers and timers on the client's network threads. */
 @SuppressWarnings("FutureReturnValueIgnored") // tasks report their results to the handler
 public final class Dialer implements AutoCloseable {
     private static final long FAREWELL_MS = 1000;
 
-    /** From this Java release on, loading the epoll library prints a warning. */
-    private static final int JNI_WARNING_RELEASE = 24;
-
+    private final DialerThreads pool;
     private final NetworkThreads threads;
-    private final EventExecutor[] loops;
+    private final EventLoop[] loops;
+    private final AtomicInteger turn = new AtomicInteger();
     private final DialerContext context;
     private final SendBatch batch = new SendBatch(this::schedule);
 
@@ -45,6 +45,33 @@ public final class Dialer implements AutoCloseable {
     private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isClosed;
+
+    /** Whether tasks are ignored, although shared threads still run. */
+    private volatile boolean hasEnded;
+
+    /** The task that was passed to {@link #execute} last. One that is passed repeatedly then makes no garbage. */
+    private Guarded last = new Guarded(null);
+
+    /** A task of this dialer. Netty would only log its error, or keep it in a future that nothing reads. */
+    final class Guarded implements Runnable {
+        final Runnable task;
+
+        Guarded(Runnable task) {
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
+            try {
+                if (!hasEnded) {
+                    task.run();
+                }
+            } catch (Error e) {
+                fail(e);
+                throw e;
+            }
+        }
+    }
 
     /** Creates the TLS handler of each new connection. */
     public static final class Security {
@@ -71,13 +98,13 @@ public final class Dialer implements AutoCloseable {
 
     public Dialer(DialerContext context) {
         this.context = context;
-        threads = new NetworkThreads(
-                "stele-client",
-                context.loopCount,
-                context.useEpoll
-                        && (context.loadsNativeCode || Runtime.version().feature() < JNI_WARNING_RELEASE),
-                () -> new ReplyWait(context.replyWaitNs));
-        loops = StreamSupport.stream(threads.group().spliterator(), false).toArray(EventExecutor[]::new);
+        pool = context.threads == null ? new DialerThreads(context) : context.threads;
+        threads = pool.network;
+        loops = pool.take(context.loopCount);
+        pool.add(this);
+        if (context.threads == null) {
+            pool.close(); // so they end with this dialer
+        }
     }
 
     public SendBatch batch() {
@@ -109,9 +136,9 @@ public final class Dialer implements AutoCloseable {
     }
 
     private void start(SocketAddress target, String host, int port, Security tls, ServerHandler handler) {
-        ChannelConnection connection = new ChannelConnection(context, handler, batch);
+        ChannelConnection connection = new ChannelConnection(this, context, handler);
         Bootstrap bootstrap = new Bootstrap()
-                .group(threads.group())
+                .group(nextLoop())
                 .channel(threads.channelType(target))
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(256 * 1024, 1024 * 1024))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
@@ -120,6 +147,7 @@ public final class Dialer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         connection.attach(channel, (ReplyWait) threads.strategy(channel.eventLoop()));
+                        channel.pipeline().addLast(connection.progress);
                         if (tls != null) {
                             SslHandler ssl = tls.handlers.create(channel.alloc(), host, port);
                             ssl.setHandshakeTimeoutMillis(0); // the reader's deadline covers it
@@ -171,10 +199,12 @@ public final class Dialer implements AutoCloseable {
     }
 
     /** On a network thread, because a new channel leaves Netty's state in the thread that creates it. */
-    private static void connect(Bootstrap bootstrap, ChannelConnection connection, SocketAddress address) {
+    private void connect(Bootstrap bootstrap, ChannelConnection connection, SocketAddress address) {
         bootstrap.connect(address).addListener((ChannelFuture future) -> {
             if (!future.isSuccess()) {
-                connection.failed(NetworkThreads.describe(address) + ": " + reason(address, future.cause()));
+                new Guarded(() -> connection.failed(
+                                NetworkThreads.describe(address) + ": " + reason(address, future.cause())))
+                        .run();
             }
         });
     }
@@ -198,19 +228,36 @@ public final class Dialer implements AutoCloseable {
      */
     public void execute(Runnable task) {
         try {
-            threads.group().execute(task);
+            Guarded guarded = last;
+            if (!task.equals(guarded.task)) {
+                guarded = new Guarded(task);
+                last = guarded;
+            }
+            nextLoop().execute(guarded);
         } catch (RejectedExecutionException e) {
             throwUnlessEnding(e);
+        } catch (OutOfMemoryError e) {
+            fail(e);
         }
     }
 
     /** Runs a task on a network thread after a delay, unless the threads have ended. */
     public void schedule(Runnable task, long delayNs) {
         try {
-            threads.group().schedule(task, delayNs, TimeUnit.NANOSECONDS);
+            nextLoop().schedule(new Guarded(task), delayNs, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             throwUnlessEnding(e);
+        } catch (OutOfMemoryError e) {
+            fail(e);
         }
+    }
+
+    private EventLoop nextLoop() {
+        return loops.length == 1 ? loops[0] : loops[Math.floorMod(turn.getAndIncrement(), loops.length)];
+    }
+
+    void fail(Throwable error) {
+        context.onFailure.accept(error);
     }
 
     private void throwUnlessEnding(RejectedExecutionException e) {
@@ -229,19 +276,43 @@ public final class Dialer implements AutoCloseable {
         return false;
     }
 
-    /** Closes all connections and stops the threads. Queued requests are sent if the sockets accept them at once. */
+    /** Closes all connections and ends the threads that no other dialer uses. Queued requests are sent if the sockets accept them at once. */
     @Override
     public void close() {
         batch.flush();
         // Lets the tasks that send requests run first.
-        for (EventExecutor executor : threads.group()) {
+        for (EventExecutor executor : loops) {
             if (!executor.isShuttingDown()) {
                 executor.submit(() -> {}).awaitUninterruptibly(FAREWELL_MS);
             }
         }
         isClosed = true;
         channels.forEach(Channel::close);
-        threads.close();
-        channels.forEach(channel -> channel.unsafe().closeForcibly()); // TLS may still wait to send its close_notify
+        if (context.threads != null && !hasEnded) {
+            leaveSharedThreads();
+        }
+        if (pool.remove(this)) {
+            channels.forEach(
+                    channel -> channel.unsafe().closeForcibly()); // TLS may still wait to send its close_notify
+        }
+    }
+
+    /** Returns when the handlers have been told that their connections are closed, and no task of theirs runs any more. */
+    private void leaveSharedThreads() {
+        for (Channel channel : channels) {
+            if (!channel.closeFuture().awaitUninterruptibly(FAREWELL_MS)) {
+                channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
+            }
+        }
+        awaitQueuedTasks();
+        awaitQueuedTasks(); // closing a channel queues its event
+        hasEnded = true;
+        awaitQueuedTasks();
+    }
+
+    private void awaitQueuedTasks() {
+        for (EventLoop loop : loops) {
+            loop.submit(() -> {}).awaitUninterruptibly();
+        }
     }
 }

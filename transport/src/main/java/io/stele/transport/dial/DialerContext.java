@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -22,6 +23,8 @@ public final class DialerContext {
     public Function<String, List<InetAddress>> resolver = DialerContext::resolve;
     long replyWaitNs;
     boolean loadsNativeCode;
+    DialerThreads threads;
+    Consumer<Throwable> onFailure = error -> {};
 
     /** The number of network threads. */
     public DialerContext loopCount(int value) {
@@ -41,7 +44,22 @@ public final class DialerContext {
         return this;
     }
 
-    /** For the TCP connection, and again for the handshake. */
+    /** Runs on {@link #loopCount} of these threads, whose own settings then apply; null for threads of its own. */
+    public DialerContext threads(DialerThreads value) {
+        threads = value;
+        return this;
+    }
+
+    /**
+     * Is told when an error has lost a task or cut it short, so that no handler's state can be trusted any more. It is
+     * called on any thread, perhaps repeatedly, and perhaps while the heap is full. The dialer can still be closed.
+     */
+    public DialerContext onFailure(Consumer<Throwable> value) {
+        onFailure = value;
+        return this;
+    }
+
+    /** For the TCP connection, and for each step of the handshake. */
     public DialerContext connectTimeoutNs(long value) {
         connectTimeoutNs = value;
         return this;

@@ -12,6 +12,9 @@ public interface ServerHandler {
         return addresses.get(0);
     }
 
+    /** Bytes of the handshake have been sent or received. */
+    default void onHandshakeProgress() {}
+
     /** The handshake is done: requests may be sent. */
     void onConnected(ServerConnection connection, ServerIdentity server);
 

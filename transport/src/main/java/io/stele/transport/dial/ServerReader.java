@@ -21,7 +21,6 @@ import io.stele.transport.socket.FrameDescriptor;
 import io.stele.transport.socket.NetworkThreads;
 import io.stele.transport.tls.TlsFailures;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /** Reads a server's frames: the hello, then replies. It validates them as strictly as a server validates requests. */
@@ -29,6 +28,9 @@ import javax.net.ssl.SSLException;
 final class ServerReader extends ChannelInboundHandlerAdapter {
     /** A receive buffer that one large frame has grown beyond this is dropped afterwards. */
     private static final int RETAINED_LENGTH_MAX = 8 * 1024 * 1024;
+
+    /** A server that trickles bytes gets this many connect timeouts in all. */
+    private static final int HANDSHAKE_STEPS_MAX = 6;
 
     private final ChannelConnection connection;
     private final DialerContext context;
@@ -57,20 +59,34 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext channelContext) {
         channelContext.writeAndFlush(ClientHandshake.clientHello(
                 channelContext.alloc(), context.frameLengthMax, context.clientName, context.credentials.get()));
-        channelContext
-                .executor()
-                .schedule(
-                        () -> {
-                            if (!isOpen) {
-                                fail(channelContext, "no handshake in time: not a Stele server?", false);
-                            }
-                        },
-                        context.connectTimeoutNs,
-                        TimeUnit.NANOSECONDS);
+        long startNs = System.nanoTime();
+        connection.schedule(() -> checkHandshake(channelContext, startNs), context.connectTimeoutNs);
+    }
+
+    /** A slow handshake goes on while it makes progress, because a new one would be no quicker. */
+    private void checkHandshake(ChannelHandlerContext channelContext, long startNs) {
+        if (isOpen || !channelContext.channel().isActive()) {
+            return;
+        }
+        long nowNs = System.nanoTime();
+        long leftNs = context.connectTimeoutNs - (nowNs - connection.progress.lastNs());
+        if (leftNs > 0 && (nowNs - startNs) / HANDSHAKE_STEPS_MAX < context.connectTimeoutNs) {
+            connection.schedule(() -> checkHandshake(channelContext, startNs), leftNs);
+        } else {
+            fail(channelContext, "no handshake in time: not a Stele server?", false);
+        }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext channelContext) {
+        try {
+            end(channelContext);
+        } catch (OutOfMemoryError e) {
+            connection.onHandlerFailed(e);
+        }
+    }
+
+    private void end(ChannelHandlerContext channelContext) {
 
         String text = NetworkThreads.describe(channelContext.channel().remoteAddress()) + ": " + ending;
         if (isTlsFailure) {
@@ -84,6 +100,15 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext channelContext, Throwable cause) {
+        try {
+            describe(channelContext, cause);
+        } catch (OutOfMemoryError e) { // bytes may be lost, so the connection has to end
+            isRejected = false;
+            connection.abort();
+        }
+    }
+
+    private void describe(ChannelHandlerContext channelContext, Throwable cause) {
         if (!isTlsFailure) {
             isTlsFailure = !isOpen && TlsFailures.isRejection(cause);
             fail(
@@ -127,13 +152,10 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
             in.release();
         }
         try {
-            while (frame(channelContext)) {
-                // each call handles one frame
-            }
-        } catch (MalformedMessageException e) {
-            fail(channelContext, "protocol error: " + e.getMessage(), false);
-        } finally {
-            handler.onRepliesRead();
+            readFrames(channelContext);
+        } catch (OutOfMemoryError e) {
+            connection.onHandlerFailed(e);
+            throw e;
         }
         if (position > 0) {
             HeapBuffer next = received.capacity() > RETAINED_LENGTH_MAX ? new HeapBuffer() : received;
@@ -141,6 +163,18 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
             received = next;
             limit -= position;
             position = 0;
+        }
+    }
+
+    private void readFrames(ChannelHandlerContext channelContext) {
+        try {
+            while (frame(channelContext)) {
+                // each call handles one frame
+            }
+        } catch (MalformedMessageException e) {
+            fail(channelContext, "protocol error: " + e.getMessage(), false);
+        } finally {
+            handler.onRepliesRead();
         }
     }
 

@@ -4,12 +4,15 @@ import io.netty.channel.Channel;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ManualIoEventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SelectStrategy;
 import io.netty.channel.SelectStrategyFactory;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -31,7 +34,10 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The network threads, on epoll where it is available and otherwise on the JDK's selector. */
@@ -42,6 +48,15 @@ public final class NetworkThreads implements AutoCloseable {
 
     /** {@code strategy} is called once per thread, and its result decides when that thread sleeps. */
     public NetworkThreads(String name, int count, boolean useEpoll, Supplier<SelectStrategy> strategy) {
+        this(name, count, useEpoll, strategy, null);
+    }
+
+    /**
+     * With {@code onError}, an error that would end a thread is reported on that thread, which then goes on. So its
+     * connections can still be closed.
+     */
+    public NetworkThreads(
+            String name, int count, boolean useEpoll, Supplier<SelectStrategy> strategy, Consumer<Throwable> onError) {
         isEpoll = useEpoll && Epoll.isAvailable();
         // The group creates one strategy per thread, in the order of the threads.
         SelectStrategyFactory factory = () -> {
@@ -49,7 +64,42 @@ public final class NetworkThreads implements AutoCloseable {
             strategies.add(made);
             return made;
         };
-        group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), handlers(factory));
+        group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), handlers(factory)) {
+            @Override
+            protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... args) {
+                return onError == null
+                        ? super.newChild(executor, handlers, args)
+                        : new LastingLoop(this, executor, handlers, onError);
+            }
+        };
+    }
+
+    private static final class LastingLoop extends SingleThreadIoEventLoop {
+        private static final long PAUSE_NS = 10_000_000;
+
+        private final Consumer<Throwable> onError;
+
+        LastingLoop(
+                IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers, Consumer<Throwable> onError) {
+            super(parent, executor, handlers);
+            this.onError = onError;
+        }
+
+        @Override
+        protected void run() {
+            while (true) {
+                try {
+                    super.run();
+                    return;
+                } catch (RuntimeException | Error e) {
+                    if (isShuttingDown()) {
+                        throw e;
+                    }
+                    onError.accept(e);
+                    LockSupport.parkNanos(PAUSE_NS);
+                }
+            }
+        }
     }
 
     public IoHandlerFactory handlers(SelectStrategyFactory factory) {

@@ -2,7 +2,11 @@ package io.stele.client.etcd;
 
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.internal.logging.InternalLoggerFactory;
@@ -13,8 +17,11 @@ import io.stele.client.internal.Network;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -38,10 +45,57 @@ public final class GrpcTransport implements EtcdTransport {
     private final EventLoopGroup thread;
     private final Set<EtcdLink> links = ConcurrentHashMap.newKeySet();
 
+    private volatile Consumer<Throwable> onFailure = error -> {};
+
     /** For the service loader. */
     public GrpcTransport() {
-        thread = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("stele-client-etcd", true), NioIoHandler.newFactory());
+        thread =
+                new MultiThreadIoEventLoopGroup(
+                        1, new DefaultThreadFactory("stele-client-etcd", true), NioIoHandler.newFactory()) {
+                    @Override
+                    protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... args) {
+                        return new LastingLoop(this, executor, handlers);
+                    }
+                };
+    }
+
+    /** Outlives an error, so that the links can still be closed and their requests failed. */
+    private final class LastingLoop extends SingleThreadIoEventLoop {
+        private static final long PAUSE_NS = 10_000_000;
+
+        LastingLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {
+            super(parent, executor, handlers);
+        }
+
+        @Override
+        protected void run() {
+            while (true) {
+                try {
+                    super.run();
+                    return;
+                } catch (RuntimeException | Error e) {
+                    if (isShuttingDown()) {
+                        throw e;
+                    }
+                    onFailure.accept(e);
+                    LockSupport.parkNanos(PAUSE_NS);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void onFailure(Consumer<Throwable> listener) {
+        onFailure = listener;
+    }
+
+    private void runGuarded(Runnable task) {
+        try {
+            task.run();
+        } catch (Error e) {
+            onFailure.accept(e);
+            throw e;
+        }
     }
 
     @Override
@@ -68,18 +122,22 @@ public final class GrpcTransport implements EtcdTransport {
     @Override
     public void execute(Runnable task) {
         try {
-            thread.execute(task);
+            thread.execute(() -> runGuarded(task));
         } catch (RejectedExecutionException e) {
             throwUnlessEnding(e);
+        } catch (OutOfMemoryError e) {
+            onFailure.accept(e);
         }
     }
 
     @Override
     public void schedule(Runnable task, long delayNs) {
         try {
-            thread.schedule(task, delayNs, TimeUnit.NANOSECONDS);
+            thread.schedule(() -> runGuarded(task), delayNs, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             throwUnlessEnding(e);
+        } catch (OutOfMemoryError e) {
+            onFailure.accept(e);
         }
     }
 
