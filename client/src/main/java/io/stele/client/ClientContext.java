@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 public final class ClientContext {
     private static final int PORT_DEFAULT = 2379;
     private static final long IN_FLIGHT_BYTES_MAX = 512 << 20;
+    private static final int PATIENCE_FACTOR_MAX = 20;
     private static final long MEMORY_MIN = 1 << 20;
     private static final long MEMORY_MAX = 1L << 40;
 
@@ -42,7 +43,7 @@ public final class ClientContext {
     long spinLimitNs = Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(100) : 0;
     boolean useEpoll = true;
     boolean failFast;
-    boolean spreadReads = true;
+
     long answerTimeoutNs = Duration.ofMillis(500).toNanos();
     boolean connectLazily;
     Supplier<Credentials> credentials;
@@ -61,6 +62,8 @@ public final class ClientContext {
 
     private ClientTls tls;
     private Boolean isCluster;
+    private Boolean followLeader;
+    private Boolean spreadReads;
     private boolean isExactlyOnce = true;
 
     /** A server address. For a Unix domain socket, the host is the path and the port is -1. */
@@ -371,7 +374,7 @@ public final class ClientContext {
     }
 
     /**
-     * Whether to discover the cluster's members, follow the leader and fail over from unresponsive members. Otherwise
+     * Whether to discover the cluster's members, choose among them and fail over from unresponsive ones. Otherwise
      * the client uses only the given endpoints and stays with one that responds. Default: true if there are several
      * endpoints.
      */
@@ -381,9 +384,21 @@ public final class ClientContext {
     }
 
     /**
-     * In cluster mode, whether the client connects to all members for its gets of single keys. A linearizable get then
-     * takes one round trip, and a near member may serve a serializable one. Otherwise only the leader takes part.
-     * Default: true.
+     * In cluster mode, whether requests go straight to the leader, which saves a hop. Otherwise they go to the client's home
+     * member, which is chosen at random and does not change with an election. By default, the client follows the leader
+     * while it is busy: from a hundred requests more than five a second, until up to a minute after it has slowed down.
+     *
+     * @since 0.9.0
+     */
+    public ClientContext followLeader(boolean value) {
+        followLeader = value;
+        return this;
+    }
+
+    /**
+     * Whether a client that follows the leader connects to all members for its gets of single keys. A linearizable get
+     * then takes one round trip, and a near member may serve a serializable one. Otherwise only the leader takes part.
+     * Default: true. Setting it to true also implies {@link #followLeader}, unless that is set.
      *
      * @since 0.7.0
      */
@@ -402,7 +417,10 @@ public final class ClientContext {
         return this;
     }
 
-    /** In cluster mode, how long a member may be unresponsive before the client fails over. Default: 500 ms. */
+    /**
+     * How long a member may be unresponsive before the client fails over or, outside cluster mode, tries a second
+     * connection to it. Default: 500 ms.
+     */
     public ClientContext answerTimeout(Duration value) {
         answerTimeoutNs = value.toNanos();
         return this;
@@ -426,6 +444,24 @@ public final class ClientContext {
 
     boolean isCluster() {
         return isCluster;
+    }
+
+    boolean spreadsReads() {
+        return spreadReads == null || spreadReads;
+    }
+
+    boolean alwaysFollowsLeader() {
+        return followLeader == null ? spreadReads != null && spreadReads : followLeader;
+    }
+
+    boolean followsLeaderWhileBusy() {
+        return followLeader == null && !alwaysFollowsLeader();
+    }
+
+    /** How long a request with this timeout waits for a light client's member, before another one is tried. */
+    long patienceNs(long timeoutNs) {
+        long thirdNs = timeoutNs / 3;
+        return thirdNs / PATIENCE_FACTOR_MAX > answerTimeoutNs ? PATIENCE_FACTOR_MAX * answerTimeoutNs : thirdNs;
     }
 
     boolean isExactlyOnce() {

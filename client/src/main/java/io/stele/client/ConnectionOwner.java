@@ -29,6 +29,18 @@ interface ConnectionOwner {
     /** The server was unavailable or is slow to respond. */
     default void onSuspect(MemberConnection connection) {}
 
+    /** Even a ping has got no answer in time. Only for an owner that does not watch silence. */
+    default void onUnanswered(MemberConnection connection) {}
+
+    /** A request that began at this time has waited for longer than its patience. */
+    default void onLate(MemberConnection connection, long startNs, long patienceNs) {}
+
+    /** The member has refused a request because it is a learner, or is not the leader. */
+    default void onWrongMember(MemberConnection connection) {}
+
+    /** Called regularly while the connection is in use, with the number of the application's new requests. */
+    default void onRequests(int count, long nowNs) {}
+
     /** Called with each reply's Raft term. */
     default void onTerm(MemberConnection connection, long term) {}
 }

@@ -1,89 +1,98 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.SendResult;
-import io.stele.transport.codec.ErrorCode;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
 
 /**
- * Keeps one of the client's connections open, rotating over the endpoints with exponential backoff. In cluster mode it
- * follows the leader, and fails over from a silent server. A replaced connection still receives its pending replies. A
- * server that announces its shutdown is used until another connection is open.
+ * Keeps one of the client's connections for requests open, and chooses its member.
+ *
+ * <p>In cluster mode, a light client stays at its home member, which forwards what it must. It leaves only a member that
+ * is lost or silent, or that makes requests late. A busy client is <em>direct</em>: it follows the leader, and keeps its
+ * earlier connection as a spare.
  *
  * <pre>
  *     dialling ----&gt; current ----&gt; retired: takes no new requests, closes after its last reply
- *        ^              |
- *        '-- closed &lt;---'          a replacement can be dialled while the current one is still in use
+ *        ^            |   ^
+ *        '-- closed &lt;-'   '--&gt; spare        a replacement can be dialled while the current one is still in use
  * </pre>
  */
 final class ConnectionSlot implements ConnectionOwner {
-    private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(1);
-
-    /** The delay before a member that knows no leader is queried again. */
-    private static final long NO_LEADER_NS = TimeUnit.MILLISECONDS.toNanos(20);
-
     /** How long a stopping server has to name the new leader, before any other endpoint is dialled. */
     private static final long SHUTDOWN_LOOKUP_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The delay between attempts to reach the leader. */
-    private static final long UNREACHABLE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Between attempts to reach the leader. */
+    private static final Backoff UNREACHABLE =
+            new Backoff(TimeUnit.MILLISECONDS.toNanos(500), TimeUnit.SECONDS.toNanos(4));
 
-    /** A login may take this many answer timeouts, because the server hashes the password. */
-    private static final int LOGIN_TIMEOUT_FACTOR = 4;
+    /** Members and addresses change, so a client that sends anything lists them this often. */
+    private static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final SteleClient client;
     private final ClientContext context;
-    private final Connector connector;
     private final Endpoints endpoints;
-    private final HeapBuffer membersRequest = new HeapBuffer(new RequestWriter().memberList(false));
+    private final Dials dials;
+    private final LeaderLookups lookups;
+    private final Activity activity;
+    private final Lateness lateness;
 
     /** Null if all reads use this slot's own connection. */
     private final ReadRouter reads;
 
-    private int turn;
-    private int failureCount;
     private boolean hasConnected;
     private boolean isClosed;
-
-    /** The connection with a leader lookup in progress, or null. */
-    private MemberConnection lookupConnection;
+    private volatile boolean isDirect;
+    private volatile long termSeen;
 
     /** Whether another leader lookup is scheduled, because this connection is not to the leader. */
     private boolean isFollowing;
 
-    private int slowDialCount;
-    private volatile long termSeen;
-
-    /** The connection whose server is shutting down, or null. It is used until there is another. */
-    private volatile MemberConnection leaving;
-
-    /** The connection being dialled, or null. */
-    private MemberConnection dialled;
+    private int followCount;
 
     /** The connection for new requests; null while there is no connection. */
     private volatile MemberConnection connection;
 
-    ConnectionSlot(SteleClient client, ClientContext context, Connector connector, Endpoints endpoints, int index) {
+    /** Where a direct client goes when it loses the leader or becomes light; or null. */
+    private volatile MemberConnection spare;
+
+    /** A healthy connection that the current one has replaced, whose writes must not be overtaken; or null. */
+    private volatile MemberConnection previous;
+
+    /** The connection that was last found to be the leader's, or null. */
+    private MemberConnection leaders;
+
+    /** The connection whose server is shutting down, or null. It is used until there is another. */
+    private volatile MemberConnection leaving;
+
+    /** The connection that a NAT or a firewall may have forgotten, or null. It is used until another one answers. */
+    private MemberConnection unanswered;
+
+    ConnectionSlot(SteleClient client, Connector connector, int index) {
         this.client = client;
-        this.context = context;
-        this.connector = connector;
-        this.endpoints = endpoints;
-        turn = index;
-        reads = context.isCluster() && context.spreadReads && !client.isForStreams()
+        context = client.context;
+        endpoints = client.endpoints;
+        dials = new Dials(client, this, index);
+        lookups = new LeaderLookups(client, this);
+        activity = new Activity(nanoTime());
+        lateness = new Lateness(nanoTime());
+        isDirect = context.isCluster() && context.alwaysFollowsLeader();
+        reads = context.isCluster() && context.spreadsReads() && !client.isForStreams()
                 ? new ReadRouter(this, connector, context.scheduler)
                 : null;
     }
 
     /**
-     * Sends a call on the slot's connection, or a serializable get to a nearer member. Returns a {@link SendResult}.
+     * Sends a call on the slot's connection, or a serializable get to a nearer member. Returns a {@link
+     * io.stele.transport.SendResult}.
      */
     int send(Request request, MemberConnection current) {
         boolean isGet = request.body.isPointRead() && !request.is(Request.Trait.STREAMED);
-        return isGet && current.confirmer() != null ? reads.send(request, current) : current.send(request);
+        return isGet && isDirect && current.confirmer() != null ? reads.send(request, current) : current.send(request);
+    }
+
+    /** Whether a new write has to wait, because it could overtake one that went through another member. */
+    boolean awaitsEarlierWrites() {
+        MemberConnection earlier = previous;
+        return earlier != null && earlier.hasWrites();
     }
 
     MemberConnection newConnection(ConnectionOwner owner, Endpoint endpoint) {
@@ -94,17 +103,8 @@ final class ConnectionSlot implements ConnectionOwner {
         return connection;
     }
 
-    long nanoTime() {
-        return context.scheduler.nanoTime();
-    }
-
-    /** How long a server with pending requests may be silent. */
-    long silenceLimitNs() {
-        return client.silenceLimitNs();
-    }
-
-    Authenticator authenticator() {
-        return client.authenticator();
+    boolean isDirect() {
+        return isDirect;
     }
 
     Timeline timeline() {
@@ -115,143 +115,169 @@ final class ConnectionSlot implements ConnectionOwner {
         return endpoints;
     }
 
-    @Override
-    public boolean watchesSilence() {
-        return context.isCluster();
+    private long nanoTime() {
+        return context.scheduler.nanoTime();
     }
+
+    // ---- opening and closing
 
     synchronized void dial() {
-        if (!isClosed && dialled == null && (connection == null || connection == leaving)) {
-            dial(endpoints.next(turn++, nanoTime()));
+        if (!isClosed && dials.isEmpty() && !hasLastingConnection()) {
+            dials.dialNext();
         }
     }
 
-    private void dial(Endpoint endpoint) {
-        MemberConnection next = newConnection(this, endpoint);
-        dialled = next;
-        endpoints.dial(connector, endpoint, next);
-        if (context.isCluster()) {
-            long silenceLimitNs = silenceLimitNs() << Math.min(slowDialCount, 5);
-            connector.schedule(() -> onDialTimeout(next), silenceLimitNs);
-        }
+    private boolean hasLastingConnection() {
+        return connection != null && connection != leaving;
     }
 
-    /** Tries the next endpoint after a slow handshake. A paused server accepts connections but never responds. */
-    private synchronized void onDialTimeout(MemberConnection slow) {
-        if (dialled == slow && !isClosed) {
-            slowDialCount++;
-            endpoints.failed(slow.endpoint(), slow.address(), nanoTime());
-            if (endpoints.count() > 1) {
-                dialled = null; // it is closed if the handshake still completes
-                dial();
-            }
-        }
+    /** Whether to dial another member beside a handshake that has stalled for this long. Call under the lock. */
+    boolean needsConnectionSoon(long stalledNs, long nowNs) {
+        return !hasLastingConnection()
+                && (isDirect || !hasConnected || leaving != null || client.dispatcher.hasLateRequest(stalledNs, nowNs));
     }
 
     @Override
     public void opened(MemberConnection opened) {
         boolean isReconnection;
         synchronized (this) {
-            if (isClosed || opened != dialled) {
+            // For one that is still being dialled, closed() then marks the endpoint as failed.
+            if (isClosed
+                    || !dials.contains(opened)
+                    || endpoints.isOtherCluster(
+                            opened.endpoint(), opened.identity().clusterId())) {
                 opened.close();
                 return;
             }
-            if (endpoints.isOtherCluster(opened.endpoint(), opened.identity().clusterId())) {
-                opened.close(); // closed() then marks the endpoint as failed
-                return;
-            }
-            if (!client.isForStreams()) {
-                client.timeline().onConnecting(opened.identity().clusterId());
-            }
-            client.dispatcher.dedupSessions.onConnected(!opened.isEtcd());
-            isReconnection = hasConnected;
-            hasConnected = true;
-            dialled = null;
-            failureCount = 0;
-            slowDialCount = 0;
+            dials.onSuccess();
             endpoints.connected(
                     opened.endpoint(), opened.address(), opened.identity().memberId());
-            MemberConnection before = connection;
-            if (reads != null) {
-                reads.onConnection(opened);
+            MemberConnection forgotten = unanswered == connection ? unanswered : null;
+            unanswered = null;
+            if (forgotten != null && !forgotten.isUnanswered()) { // the server was only slow
+                opened.close();
+                return;
             }
-            connection = opened;
-            leaving = null;
-            if (before != null) {
-                before.retire();
+
+            isReconnection = hasConnected;
+            hasConnected = true;
+            if (forgotten == null) {
+                moveTo(opened);
+            } else {
+                use(opened, false);
+                forgotten.abandonSoon();
             }
+        }
+        announce(opened);
+
+        Authenticator authenticator = client.authenticator();
+        if (isReconnection && opened.isEtcd() && authenticator.hasCredentials()) {
+            // A restored etcd does not reject an older simple token: it waits for the log index that the token names.
+            var unused = authenticator.refresh(authenticator.token()); // requests report a failed login
+        }
+    }
+
+    /** Replaces the current connection, which may have no fault but that of not being the leader's. */
+    private void moveTo(MemberConnection next) {
+        MemberConnection before = connection;
+        boolean isSound = hasLastingConnection() && !lateness.isStuck(nanoTime());
+        boolean keepsSpare = isSound && isDirect && spare == null && !context.alwaysFollowsLeader();
+        use(next, isSound && before != leaders);
+        if (keepsSpare) {
+            spare = before;
+        } else if (before != null) {
+            before.retire();
+        }
+    }
+
+    /** Sends new requests on this connection. {@link #announce} has to follow, outside the lock. */
+    private void use(MemberConnection next, boolean keepsOrder) {
+        if (!client.isForStreams()) {
+            client.timeline().onConnecting(next.identity().clusterId());
+        }
+        client.dispatcher.dedupSessions.onConnected(!next.isEtcd());
+        if (reads != null) {
+            reads.onConnection(next);
+        }
+        lateness.onNewMember(nanoTime());
+        spare = spare == next ? null : spare;
+        leaving = null;
+        previous = keepsOrder ? connection : null;
+        connection = next;
+    }
+
+    private void announce(MemberConnection current) {
+        if (current == null) {
+            return;
         }
         if (reads != null) {
             reads.onMemberList();
         }
         client.slotOpened();
-        if (!authenticator().isLoginPending()) {
-            lookUpLeader(opened);
+        if (!client.authenticator().isLoginPending()) {
+            lookups.start(current);
         }
-        if (isReconnection && opened.isEtcd() && authenticator().hasCredentials()) {
-            // A restored etcd does not reject an older simple token: it waits for the log index that the token names.
-            var unused = authenticator().refresh(authenticator().token()); // requests report a failed login
+    }
+
+    /** Gives up the connection. Returns the spare if that has taken its place, or null. */
+    private MemberConnection detach(MemberConnection lost) {
+        MemberConnection substitute = connection == lost && !isClosed ? spare : null;
+        if (substitute != null) {
+            use(substitute, false);
+        } else if (connection == lost) {
+            connection = null;
+            client.onConnectionChange();
         }
+        spare = spare == lost ? null : spare;
+        previous = previous == lost ? null : previous;
+        return substitute;
     }
 
     @Override
     public void closed(MemberConnection closed, String text) {
+        MemberConnection substitute;
+        int failureCount = 0;
+        boolean isLastDial;
         synchronized (this) {
-            boolean isOurs = connection == closed || dialled == closed;
-            if (connection == closed) {
-                connection = null;
-                client.onConnectionChange();
+            boolean isOurs = dials.remove(closed) || connection == closed;
+            substitute = detach(closed);
+            if (isOurs && !isClosed) {
+                endpoints.failed(closed.endpoint(), closed.address(), nanoTime());
             }
-            if (dialled == closed) {
-                dialled = null;
+            if (isOurs && !isClosed && !hasLastingConnection()) {
+                failureCount = dials.countFailure();
+                client.schedule(this::dialAgain, Dials.delayNs(failureCount, endpoints.count(), context.scheduler));
             }
-            if (!isOurs || isClosed) {
-                return;
-            }
-            endpoints.failed(closed.endpoint(), closed.address(), nanoTime());
-            if ((connection != null && connection != leaving) || dialled != null) {
-                return; // another connection is open or being dialled
-            }
-            failureCount++;
-            connector.schedule(this::dial, delayNs());
+            isLastDial = dials.isEmpty();
         }
-        client.slotFailed(text, failureCount, closed.isTlsFailure());
+        announce(substitute);
+        if (failureCount > 0) {
+            client.slotFailed(text, isLastDial ? failureCount : 0, closed.isTlsFailure());
+        }
     }
 
-    /** No delay until every endpoint has failed once, then exponential backoff with jitter. */
-    private long delayNs() {
-        int rounds = failureCount / endpoints.count();
-        if (rounds == 0) {
-            return 0;
+    /** Also beside a slow handshake, which may never end. */
+    private synchronized void dialAgain() {
+        if (!isClosed && !hasLastingConnection()) {
+            dials.dialNext();
         }
-        long ceilingNs = Math.min(BACKOFF_MAX_NS, BACKOFF_MIN_NS << Math.min(rounds - 1, 10));
-        return context.scheduler.random(ceilingNs / 2, ceilingNs + 1);
     }
 
     /** The server is shutting down. It knows the new leader, and serves until the client has moved. */
     @Override
     public void onServerStopping(MemberConnection left) {
         synchronized (this) {
-            if (connection == left && context.isCluster() && endpoints.count() > 1) {
+            if (connection == left && spare == null && watchesSilence()) {
                 leaving = left;
                 endpoints.failed(left.endpoint(), left.address(), nanoTime());
             }
         }
         if (leaving == left) {
-            lookUpLeader(left);
-            connector.schedule(this::dial, SHUTDOWN_LOOKUP_NS);
+            lookups.start(left);
+            client.schedule(this::dial, SHUTDOWN_LOOKUP_NS);
         } else {
             replace(left);
             left.retire();
-        }
-    }
-
-    /** The server has been silent for too long: fails over, if there is another endpoint. */
-    @Override
-    public void onSilent(MemberConnection suspect) {
-        if (endpoints.count() > 1) {
-            endpoints.onSuspicion(nanoTime());
-            leave(suspect);
         }
     }
 
@@ -259,175 +285,25 @@ final class ConnectionSlot implements ConnectionOwner {
     @Override
     public void leave(MemberConnection unusable) {
         replace(unusable);
-        unusable.abandon();
+        unusable.abandonSoon();
     }
 
-    private synchronized void replace(MemberConnection old) {
-        endpoints.failed(old.endpoint(), old.address(), nanoTime());
-        if (connection == old) {
-            connection = null;
-            client.onConnectionChange();
+    private void replace(MemberConnection old) {
+        MemberConnection substitute;
+        synchronized (this) {
+            endpoints.failed(old.endpoint(), old.address(), nanoTime());
+            substitute = detach(old);
             dial();
         }
-    }
-
-    // ---- finding the leader
-
-    /** Called with each reply's Raft term. A new term may have a new leader. */
-    @Override
-    public void onTerm(MemberConnection source, long term) {
-        if (term > termSeen && !authenticator().isLoginPending()) {
-            termSeen = term;
-            lookUpLeader(source);
-        }
-    }
-
-    /** The server was unavailable or is slow to respond. A leader lookup shows whether it is alive and has a leader. */
-    @Override
-    public void onSuspect(MemberConnection suspect) {
-        lookUpLeader(suspect);
-    }
-
-    /** Starts a leader lookup on the current connection, unless one is in progress. */
-    private void lookUpLeader(MemberConnection queried) {
-        if (!context.isCluster()) {
-            return;
-        }
-        synchronized (this) {
-            if (lookupConnection == queried || isClosed || connection != queried) {
-                return;
-            }
-            lookupConnection = queried;
-        }
-        new LeaderLookup(queried).send();
-    }
-
-    /**
-     * Polls a member until it names a leader. A partitioned member never will, and one without state refuses the
-     * request, so after a while the client fails over.
-     */
-    private final class LeaderLookup implements ReplyHandler {
-        private final MemberConnection queried;
-        private final long firstNs = nanoTime();
-
-        LeaderLookup(MemberConnection queried) {
-            this.queried = queried;
-        }
-
-        void send() {
-            if (connection != queried) {
-                done();
-            } else if (queried.sendReserved(membersRequest, this) < 0) {
-                connector.schedule(this::send, NO_LEADER_NS);
-            }
-        }
-
-        @Override
-        public void onReply(long token, DirectBuffer buffer, int offset, int length) {
-            ReplyReader reader = new ReplyReader(client.headers);
-            MessageSequence reply = reader.begin(queried.identity(), buffer, offset, length);
-            long leaderId = reader.leaderId(reply);
-            MemberListResult result = reader.members(reply);
-            endpoints.learn(result.members(), leaderId, result.header());
-            if (leaderId == 0) {
-                retry();
-                return;
-            }
-            queried.heard();
-            done();
-            follow();
-            if (reads != null) {
-                reads.onMemberList();
-            }
-        }
-
-        @Override
-        public void onFailure(long token, ErrorCode code, Outcome outcome, String text) {
-            if (code == ErrorCode.UNAVAILABLE) {
-                retry();
-                return;
-            }
-            done();
-            if (Authenticator.isDenial(text)) {
-                onDenied(queried);
-            }
-        }
-
-        private void retry() {
-            boolean hasTimedOut = nanoTime() - firstNs > silenceLimitNs();
-            if (hasTimedOut && connection == queried && endpoints.count() > 1) {
-                done();
-                leave(queried);
-            } else {
-                connector.schedule(this::send, NO_LEADER_NS);
-            }
-        }
-
-        private void done() {
-            synchronized (ConnectionSlot.this) {
-                if (lookupConnection == queried) {
-                    lookupConnection = null;
-                }
-            }
-        }
-    }
-
-    /**
-     * The member is alive but lists the members only after a login, which never finishes if the member has no leader.
-     */
-    private void onDenied(MemberConnection queried) {
-        queried.heard();
-        Authenticator.Token rejected = authenticator().token();
-        queried.schedule(
-                () -> {
-                    boolean isStuck =
-                            authenticator().isLoginPending() && authenticator().token() == rejected;
-                    if (isStuck && connection == queried && endpoints.count() > 1) {
-                        leave(queried);
-                    }
-                },
-                LOGIN_TIMEOUT_FACTOR * silenceLimitNs());
-    }
-
-    /** Connects to the leader if it is another member, and repeats the lookup until that has succeeded. */
-    private synchronized void follow() {
-        if (isClosed
-                || connection == null
-                || endpoints.isLeader(connection.identity().memberId())) {
-            return;
-        }
-        Endpoint leader = endpoints.leader(nanoTime());
-        boolean isUnderWay = dialled != null && dialled.endpoint().equals(leader);
-        if (leader != null && !isUnderWay && !leader.equals(connection.endpoint())) {
-            dial(leader); // any connection being dialled is closed when it opens
-        }
-        if (!isFollowing) {
-            isFollowing = true;
-            connector.schedule(this::repeatLookup, UNREACHABLE_NS);
-        }
-    }
-
-    private void repeatLookup() {
-        synchronized (this) {
-            isFollowing = false;
-        }
-        refresh();
-    }
-
-    void refresh() {
-        MemberConnection current = connection;
-        if (current != null) {
-            lookUpLeader(current);
-        }
+        announce(substitute);
     }
 
     void close() {
         MemberConnection current;
-        MemberConnection next;
         synchronized (this) {
             isClosed = true;
             current = connection;
-            next = dialled;
+            dials.close();
         }
         if (reads != null) {
             reads.close();
@@ -435,8 +311,207 @@ final class ConnectionSlot implements ConnectionOwner {
         if (current != null) {
             current.close();
         }
-        if (next != null) {
-            next.close();
+    }
+
+    // ---- a member that is slow
+
+    @Override
+    public boolean watchesSilence() {
+        return context.isCluster() && endpoints.count() > 1;
+    }
+
+    @Override
+    public void onSilent(MemberConnection suspect) {
+        if (suspect == connection) {
+            endpoints.onSuspicion(nanoTime());
         }
+        leave(suspect);
+    }
+
+    /** A second connection to the same server tells a forgotten connection from a slow server. */
+    @Override
+    public synchronized void onUnanswered(MemberConnection suspect) {
+        if (suspect == connection && !isClosed) {
+            unanswered = suspect;
+            dials.dialOnly(suspect.endpoint());
+        }
+    }
+
+    /** The server was unavailable or is slow to respond. A leader lookup shows whether it is alive and has a leader. */
+    @Override
+    public void onSuspect(MemberConnection suspect) {
+        lookups.start(suspect);
+    }
+
+    @Override
+    public void onLate(MemberConnection slow, long startNs, long patienceNs) {
+        long limitNs = client.silenceLimitNs();
+        synchronized (this) {
+            if (slow != connection || isDirect) {
+                return;
+            }
+            lateness.onLate(startNs, patienceNs, limitNs, nanoTime());
+        }
+        lookups.startIfOlder(slow, limitNs / 2, nanoTime());
+    }
+
+    @Override
+    public void onWrongMember(MemberConnection wrong) {
+        synchronized (this) {
+            if (wrong == connection) {
+                lateness.onWrongMember(client.silenceLimitNs(), nanoTime());
+            }
+        }
+        lookups.start(wrong);
+    }
+
+    /** The member of a light client has no leader. That may be an election, which every other member shares. */
+    void onNoLeader(MemberConnection queried) {
+        synchronized (this) {
+            if (queried != connection || !lateness.isLate(nanoTime()) || !watchesSilence()) {
+                return;
+            }
+            lateness.onLeftLeaderless();
+        }
+        leave(queried);
+    }
+
+    // ---- following the leader
+
+    /** Called with each reply's Raft term. A new term may have a new leader. */
+    @Override
+    public void onTerm(MemberConnection source, long term) {
+        if (term > termSeen && source == connection && !client.authenticator().isLoginPending()) {
+            termSeen = term;
+            lookups.start(source);
+        }
+    }
+
+    void refresh() {
+        lookups.start(connection);
+    }
+
+    /** A lookup has found a leader. */
+    void onLeader() {
+        announce(follow());
+        if (reads != null) {
+            reads.onMemberList();
+        }
+        client.homing.check();
+    }
+
+    /** Goes to the leader if there is a reason to. Returns the spare if that is the leader's, or null. */
+    private synchronized MemberConnection follow() {
+        lateness.onLeader();
+        if (isClosed || connection == null || !(isDirect || lateness.isStuck(nanoTime()))) {
+            return null;
+        }
+        if (endpoints.isLeader(connection.identity().memberId())) {
+            leaders = connection;
+            followCount = 0;
+            return null;
+        }
+        if (spare != null && endpoints.isLeader(spare.identity().memberId())) {
+            moveTo(spare);
+            return connection;
+        }
+
+        Endpoint leader = endpoints.leader(nanoTime());
+        if (leader != null && !leader.equals(connection.endpoint())) {
+            dials.dialOnly(leader);
+        }
+        if (!isFollowing) {
+            isFollowing = true;
+            client.schedule(this::followAgain, UNREACHABLE.delayNs(followCount++, context.scheduler));
+        }
+        return null;
+    }
+
+    private void followAgain() {
+        synchronized (this) {
+            isFollowing = false;
+        }
+        refresh();
+    }
+
+    // ---- busy or light
+
+    @Override
+    public void onRequests(int count, long nowNs) {
+        if (!context.isCluster()) {
+            return;
+        }
+        if (count > 0 && context.followsLeaderWhileBusy() && activity.add(count, nowNs) && becomeDirect()) {
+            client.schedule(this::checkActivity, activity.leftNs(nowNs));
+            refresh();
+        } else {
+            lookups.startIfOlder(connection, REFRESH_NS, nowNs);
+        }
+    }
+
+    private synchronized boolean becomeDirect() {
+        boolean wasLight = !isDirect;
+        isDirect = true;
+        return wasLight;
+    }
+
+    private void checkActivity() {
+        long leftNs = activity.leftNs(nanoTime());
+        if (leftNs > 0) {
+            client.schedule(this::checkActivity, leftNs);
+            return;
+        }
+        MemberConnection home;
+        synchronized (this) {
+            isDirect = false;
+            home = isClosed ? null : spare;
+            if (home != null) {
+                returnTo(home);
+            }
+        }
+        if (reads != null) {
+            reads.stop();
+        }
+        announce(home);
+        client.homing.check();
+    }
+
+    private void returnTo(MemberConnection home) {
+        MemberConnection before = connection;
+        use(home, true);
+        leaders = null;
+        before.retire();
+    }
+
+    /** Whether the slot is connected, but has no connection to the client's home member and should have one. */
+    boolean isAway() {
+        MemberConnection current = connection;
+        MemberConnection other = spare;
+        return current != null
+                && !context.alwaysFollowsLeader()
+                && !endpoints.isHome(current.endpoint())
+                && (other == null || !endpoints.isHome(other.endpoint()));
+    }
+
+    /** Takes over a working connection to the home member, if the slot needs one. Call on that connection's thread. */
+    boolean adopt(MemberConnection home) {
+        boolean isUsed;
+        synchronized (this) {
+            if (isClosed || !isAway()) {
+                return false;
+            }
+            home.handOver(this);
+            isUsed = !isDirect;
+            if (isUsed) {
+                returnTo(home);
+            } else {
+                if (spare != null) {
+                    spare.retire();
+                }
+                spare = home;
+            }
+        }
+        announce(isUsed ? home : null);
+        return true;
     }
 }

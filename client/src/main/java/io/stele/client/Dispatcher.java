@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class Dispatcher {
     private static final String NO_LEADER = "the cluster did not become available in time; it may have no leader";
-    private static final long RETRY_MIN_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long RETRY_MAX_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Backoff RETRY =
+            new Backoff(TimeUnit.MILLISECONDS.toNanos(2), TimeUnit.MILLISECONDS.toNanos(100));
     private static final long EXPIRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final SteleClient client;
@@ -171,6 +171,9 @@ final class Dispatcher {
                         ErrorCode.UNIMPLEMENTED, Outcome.NOT_APPLIED, IndexFrames.unsupported(connection.identity()));
                 return SendResult.QUEUED;
             }
+            if (request.body.isWrite() && !request.is(Trait.PRIORITY) && slot.awaitsEarlierWrites()) {
+                return SendResult.BACK_PRESSURED;
+            }
             result = slot.send(request, connection);
             if (result == SendResult.QUEUED) {
                 return result;
@@ -198,6 +201,14 @@ final class Dispatcher {
         return false;
     }
 
+    /** Whether a request waits for a connection, and its patience is over, counting at most this much of its wait. */
+    boolean hasLateRequest(long waitedNsMax, long nowNs) {
+        return parked.stream()
+                .anyMatch(request ->
+                        Math.min(waitedNsMax, request.deadline.timeoutNs() - request.deadline.remainingNs(nowNs))
+                                > context.patienceNs(request.deadline.timeoutNs()));
+    }
+
     /** Tries each currently parked request once. It may be parked again. */
     void sendParked() {
         for (int i = parked.size(); i > 0; i--) {
@@ -216,9 +227,9 @@ final class Dispatcher {
 
     /** Retries a refused request with exponential backoff and jitter. */
     private void retryLater(Request request) {
-        long ceilingNs = Math.min(RETRY_MAX_NS, RETRY_MIN_NS << Math.min(request.attempts.countBackoff(), 10));
+
         waiting.add(request);
-        long delayNs = context.scheduler.random(ceilingNs / 2, ceilingNs + 1);
+        long delayNs = RETRY.delayNs(request.attempts.countBackoff(), context.scheduler);
         if (request.deadline.isOwn()) {
             delayNs = Math.max(0, Math.min(delayNs, request.deadline.remainingNs(context.scheduler.nanoTime())));
         }
@@ -297,7 +308,8 @@ final class Dispatcher {
             return again;
         }
         ApiError error = ErrorTexts.etcdError(text);
-        boolean needsOtherMember = context.isCluster() && error == ApiError.NOT_FOR_LEARNER;
+        boolean needsOtherMember =
+                context.isCluster() && (error == ApiError.NOT_FOR_LEARNER || error == ApiError.NOT_LEADER);
         boolean isTransient = code == ErrorCode.UNAVAILABLE || needsOtherMember || error == ApiError.TOO_MANY_REQUESTS;
         if (!isTransient || !(outcome == Outcome.NOT_APPLIED || request.isRepeatable())) {
             return false;

@@ -5,16 +5,21 @@ import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.ServerHandler;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The configured endpoints and, in cluster mode, those that the members advertise. It chooses the next one to try: the
- * leader if it is known and has not just failed, else the endpoint whose last failure is oldest.
+ * The configured endpoints and, in cluster mode, those that the members advertise.
+ *
+ * <p>In cluster mode, each client ranks them in a random order of its own, which a change of the members does not upset.
+ * The first voter is its <em>home</em>. So a fleet spreads evenly, and the clients of a lost member do so too.
  *
  * <p>A member list is ignored if one from a later term has been seen.
  */
@@ -29,6 +34,9 @@ final class Endpoints {
         private final Endpoint endpoint;
         private final boolean isConfigured;
         private long memberId;
+        /** False if its member is known to be a learner, or to have been removed. */
+        private boolean isVoter = true;
+
         private boolean hasFailed;
         private long failedNs;
 
@@ -55,11 +63,42 @@ final class Endpoints {
     /** Null if no configured endpoint uses TLS. */
     private final Dialer.Security tls;
 
-    Endpoints(List<Endpoint> configured, Dialer.Security tls) {
+    /** Whether requests go to the endpoints by rank, and not in the order in which they were configured. */
+    private final boolean ranksForRequests;
+
+    private final long seed;
+
+    Endpoints(ClientContext context, Dialer.Security tls) {
         this.tls = tls;
-        for (Endpoint endpoint : configured) {
+
+        ranksForRequests = context.isCluster() && !context.alwaysFollowsLeader();
+        seed = context.scheduler.random(0, Long.MAX_VALUE);
+        for (Endpoint endpoint : context.endpoints) {
             all.add(new Known(endpoint, true, 0));
         }
+    }
+
+    private long rank(Object place) {
+        return new SplittableRandom(seed + place.hashCode()).nextLong();
+    }
+
+    private List<Known> ranked() {
+        return all.stream()
+                .sorted(Comparator.comparing((Known known) -> !known.isVoter)
+                        .thenComparingLong(known -> rank(known.endpoint)))
+                .toList();
+    }
+
+    synchronized Endpoint home() {
+        return ranked().get(0).endpoint;
+    }
+
+    /** Whether the endpoint is the home, or leads to the same member. */
+    synchronized boolean isHome(Endpoint endpoint) {
+        Known home = ranked().get(0);
+        Known known = find(endpoint);
+        return home.endpoint.equals(endpoint)
+                || (known != null && known.memberId != 0 && known.memberId == home.memberId);
     }
 
     void dial(Connector connector, Endpoint endpoint, ServerHandler handler) {
@@ -76,7 +115,7 @@ final class Endpoints {
         known.failedAddresses.retainAll(addresses);
         return addresses.stream()
                 .filter(address -> !known.failedAddresses.contains(address))
-                .findFirst()
+                .min(Comparator.comparingLong(address -> ranksForRequests ? rank(address) : 0))
                 .orElseGet(() -> known.failedAddresses.iterator().next());
     }
 
@@ -102,25 +141,36 @@ final class Endpoints {
         return count;
     }
 
-    /** The endpoint to connect to. {@code turn} counts the attempts of one connection slot, to rotate among equals. */
-    synchronized Endpoint next(int turn, long nowNs) {
-        Endpoint leader = leader(nowNs);
-        if (leader != null) {
+    /**
+     * The endpoint for requests: the leader if that is wanted and has not just failed, else the endpoint whose last failure
+     * is oldest. Without ranks, {@code turn} counts the attempts of one connection slot, to rotate among equals. Null if all
+     * are being dialled.
+     */
+    synchronized Endpoint next(int turn, boolean wantsLeader, List<Endpoint> dialled, long nowNs) {
+        Endpoint leader = wantsLeader ? leader(nowNs) : null;
+        if (leader != null && !dialled.contains(leader)) {
             return leader;
         }
+        List<Known> order = ranksForRequests ? ranked() : all;
         Known best = null;
-        for (int i = 0; i < all.size(); i++) {
-            Known known = all.get(Math.floorMod(turn + i, all.size()));
-            if (best == null || isBetter(known, best)) {
+        for (int i = 0; i < order.size(); i++) {
+            Known known = order.get(Math.floorMod((ranksForRequests ? 0 : turn) + i, order.size()));
+            boolean isFree = Collections.frequency(dialled, known.endpoint) < Math.max(1, known.addresses.size());
+            if (isFree && (best == null || isBetter(known, best))) {
                 best = known;
             }
         }
-        return best.endpoint;
+        return best == null ? null : best.endpoint;
     }
 
-    /** Round-robin without regard to the leader, which spreads watches over the members. */
-    synchronized Endpoint inTurn(int turn) {
-        return all.get(Math.floorMod(turn, all.size())).endpoint;
+    /** The endpoint for watches: the next in rank after the one that they have lost, or for null the best that works. */
+    synchronized Endpoint forWatches(Endpoint lost) {
+        List<Known> order = ranked();
+        Known left = find(lost);
+        if (left != null) {
+            return order.get((order.indexOf(left) + 1) % order.size()).endpoint;
+        }
+        return order.stream().filter(known -> !known.hasFailed).findFirst().orElse(order.get(0)).endpoint;
     }
 
     private static boolean isBetter(Known known, Known than) {
@@ -219,6 +269,10 @@ final class Endpoints {
         }
         all.removeIf(known -> !known.isConfigured && !advertised.containsKey(known.endpoint));
         advertised.forEach(this::add);
+        for (Known known : all) {
+            known.isVoter = known.memberId == 0
+                    || members.stream().anyMatch(member -> member.id() == known.memberId && !member.isLearner());
+        }
     }
 
     /** A TLS client never follows a plaintext URL, and a plaintext client has no settings for a TLS one. */

@@ -72,9 +72,9 @@ public sealed class LeaseClient permits NamespacedLease {
         return call;
     }
 
-    /** Renews a lease without blocking the timer thread. */
-    CompletableFuture<LeaseKeepAliveResult> renew(long leaseId) {
-        return client.startInternal(keepAliveCall(leaseId));
+    /** Renews a lease without blocking the timer thread. A reply that takes longer than the TTL would prove nothing. */
+    CompletableFuture<LeaseKeepAliveResult> renew(long leaseId, long ttlNs) {
+        return client.startInternal(keepAliveCall(leaseId), Math.min(ttlNs, client.context.requestTimeoutNs));
     }
 
     Callbacks callbacks() {

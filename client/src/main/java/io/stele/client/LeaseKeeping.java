@@ -24,6 +24,7 @@ public final class LeaseKeeping implements AutoCloseable {
     private final LeaseRenewals renewals;
     private final long leaseId;
     private final LeaseListener listener;
+    private final boolean wantsRenewals;
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final AtomicBoolean isOver = new AtomicBoolean();
     private final Callbacks callbacks;
@@ -32,6 +33,7 @@ public final class LeaseKeeping implements AutoCloseable {
     private volatile String lastError = "";
     private volatile long deadlineNs;
     private volatile long periodNs = PERIOD_NS_MIN;
+    private volatile long ttlNs = Long.MAX_VALUE;
 
     LeaseKeeping(LeaseRenewals renewals, long leaseId, long deadlineNs, LeaseListener listener, Callbacks callbacks) {
         this.callbacks = callbacks;
@@ -39,12 +41,23 @@ public final class LeaseKeeping implements AutoCloseable {
         this.renewals = renewals;
         this.leaseId = leaseId;
         this.listener = listener;
+        wantsRenewals = overridesOnRenewed(listener);
         this.deadlineNs = deadlineNs;
+    }
+
+    /** A call that does nothing would still start a thread with each renewal of an idle client. */
+    private static boolean overridesOnRenewed(LeaseListener listener) {
+        try {
+            return listener != null
+                    && listener.getClass().getMethod("onRenewed", long.class).getDeclaringClass()
+                            != LeaseListener.class;
+        } catch (NoSuchMethodException e) { // an obfuscator has renamed it
+            return true;
+        }
     }
 
     void start() {
         renew();
-        check(); // frequently until the first reply, since the TTL may be short
     }
 
     /** The ID to give to {@link PutOptions#withLease}, so that a key ends with this lease. */
@@ -78,48 +91,46 @@ public final class LeaseKeeping implements AutoCloseable {
         renewals.forget(this);
     }
 
-    /** Sends renewals at a fixed interval, without waiting for replies. */
+    /** Sends renewals at a fixed interval, without waiting for replies. That is short until the TTL is known. */
     @SuppressWarnings("FutureReturnValueIgnored") // a failed renewal counts as a missing one
     private void renew() {
+        check();
         if (isOver.get()) {
             return;
         }
         long sentNs = renewals.nanoTime();
-        renewals.send(leaseId).whenComplete((reply, failure) -> {
+        renewals.send(leaseId, ttlNs).whenComplete((reply, failure) -> {
             lastError = failure == null ? "" : ": " + failure.getMessage();
             if (reply != null) {
                 onAnswer(sentNs, reply.ttl());
             }
         });
         renewals.schedule(this::renew, periodNs);
+        if (deadlineNs - sentNs <= periodNs) { // the deadline may pass before the next renewal
+            renewals.schedule(this::check, deadlineNs - sentNs);
+        }
     }
 
     private void onAnswer(long sentNs, long ttl) {
         if (ttl <= 0) {
             lose(renewals.whyGone());
         } else if (!isOver.get()) {
-            long ttlNs = TimeUnit.SECONDS.toNanos(ttl);
+            ttlNs = TimeUnit.SECONDS.toNanos(ttl);
             synchronized (this) {
                 boolean isNewer = !isAnswered || sentNs + ttlNs - deadlineNs > 0;
                 deadlineNs = isNewer ? sentNs + ttlNs : deadlineNs;
                 isAnswered = true;
                 periodNs = Math.max(PERIOD_NS_MIN, ttlNs / RENEWALS_PER_TTL);
             }
-            if (notifications.isIdle()) { // a blocked listener must not accumulate notifications
+            if (wantsRenewals && notifications.isIdle()) { // a blocked listener must not accumulate notifications
                 notifications.execute(() -> listener.onRenewed(ttl));
             }
         }
     }
 
     private void check() {
-        long leftNs = deadlineNs - renewals.nanoTime();
-        if (isOver.get()) {
-            return;
-        }
-        if (leftNs <= 0) {
+        if (deadlineNs - renewals.nanoTime() <= 0) {
             lose("lease not renewed in time" + lastError);
-        } else {
-            renewals.schedule(this::check, Math.min(leftNs, Math.max(periodNs, PERIOD_NS_MIN)));
         }
     }
 

@@ -45,8 +45,8 @@ final class LeaseRenewals implements AutoCloseable {
         kept.remove(keeping);
     }
 
-    CompletableFuture<LeaseKeepAliveResult> send(long leaseId) {
-        return leases.renew(leaseId);
+    CompletableFuture<LeaseKeepAliveResult> send(long leaseId, long ttlNs) {
+        return leases.renew(leaseId, ttlNs);
     }
 
     /** Why the server does not know a lease. A renewal's reply can overtake the check for a restore. */

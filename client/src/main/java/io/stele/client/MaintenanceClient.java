@@ -111,7 +111,7 @@ public final class MaintenanceClient {
         return streams.start(call, callOptions);
     }
 
-    /** Transfers leadership to another member. The client must be connected to the leader. */
+    /** Transfers leadership to another member. Outside cluster mode, the client must be connected to the leader. */
     public CompletableFuture<MoveLeaderResult> moveLeader(long targetId) {
         return client.start(
                 Call.of(client, client.writer().moveLeader(targetId), true, ReplyReader::moveLeader), callOptions);

@@ -2,6 +2,8 @@ package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.Request.Trait;
+import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
@@ -29,7 +31,7 @@ final class MemberConnection implements ServerHandler {
     final RawPuts rawPuts = new RawPuts(this);
 
     private final SteleClient client;
-    private final ConnectionOwner owner;
+
     private final Endpoint endpoint;
     private final PendingRequests pendings;
     private final Silence silence;
@@ -45,6 +47,10 @@ final class MemberConnection implements ServerHandler {
     private ServerIdentity identity;
     private ConnectionToken credentials;
     private volatile InetAddress address;
+    private volatile ConnectionOwner owner;
+
+    /** When the dial began, or its handshake last made progress. */
+    private volatile long progressNs;
 
     /** Null unless the client may confirm the gets on this connection. */
     private ReadConfirmer confirmer;
@@ -57,12 +63,14 @@ final class MemberConnection implements ServerHandler {
 
     private long sendingNs;
     private boolean isRetired;
+    private volatile boolean isAbandoned;
     private boolean isTlsFailure;
 
     MemberConnection(SteleClient client, ConnectionOwner owner, Endpoint endpoint) {
         this.client = client;
         this.owner = owner;
         this.endpoint = endpoint;
+        progressNs = nanoTime();
         pendings = new PendingRequests(client.context.inFlightMax);
         silence = new Silence(client.silenceLimitNs(), nanoTime());
         timeouts = new RequestTimeouts(this, pendings, silence, client.context);
@@ -71,6 +79,29 @@ final class MemberConnection implements ServerHandler {
 
     ConnectionOwner owner() {
         return owner;
+    }
+
+    void handOver(ConnectionOwner next) {
+        owner = next;
+    }
+
+    long progressNs() {
+        return progressNs;
+    }
+
+    @Override
+    public void onHandshakeProgress() {
+        progressNs = nanoTime();
+    }
+
+    /** Whether writes are pending whose replies are still expected. */
+    boolean hasWrites() {
+        return pendings.hasWrites() && !isAbandoned;
+    }
+
+    /** Whether nothing has arrived since the owner was told of an unanswered ping. */
+    boolean isUnanswered() {
+        return silence.isUnanswered();
     }
 
     Endpoint endpoint() {
@@ -248,6 +279,11 @@ final class MemberConnection implements ServerHandler {
         connection.schedule(this::retireNow, 0);
     }
 
+    /** Likewise, but first fails the requests that can safely be retried elsewhere. */
+    void abandonSoon() {
+        connection.execute(this::abandon);
+    }
+
     // ---- network thread
 
     private void retireNow() {
@@ -267,11 +303,13 @@ final class MemberConnection implements ServerHandler {
 
     /** Fails the requests that can safely be retried elsewhere, and keeps waiting for the rest. */
     void abandon() {
+        isAbandoned = true;
         List<Pending> used = pendings.used();
         for (int i = 0; i < used.size(); i++) {
             Pending pending = used.get(i);
             if (pending.isSent
                     && (pending.isProbe()
+                            || pending.kind == Pending.Kind.RESERVED
                             || (pending.handler instanceof Request call && call.isRepeatable() && call.restart()))) {
                 fail(pending, ErrorCode.UNAVAILABLE, "no answer in time from " + endpoint);
             }
@@ -352,6 +390,7 @@ final class MemberConnection implements ServerHandler {
         }
         if (isTooOld(call, buffer, offset)) {
             verifyTimeline();
+            timeouts.reportIfLate(pending, nanoTime());
             owner.onSuspect(this);
             done(pending);
             call.onFailure(0, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, Timeline.BEHIND);
@@ -411,8 +450,12 @@ final class MemberConnection implements ServerHandler {
         if (outcome == Outcome.APPLIED) {
             client.timeline().onRevision(identity.clusterId(), Replies.revision(buffer, offset));
         }
+        ApiError error = ErrorTexts.etcdError(text);
         if (code == ErrorCode.UNAVAILABLE) {
+            timeouts.reportIfLate(pending, nanoTime());
             owner.onSuspect(this);
+        } else if (error == ApiError.NOT_LEADER || error == ApiError.NOT_FOR_LEARNER) {
+            owner.onWrongMember(this);
         } else if (isRaw && client.authenticator().canRecover(pending.authToken, text)) {
             // Raw requests are not retried, but later ones need a valid token.
             var unused = client.authenticator().refresh(pending.authToken);

@@ -30,6 +30,7 @@ final class PendingRequests {
     private int createdCount;
     private int requestCount;
     private int probeCount;
+    private volatile int writeCount;
 
     // Used only by the network thread:
     private final List<Pending> usedSlots = new ArrayList<>();
@@ -50,6 +51,7 @@ final class PendingRequests {
         }
         Pending pending = occupy(freeSlot(), isWrite ? Kind.WRITE : Kind.READ, handler, token);
         requestCount++;
+        countWrite(pending, 1);
         return pending;
     }
 
@@ -70,6 +72,17 @@ final class PendingRequests {
 
     synchronized boolean hasRequests() {
         return requestCount > 0;
+    }
+
+    boolean hasWrites() {
+        return writeCount > 0;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock
+    private void countWrite(Pending pending, int change) {
+        if (pending.isWrite()) {
+            writeCount += change;
+        }
     }
 
     private static Pending occupy(Pending pending, Kind kind, ReplyHandler handler, long token) {
@@ -106,6 +119,7 @@ final class PendingRequests {
             probeCount--;
         } else {
             requestCount--;
+            countWrite(pending, -1);
         }
         freeSlots.push(pending);
     }

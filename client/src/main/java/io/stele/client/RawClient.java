@@ -42,7 +42,11 @@ public final class RawClient {
         int result = SendResult.NOT_CONNECTED;
         int first = firstSlot();
         for (int i = 0; i < connectionSlots.length && result != SendResult.QUEUED; i++) {
-            MemberConnection connection = connectionSlots[(first + i) % connectionSlots.length].connection();
+            ConnectionSlot slot = connectionSlots[(first + i) % connectionSlots.length];
+            MemberConnection connection = slot.connection();
+            if (slot.awaitsEarlierWrites()) {
+                return SendResult.BACK_PRESSURED;
+            }
             if (connection != null) {
                 result = connection.rawPuts.send(
                         key, keyOffset, keyLength, value, valueOffset, valueLength, handler, token);
@@ -57,7 +61,11 @@ public final class RawClient {
         int result = SendResult.NOT_CONNECTED;
         int first = firstSlot();
         for (int i = 0; i < connectionSlots.length && result != SendResult.QUEUED; i++) {
-            MemberConnection connection = connectionSlots[(first + i) % connectionSlots.length].connection();
+            ConnectionSlot slot = connectionSlots[(first + i) % connectionSlots.length];
+            MemberConnection connection = slot.connection();
+            if (isWrite && slot.awaitsEarlierWrites()) {
+                return SendResult.BACK_PRESSURED;
+            }
             if (connection != null) {
                 result = connection.send(request, offset, length, isWrite, handler, token);
             }

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a connection for probes and gets open to each member other than the {@link ConnectionSlot}'s own. It dials the
+ * While a {@link ConnectionSlot} is direct, keeps a connection for probes and gets open to each other member. It dials the
  * endpoints that a failover would, but its failures do not affect where the slot connects.
  */
 final class ReadConnections {
-    private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final Backoff BACKOFF =
+            new Backoff(TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.SECONDS.toNanos(10));
 
     private final ConnectionSlot slot;
 
@@ -37,7 +37,7 @@ final class ReadConnections {
     /** Opens the connections that are missing, and closes those that are no longer of use. */
     synchronized void update() {
         MemberConnection main = slot.connection();
-        if (isClosed || main == null) {
+        if (isClosed || main == null || !slot.isDirect()) {
             return;
         }
         Map<Endpoint, Long> known = main.supportsProbes() ? slot.endpoints().memberIds() : Map.of();
@@ -51,6 +51,12 @@ final class ReadConnections {
         }
         known.forEach((endpoint, memberId) ->
                 links.computeIfAbsent(endpoint, Link::new).dialIfUseful(memberId, main));
+    }
+
+    /** The client is light again. */
+    synchronized void closeAll() {
+        List.copyOf(links.values()).forEach(Link::drop);
+        links.clear();
     }
 
     synchronized void close() {
@@ -83,7 +89,7 @@ final class ReadConnections {
         private MemberConnection connection;
         private boolean isOpen;
         private boolean isBackingOff;
-        private long backoffNs;
+        private int failureCount;
 
         Link(Endpoint endpoint) {
             this.endpoint = endpoint;
@@ -114,7 +120,7 @@ final class ReadConnections {
                     return;
                 }
                 isOpen = true;
-                backoffNs = 0;
+                failureCount = 0;
                 publish();
                 if (main.confirmer() != null) {
                     main.confirmer().probe(); // the next get can then rely on this member
@@ -130,14 +136,19 @@ final class ReadConnections {
                 }
                 drop();
                 isBackingOff = true;
-                backoffNs = Math.min(BACKOFF_MAX_NS, Math.max(BACKOFF_MIN_NS, 2 * backoffNs));
-                connector.schedule(this::endBackoff, scheduler.random(backoffNs / 2, backoffNs + 1));
+
+                connector.schedule(this::endBackoff, BACKOFF.delayNs(failureCount++, scheduler));
             }
         }
 
         @Override
         public void onServerStopping(MemberConnection stopping) {
             closed(stopping, "the server is stopping");
+        }
+
+        @Override
+        public void onRequests(int count, long nowNs) {
+            slot.onRequests(count, nowNs);
         }
 
         @Override
@@ -159,7 +170,7 @@ final class ReadConnections {
         @Override
         public void leave(MemberConnection silent) {
             closed(silent, "no answer in time");
-            silent.abandon();
+            silent.abandonSoon();
         }
 
         private void endBackoff() {

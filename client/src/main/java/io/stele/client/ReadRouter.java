@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Decides which of a {@link ConnectionSlot}'s connections a get of single keys takes. On each it is an ordinary
+ * Decides which of a direct {@link ConnectionSlot}'s connections a get of single keys takes. On each it is an ordinary
  * request.
  *
  * <p>A linearizable get goes to the leader, through the connection's {@link ReadConfirmer}. So does a serializable one,
@@ -39,7 +39,7 @@ final class ReadRouter {
 
     /** Call before the slot's new connection carries requests. */
     void onConnection(MemberConnection leader) {
-        if (leader.supportsProbes()) {
+        if (leader.supportsProbes() && leader.confirmer() == null) {
             leader.confirmReadsWith(new ReadConfirmer(leader, connections));
         }
         revisionMin = 0;
@@ -89,7 +89,7 @@ final class ReadRouter {
     }
 
     private void survey() {
-        isStarted = true;
+        isStarted = slot.isDirect();
         isSurveyDue.set(false);
         connections.update();
         MemberConnection leader = slot.connection();
@@ -98,6 +98,12 @@ final class ReadRouter {
             nextRevisionMin = leader.revision();
             leader.confirmer().probe();
         }
+    }
+
+    /** The slot is no longer direct. */
+    void stop() {
+        isStarted = false;
+        connections.closeAll();
     }
 
     /** The connections close with the connector. */

@@ -1,21 +1,26 @@
 package io.stele.client;
 
+import io.stele.transport.HeapBuffer;
 import io.stele.transport.codec.ErrorCode;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
 
 /**
  * Sweeps the pending requests of one connection, for as long as there are any. It fails those that are overdue, and
- * tells the connection's owner of a {@link Silence}. Used only by the connection's network thread.
+ * tells the connection's owner of late ones, of their number and of a {@link Silence}. Used only by the connection's network thread.
  */
-final class RequestTimeouts {
+final class RequestTimeouts implements ReplyHandler {
     static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    private static final DirectBuffer PING = new HeapBuffer(new RequestWriter().ping());
 
     private final MemberConnection connection;
     private final PendingRequests pendings;
     private final Silence silence;
     private final Scheduler scheduler;
     private final long timeoutNs;
+    private final ClientContext context;
     private final Runnable sweep = this::sweep;
     private boolean isSweeping;
     private long sweptNs;
@@ -26,16 +31,25 @@ final class RequestTimeouts {
     /** Whether a write has succeeded since the last sweep. */
     private boolean hasWritten;
 
+    /** The application's new requests since the last sweep, without retries and keep-alives. */
+    private int requestCount;
+
     RequestTimeouts(MemberConnection connection, PendingRequests pendings, Silence silence, ClientContext context) {
         this.connection = connection;
         this.pendings = pendings;
         this.silence = silence;
         scheduler = context.scheduler;
         timeoutNs = context.requestTimeoutNs;
+        this.context = context;
     }
 
     void onSent(Pending pending, long nowNs) {
         pending.deadlineNs = pending.handler instanceof Request call ? call.deadline.atNs() : nowNs + timeoutNs;
+        if (pending.handler instanceof Request call
+                ? call.attempts.isFirst() && !call.is(Request.Trait.PRIORITY)
+                : pending.isWrite() || pending.kind == Pending.Kind.READ) {
+            requestCount++;
+        }
         if (pendings.sentCount() == 1) {
             silence.onHeard(nowNs);
         }
@@ -78,6 +92,9 @@ final class RequestTimeouts {
             check(nowNs);
         }
 
+        connection.owner().onRequests(requestCount, nowNs);
+        requestCount = 0;
+
         isSweeping = pendings.sentCount() > 0;
         if (isSweeping) {
             connection.schedule(sweep, SWEEP_INTERVAL_NS);
@@ -89,6 +106,8 @@ final class RequestTimeouts {
     private void check(long nowNs) {
         boolean isDead = false;
         long patienceNs = Long.MAX_VALUE;
+        long requestBytes = 0;
+        boolean hasReported = false;
         List<Pending> used = pendings.used();
         for (int i = 0; i < used.size(); i++) {
             Pending pending = used.get(i);
@@ -97,15 +116,53 @@ final class RequestTimeouts {
                 if (pending.needsVerdict) {
                     connection.confirmer().onPending(pending.probeNumber);
                 }
+                requestBytes += pending.length;
+                hasReported = hasReported || reportIfLate(pending, nowNs);
                 isDead |= expire(pending, nowNs);
             }
         }
 
         ConnectionOwner owner = connection.owner();
-        if (owner.watchesSilence() && pendings.sentCount() > 0) {
-            checkSilence(owner, nowNs, patienceNs);
-        } else if (!owner.watchesSilence() && !connection.isRetired() && isDead) {
+        if (owner.watchesSilence()) {
+            if (pendings.sentCount() > 0) {
+                checkSilence(owner, nowNs, patienceNs);
+            }
+        } else if (!connection.isRetired() && isDead) {
             owner.leave(connection); // the host may be gone, and TCP would retransmit for 15 minutes
+        } else if (!connection.isRetired()
+                && pendings.hasRequests()
+                && pendings.sentCount() > 0
+                && silence.isSuspect(nowNs)) {
+            connection.sendReserved(PING, this); // unless one is pending
+            if (silence.becomesUnanswered(nowNs, requestBytes)) {
+                owner.onUnanswered(connection);
+            }
+        }
+    }
+
+    /** Returns whether the request has waited for longer than its patience, since it began or its last chunk arrived. */
+    boolean reportIfLate(Pending pending, long nowNs) {
+        long ownNs = pending.handler instanceof Request call ? call.deadline.timeoutNs() : timeoutNs;
+        long startNs = pending.deadlineNs - ownNs;
+        boolean isLate =
+                (pending.isWrite() || pending.kind == Pending.Kind.READ) && nowNs - startNs > context.patienceNs(ownNs);
+        if (isLate) {
+            connection.owner().onLate(connection, startNs, context.patienceNs(ownNs));
+        }
+        return isLate;
+    }
+
+    /** The reply to a ping. */
+    @Override
+    public void onReply(long token, DirectBuffer buffer, int offset, int length) {
+        silence.onPong(scheduler.nanoTime());
+    }
+
+    /** A refusal has crossed the connection too. */
+    @Override
+    public void onFailure(long token, ErrorCode code, Outcome outcome, String text) {
+        if (code != ErrorCode.DEADLINE_EXCEEDED) {
+            silence.onPong(scheduler.nanoTime());
         }
     }
 

@@ -7,6 +7,7 @@ import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.AuthReadRequestEncoder;
 import io.stele.transport.codec.IndexListRequestEncoder;
 import io.stele.transport.codec.PermissionType;
+import io.stele.transport.codec.PingRequestEncoder;
 import io.stele.transport.codec.ProbeRequestEncoder;
 import java.nio.charset.StandardCharsets;
 
@@ -20,6 +21,13 @@ final class RequestWriter extends RequestEncoder<byte[]> {
     @Override
     protected byte[] request() {
         return copy();
+    }
+
+    byte[] ping() {
+        return end(new PingRequestEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .correlationId(0)
+                .limit());
     }
 
     byte[] probe() {

@@ -1,7 +1,11 @@
 package io.stele.client;
 
-/** Measures how long the server of one connection has been silent. Used only by the connection's network thread. */
+/** Measures how long the server of one connection has been silent. Only the connection's network thread changes it. */
 final class Silence {
+    /** A server cannot answer before it has the request, which may cross a link of only 100 KB/s. */
+    private static final long UPLOAD_NS_PER_BYTE = 10_000;
+
+    private final long firstLimitNs;
     private long limitNs;
 
     /** When the server last replied, or when the first of the pending requests was sent. */
@@ -10,13 +14,20 @@ final class Silence {
     /** Silence is counted only from this time, because no reply could be read while this process was paused. */
     private long awakeNs;
 
+    /** When a ping was last answered. That shows only that the connection works, and not that the member does. */
+    private long pongNs;
+
+    private volatile boolean isUnanswered;
+
     // What the current read from the socket has brought:
     private boolean hasFrame;
     private boolean showsLife;
 
     Silence(long limitNs, long nowNs) {
         this.limitNs = limitNs;
+        firstLimitNs = limitNs;
         awakeNs = nowNs;
+        pongNs = nowNs;
     }
 
     void onFrame(boolean isSignOfLife) {
@@ -34,6 +45,27 @@ final class Silence {
 
     void onHeard(long nowNs) {
         heardNs = nowNs;
+        if (isUnanswered) {
+            isUnanswered = false;
+        }
+    }
+
+    void onPong(long nowNs) {
+        pongNs = nowNs;
+        limitNs = firstLimitNs;
+        isUnanswered = false;
+    }
+
+    boolean isUnanswered() {
+        return isUnanswered;
+    }
+
+    /** Like {@link #isTooLong}, for a connection that has been pinged behind requests of this length. */
+    boolean becomesUnanswered(long nowNs, long requestBytes) {
+        boolean isTooLong = durationNs(nowNs) - requestBytes * UPLOAD_NS_PER_BYTE > limitNs;
+        limitNs *= isTooLong ? 2 : 1;
+        isUnanswered |= isTooLong;
+        return isTooLong;
     }
 
     long heardNs() {
@@ -58,6 +90,6 @@ final class Silence {
     }
 
     private long durationNs(long nowNs) {
-        return Math.min(nowNs - heardNs, nowNs - awakeNs);
+        return Math.min(nowNs - heardNs, Math.min(nowNs - awakeNs, nowNs - pongNs));
     }
 }

@@ -16,7 +16,7 @@ import org.agrona.DirectBuffer;
 /**
  * A thread-safe client of a Stele cluster. One instance per process is enough.
  *
- * <p>With several endpoints, it discovers the members, follows the leader and fails over.
+ * <p>With several endpoints, it discovers the members and fails over. See {@link ClientContext#followLeader}.
  *
  * <p>Requests are asynchronous; see {@link #blocking} for the alternative. They are retried until their timeout when
  * that is safe: reads always, and writes if they had no effect or {@link ClientContext#exactlyOnce} is on. A write that
@@ -30,8 +30,6 @@ import org.agrona.DirectBuffer;
  */
 public final class SteleClient implements ClientView, AutoCloseable {
     static final String CLOSED = "the client was closed";
-
-    private static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(30);
 
     /** For requests whose replies are not needed. */
     static final ReplyHandler IGNORE_REPLY = new ReplyHandler() {
@@ -79,6 +77,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final Authenticator authenticator;
     final BooleanSupplier networkThreadTest;
     private final boolean isForStreams;
+    final Homing homing;
     final Breakdown breakdown;
     private final Shutdown shutdown;
     private final Object streamsLock = new Object();
@@ -129,7 +128,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         lastFailure = context.endpoints.get(0) + ": no answer in time";
         isForStreams = parent != null;
         breakdown = isForStreams ? parent.breakdown : new Breakdown(this);
-        endpoints = isForStreams ? parent.endpoints : new Endpoints(context.endpoints, context.loadTls());
+        endpoints = isForStreams ? parent.endpoints : new Endpoints(context, context.loadTls());
         callbacks = isForStreams ? parent.callbacks : new Callbacks(context);
         authenticator =
                 isForStreams ? parent.authenticator : new Authenticator(Logins.source(this, context), this::findLeader);
@@ -146,16 +145,15 @@ public final class SteleClient implements ClientView, AutoCloseable {
             callbacks.attach(connector, dispatcher);
         }
         for (int i = 0; i < connectionSlots.length; i++) {
-            connectionSlots[i] = new ConnectionSlot(this, context, connector, endpoints, i);
+            connectionSlots[i] = new ConnectionSlot(this, connector, i);
         }
+        homing = new Homing(this, connectionSlots);
         raw = new RawClient(connectionSlots);
         watch = new WatchClient(this);
         for (ConnectionSlot connectionSlot : connectionSlots) {
             connectionSlot.dial();
         }
-        if (context.isCluster()) {
-            connector.schedule(this::refresh, REFRESH_NS);
-        }
+
         if (!isForStreams && !context.clusterListeners.isEmpty()) {
             leaderMonitor.start();
         }
@@ -164,14 +162,6 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private void onRestore() {
         watch.onRestore();
         lease.onRestore();
-    }
-
-    /** Refreshes the member list periodically, because members and addresses change. */
-    private void refresh() {
-        if (!dispatcher.isClosed) {
-            findLeader();
-            connector.schedule(this::refresh, REFRESH_NS);
-        }
     }
 
     private void findLeader() {
@@ -425,6 +415,10 @@ public final class SteleClient implements ClientView, AutoCloseable {
     /** How long a server with pending requests may be silent. */
     long silenceLimitNs() {
         return endpoints.silenceLimitNs(context.answerTimeoutNs, context.scheduler.nanoTime());
+    }
+
+    void dial(MemberConnection connection) {
+        endpoints.dial(connector, connection.endpoint(), connection);
     }
 
     void onRepliesRead() {

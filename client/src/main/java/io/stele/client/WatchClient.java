@@ -17,7 +17,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 /**
  * Creates watches. They share a connection and a thread, separate from those of other requests.
  *
- * <p>After a connection failure, watches resume on the next endpoint without losing or repeating events.
+ * <p>After a connection failure, watches resume on another member without losing or repeating events.
  *
  * @since 0.1.0
  */
@@ -64,11 +64,17 @@ public final class WatchClient implements AutoCloseable {
 
     private volatile boolean isClosed;
 
+    /** Where the watches are served, if they could move from there; otherwise null. */
+    private volatile Endpoint servedAt;
+
     // Used only by the watch thread:
     private final Long2ObjectHashMap<Watch> watches = new Long2ObjectHashMap<>();
     private final List<CompletableFuture<WatchProgress>> unsentProgressRequests = new ArrayList<>();
     private WatchConnection connection;
-    private int nextEndpoint;
+    /** A connection to the home member, which takes the watches over once it is open; or null. */
+    private WatchConnection successor;
+
+    private Endpoint lostEndpoint;
     private int failureCount;
     private String lastTlsFailure;
 
@@ -89,8 +95,6 @@ public final class WatchClient implements AutoCloseable {
             case POLLED -> null;
         };
         shutdown = new Shutdown("stele-watch-close", this::end, context.threads);
-        // Clients begin at different members. The kinds whose events no application code delays begin at the same one.
-        nextEndpoint = kind == Kind.NON_BLOCKING ? next.nextEndpoint : (int) context.scheduler.random(0, 1 << 16);
     }
 
     /** Watches one key, from the moment the server creates the watch. */
@@ -303,18 +307,52 @@ public final class WatchClient implements AutoCloseable {
         return true;
     }
 
+    boolean isAway() {
+        return isThisKindAway() || (next != null && next.isAway());
+    }
+
+    private boolean isThisKindAway() {
+        Endpoint current = servedAt;
+        return current != null && !open.isEmpty() && !endpoints.isHome(current);
+    }
+
+    /** The home member serves again. */
+    void moveTo(Endpoint home) {
+        if (isThisKindAway()) {
+            runUnlessClosed(() -> {
+                if (successor == null && servedAt != null) {
+                    successor = new WatchConnection(this, home);
+                    endpoints.dial(connector, home, successor);
+                }
+            });
+        }
+        if (next != null) {
+            next.moveTo(home);
+        }
+    }
+
     // ---- watch thread
 
     private void dial() {
         if (isClosed) {
             return; // the thread still runs its queued tasks while it shuts down
         }
-        Endpoint endpoint = endpoints.inTurn(nextEndpoint++);
+        Endpoint endpoint = endpoints.forWatches(lostEndpoint);
         connection = new WatchConnection(this, endpoint);
         endpoints.dial(connector, endpoint, connection);
     }
 
     void opened(WatchConnection opened) {
+        if (opened == connection) {
+            startWatches(opened);
+        } else if (opened == successor) {
+            connection.requestBookmark();
+        } else {
+            opened.close();
+        }
+    }
+
+    private void startWatches(WatchConnection opened) {
         if (failureCount > 0) {
             timeline.verify();
         }
@@ -325,6 +363,14 @@ public final class WatchClient implements AutoCloseable {
         }
         unsentProgressRequests.forEach(opened::progress);
         unsentProgressRequests.clear();
+    }
+
+    boolean isCurrent(WatchConnection source) {
+        return source == connection;
+    }
+
+    Scheduler scheduler() {
+        return context.scheduler;
     }
 
     Authenticator authenticator() {
@@ -371,33 +417,30 @@ public final class WatchClient implements AutoCloseable {
     }
 
     void closed(WatchConnection closed, String text) {
+        successor = closed == successor ? null : successor;
         if (closed != connection || isClosed) {
             return;
         }
         LOG.log(System.Logger.Level.DEBUG, "watches lost their connection: {0}", text);
         connection = null;
+        servedAt = null;
+        lostEndpoint = closed.endpoint();
+        if (successor != null) {
+            successor.close();
+            successor = null;
+        }
         failureCount++;
         endpoints.addressFailed(closed.endpoint(), closed.address());
         for (Watch watch : new ArrayList<>(watches.values())) {
             guarded(watch, watch::onDisconnected);
         }
-        connector.schedule(this::redial, delayNs());
+        connector.schedule(this::redial, Dials.delayNs(failureCount, endpoints.count(), context.scheduler));
     }
 
     private void redial() {
         if (connection == null && !isClosed) {
             dial();
         }
-    }
-
-    /** No delay until every endpoint has failed once, then exponential backoff with jitter. */
-    private long delayNs() {
-        int rounds = failureCount / endpoints.count();
-        if (rounds == 0) {
-            return 0;
-        }
-        long ceilingNs = Math.min(BACKOFF_MAX_NS, BACKOFF_MIN_NS << Math.min(rounds - 1, 10));
-        return context.scheduler.random(ceilingNs / 2, ceilingNs + 1);
     }
 
     /** Fails over from a member that cannot serve watches at present. */
@@ -448,6 +491,25 @@ public final class WatchClient implements AutoCloseable {
         for (Watch watch : watches.values()) {
             watch.onBookmark(revision);
         }
+    }
+
+    /**
+     * The watches have just learnt the member's revision, and await nothing. They move only now, because a compaction would
+     * end one that resumed further back.
+     */
+    void onSynced() {
+        if (successor == null || !successor.isOpen()) {
+            servedAt = connection.endpoint();
+            client.homing.check();
+            return;
+        }
+        WatchConnection left = connection;
+        connection = successor;
+        successor = null;
+        servedAt = null;
+        left.close();
+        watches.values().forEach(Watch::onLost);
+        startWatches(connection);
     }
 
     void refuse(Watch watch, SteleException refusal) {

@@ -11,9 +11,7 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PingReplyDecoder;
-import io.stele.transport.codec.PingRequestEncoder;
 import io.stele.transport.codec.WatchCancelCause;
 import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
@@ -33,15 +31,15 @@ import org.agrona.collections.Long2ObjectHashMap;
 /**
  * One connection for all watches of a client. It runs entirely on its network thread.
  *
- * <p>A silent server is pinged, and left if it does not respond. The watches' progress is requested periodically, or an
- * idle watch would resume at an old revision after a failover.
+ * <p>While there are watches, it has one keep-alive. That pings the server, which is left if nothing arrives until the
+ * next one. It also requests the watches' progress, or an idle watch would resume at an old revision after a failover.
  */
 final class WatchConnection implements ServerHandler {
     /** Requests that may await a reply at once. Further ones are queued here, without a limit. */
     private static final int IN_FLIGHT_MAX = 256;
 
-    private static final long PING_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1500);
-    private static final long SILENCE_NS_MAX = 4 * PING_INTERVAL_NS;
+    /** A lost member is noticed within two of these, and a cache promises eight seconds. */
+    private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(3500);
 
     /** A request that is queued or awaits its reply. */
     private sealed interface Request {
@@ -87,8 +85,9 @@ final class WatchConnection implements ServerHandler {
     private ServerIdentity server;
     private ConnectionToken credentials;
     private long lastCorrelationId;
-    private long heardNs;
-    private long pingCheckNs;
+    private long checkedNs;
+    private boolean isChecking;
+    private boolean hasHeard;
     private boolean isBookmarkPending;
     private boolean isClosed;
 
@@ -166,6 +165,7 @@ final class WatchConnection implements ServerHandler {
                     return;
                 }
                 inFlight.put(correlationId, next);
+                startChecks();
                 if (next instanceof Create create) {
                     create.watch.authToken = credentials.presented();
                 }
@@ -220,9 +220,7 @@ final class WatchConnection implements ServerHandler {
         }
         server = identity;
         credentials = new ConnectionToken(client.authenticator(), value);
-        heardNs = System.nanoTime();
-        pingCheckNs = heardNs;
-        connection.schedule(this::checkSilence, PING_INTERVAL_NS);
+
         client.opened(this);
         send();
     }
@@ -251,11 +249,20 @@ final class WatchConnection implements ServerHandler {
     }
 
     void heard() {
-        heardNs = System.nanoTime();
+        hasHeard = true;
+    }
+
+    /** Bytes without a whole frame are part of a long one. */
+    @Override
+    public void onRepliesRead() {
+        heard();
     }
 
     @Override
     public void onReply(DirectBuffer buffer, int offset, int length) {
+        if (!client.isCurrent(this)) {
+            return; // the watches have moved on
+        }
         heard();
         switch (RequestFrame.templateId(buffer, offset)) {
             case WatchEventsDecoder.TEMPLATE_ID -> onEvents(buffer, offset, length);
@@ -359,6 +366,10 @@ final class WatchConnection implements ServerHandler {
         if (request instanceof WatchBookmark bookmark) {
             client.guarded(bookmark.watch, () -> bookmark.watch.onProgress(upTo));
         }
+        // etcd may report an older revision than the watches have reached.
+        if (progress.synced() != 0 && inFlight.isEmpty() && queued.isEmpty() && !LinkConnection.isEtcd(connection)) {
+            client.onSynced();
+        }
     }
 
     private void onError(DirectBuffer buffer, int offset) {
@@ -379,33 +390,47 @@ final class WatchConnection implements ServerHandler {
         }
     }
 
-    private void checkSilence() {
-        if (isClosed) {
+    /** Call with each request that awaits a reply. */
+    private void startChecks() {
+        if (!isChecking) {
+            isChecking = true;
+            ping(); // not every request gets a reply at once
+            scheduleCheck();
+        }
+    }
+
+    private void scheduleCheck() {
+        hasHeard = false;
+        checkedNs = client.scheduler().nanoTime();
+        connection.schedule(this::check, CHECK_INTERVAL_NS);
+    }
+
+    private void check() {
+        isChecking = !isClosed && client.isCurrent(this) && (client.hasWatches() || !inFlight.isEmpty());
+        if (!isChecking) {
             return;
         }
-        long nowNs = System.nanoTime();
         // A slow listener may have kept this thread from reading the connection.
-        boolean wasBlocked = nowNs - pingCheckNs > 2 * PING_INTERVAL_NS;
-        pingCheckNs = nowNs;
-        if (!wasBlocked && nowNs - heardNs > SILENCE_NS_MAX) {
+        boolean wasBlocked = client.scheduler().nanoTime() - checkedNs > CHECK_INTERVAL_NS * 3 / 2;
+        if (!hasHeard && !wasBlocked) {
             client.leave(this, "the member stopped responding");
             return;
         }
-        if (nowNs - heardNs >= PING_INTERVAL_NS) {
-            ping();
-        }
+        ping();
+        requestBookmark();
+        scheduleCheck();
+    }
+
+    void requestBookmark() {
         if (!isBookmarkPending && client.hasWatches()) {
             isBookmarkPending = true;
             queued.add(new Bookmark());
             send();
         }
-        connection.schedule(this::checkSilence, PING_INTERVAL_NS);
     }
 
     private void ping() {
-        HeapBuffer buffer = new HeapBuffer();
-        PingRequestEncoder ping = new PingRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-        ping.correlationId(0);
-        connection.send(buffer, 0, ping.limit(), ++lastCorrelationId);
+        HeapBuffer ping = new HeapBuffer(writer.ping());
+        connection.send(ping, 0, ping.capacity(), ++lastCorrelationId);
     }
 }

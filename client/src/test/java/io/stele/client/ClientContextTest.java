@@ -47,7 +47,7 @@ final class ClientContextTest {
     void shouldNeverFallBackToPlaintext() {
         ClientContext context = new ClientContext().endpoints("a:1").tls(ClientTls.DEFAULT);
         context.conclude();
-        Endpoints endpoints = new Endpoints(context.endpoints, context.loadTls());
+        Endpoints endpoints = new Endpoints(context, context.loadTls());
         Member leader = new Member(2, "b", List.of(), List.of("http://b:1", "b:2", "https://b:3"), false);
         endpoints.learn(List.of(leader), 2, new Header(1, 1, 1, 1));
         assertEquals(2, endpoints.count());
@@ -62,7 +62,9 @@ final class ClientContextTest {
     @Test
     void shouldTryEveryAddressOfANameInAnyOrderOfAnswers() throws Exception {
         Endpoint name = new Endpoint("stele.test", 1, false);
-        Endpoints endpoints = new Endpoints(List.of(name), null);
+        ClientContext context = new ClientContext().endpoints("stele.test:1");
+        context.conclude();
+        Endpoints endpoints = new Endpoints(context, null);
         InetAddress first = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
         InetAddress second = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
         assertEquals(first, endpoints.choose(name, List.of(first, second)));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The client's behaviour when members start, stop, lose leadership or stop responding. */
+/** The behaviour of a client that follows the leader, when members start, stop, lose leadership or stop responding. */
 @Timeout(60)
 class FailoverTest {
     private final FakeCluster cluster = new FakeCluster();
@@ -41,7 +41,9 @@ class FailoverTest {
     }
 
     private ClientContext both() {
-        return new ClientContext().endpoints(first.endpoint() + "," + second.endpoint());
+        return new ClientContext()
+                .endpoints(first.endpoint() + "," + second.endpoint())
+                .followLeader(true);
     }
 
     private int puts() {
@@ -274,6 +276,7 @@ class FailoverTest {
         try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 SteleClient client = SteleClient.connect(new ClientContext()
                         .endpoints(first.endpoint() + ",127.0.0.1:" + slow.getLocalPort())
+                        .followLeader(true)
                         .requestTimeout(Duration.ofSeconds(5)))) {
             until(client, () -> first.puts.get() > 0);
             second.close(); // still in the member list, but stopped

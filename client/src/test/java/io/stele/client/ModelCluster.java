@@ -9,11 +9,15 @@ import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.ErrorReplyEncoder;
 import io.stele.transport.codec.KeyValueEncoder;
+import io.stele.transport.codec.LeaseKeepAliveReplyEncoder;
+import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveReplyEncoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.MemberListRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.PingReplyEncoder;
+import io.stele.transport.codec.PingRequestDecoder;
 import io.stele.transport.codec.ProbeReplyEncoder;
 import io.stele.transport.codec.ProbeRequestDecoder;
 import io.stele.transport.codec.PutReplyEncoder;
@@ -33,6 +37,9 @@ import java.util.concurrent.CompletableFuture;
 /** Members in virtual time, which have only a term and a revision. A read returns its revision, and one value. */
 final class ModelCluster implements Scheduler {
     static final long MS = 1_000_000;
+
+    /** Of every lease, in seconds. */
+    static final int TTL = 15;
 
     /** A long frame arrives in pieces of this length. */
     private static final int PIECE_LENGTH = 16 * 1024;
@@ -59,6 +66,14 @@ final class ModelCluster implements Scheduler {
         boolean hangs;
 
         boolean deniesReads;
+        boolean isDown;
+        boolean isCutOff;
+        boolean isLearner;
+
+        /** How much longer than a round trip a handshake takes. */
+        long handshakeNs;
+
+        int putCount;
         int dialCount;
         int probeCount;
         int readCount;
@@ -81,6 +96,9 @@ final class ModelCluster implements Scheduler {
 
     int valueLength;
 
+    /** The lengths of the puts, in the order in which they have reached the leader. */
+    final List<Integer> putLengths = new ArrayList<>();
+
     /** The values that members have sent. */
     int valueCount;
 
@@ -102,6 +120,11 @@ final class ModelCluster implements Scheduler {
     }
 
     ClientContext context() {
+        return lightContext().followLeader(true);
+    }
+
+    /** With the default routing. */
+    ClientContext lightContext() {
         ClientContext context = new ClientContext()
                 .endpoints("127.0.0.1:1,127.0.0.1:2")
                 .connectLazily(true)
@@ -141,6 +164,8 @@ final class ModelCluster implements Scheduler {
         node.dropsReads = false;
         node.hangs = false;
         node.deniesReads = false;
+        node.isDown = false;
+        node.isCutOff = false;
     }
 
     /** The round trip from the leader to the follower that completes its quorum. */
@@ -151,6 +176,19 @@ final class ModelCluster implements Scheduler {
                         .mapToLong(node -> node.peerDelayNs)
                         .sorted()
                         .toArray()[nodes.size() / 2 - 1];
+    }
+
+    long connectionCount(Node node) {
+        return wires.stream().filter(wire -> wire.node == node).count();
+    }
+
+    /** The connections stay open, but carry nothing any more. */
+    void forgetConnections() {
+        wires.forEach(wire -> wire.isForgotten = true);
+    }
+
+    int timerCount() {
+        return events.size();
     }
 
     void disconnect(Node node) {
@@ -205,8 +243,12 @@ final class ModelCluster implements Scheduler {
         @Override
         public void open(String host, int port, boolean isTls, Receiver receiver) {
             Node node = nodes.get(port - 1);
+            if (node.isDown) {
+                after(2 * node.delayNs, () -> receiver.onClosed("connection refused"));
+                return;
+            }
             node.dialCount++;
-            after(2 * node.delayNs, () -> {
+            after(2 * node.delayNs + node.handshakeNs, () -> {
                 Wire wire = new Wire(node, receiver);
                 wires.add(wire);
                 receiver.onOpen(wire, new Network.Server(7, node.id, "model", "0", node.wireVersion, 1 << 20));
@@ -242,6 +284,7 @@ final class ModelCluster implements Scheduler {
         private long replyNs;
         private long busyNs;
         private boolean needsQuorum;
+        private boolean isForgotten;
 
         Wire(Node node, Network.Receiver receiver) {
             this.node = node;
@@ -260,7 +303,7 @@ final class ModelCluster implements Scheduler {
             int length = answer(request, reply);
             boolean needsNode =
                     needsQuorum || RequestFrame.templateId(request, 0) == MemberListRequestDecoder.TEMPLATE_ID;
-            if (length == 0 || node.isMute || (node.hangs && needsNode)) {
+            if (length == 0 || isForgotten || node.isMute || (node.hangs && needsNode)) {
                 return;
             }
             new PutReplyEncoder()
@@ -300,9 +343,20 @@ final class ModelCluster implements Scheduler {
                     FakeCluster list = new FakeCluster();
                     nodes.forEach(member -> list.add(member.id, "127.0.0.1:" + member.id));
                     list.leader(node.leaderId);
-                    yield list.list(reply, 0, hasQuorum);
+                    yield list.list(reply, 0, hasQuorum && !node.isCutOff);
                 }
+                case PingRequestDecoder.TEMPLATE_ID ->
+                    new PingReplyEncoder().wrapAndApplyHeader(reply, 0, header).limit();
+                case LeaseKeepAliveRequestDecoder.TEMPLATE_ID ->
+                    confirmed(
+                            reply,
+                            new LeaseKeepAliveReplyEncoder()
+                                    .wrapAndApplyHeader(reply, 0, header)
+                                    .ttl(TTL)
+                                    .limit());
                 case PutRequestDecoder.TEMPLATE_ID -> {
+                    node.putCount++;
+                    after(node == leader ? 0 : node.peerDelayNs, () -> putLengths.add(request.capacity()));
                     if (!node.hangs) {
                         write();
                     }
@@ -366,7 +420,10 @@ final class ModelCluster implements Scheduler {
 
         private int confirmed(HeapBuffer reply, int length) {
             needsQuorum = true;
-            if (!hasQuorum || node.term != leader.term) {
+            if (node.isLearner) {
+                return error(reply, ApiError.NOT_FOR_LEARNER);
+            }
+            if (!hasQuorum || node.isCutOff || node.term != leader.term) {
                 if (hasQuorum && !node.hangs && node.leaderId == node.id) { // its heartbeats meet the later term
                     heal(node);
                 }

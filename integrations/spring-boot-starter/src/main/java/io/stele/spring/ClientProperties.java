@@ -16,7 +16,8 @@ import org.springframework.util.unit.DataSize;
  *
  * @param tokenFile File with a token that was issued elsewhere, read again whenever the token is rejected.
  * @param answerTimeout How long a member may be unresponsive before the client fails over. By default, 500ms.
- * @param spreadReads Whether the client connects to all members for its gets. By default, true.
+ * @param followLeader Whether requests go straight to the leader. By default, only while the client is busy.
+ * @param spreadReads Whether a client that follows the leader connects to all members for its gets. By default, true.
  * @param connectionCount Number of connections for requests. By default, 1.
  * @param inFlightBytesMax Limit of the bytes of outstanding requests. By default, a sixteenth of the heap, and at most
  *     32MB.
@@ -30,6 +31,7 @@ import org.springframework.util.unit.DataSize;
 record ClientProperties(
         File tokenFile,
         Duration answerTimeout,
+        Boolean followLeader,
         Boolean spreadReads,
         Integer connectionCount,
         DataSize inFlightBytesMax,
@@ -42,6 +44,7 @@ record ClientProperties(
     void applyTo(ClientContext context) {
         ifSet(tokenFile, file -> context.token(this::token));
         ifSet(answerTimeout, context::answerTimeout);
+        ifSet(followLeader, context::followLeader);
         ifSet(spreadReads, context::spreadReads);
         ifSet(connectionCount, context::connectionCount);
         ifSet(inFlightBytesMax, size -> context.inFlightBytesMax(size.toBytes()));

@@ -40,9 +40,10 @@ public record Access(
         return new Access(usesTls, caFile, certFile, keyFile, skipsVerification, name, secret);
     }
 
-    /** The Java client's default settings. */
+    /** The Java client's default settings, except that it is routed as a busy client at any rate of requests. */
     public ClientContext context(List<String> endpoints) {
-        ClientContext context = new ClientContext().endpoints(String.join(",", endpoints));
+        ClientContext context =
+                new ClientContext().endpoints(String.join(",", endpoints)).followLeader(true);
         if (usesTls) {
             ClientTls.allowServerCertificatesWithoutSubject();
             ClientTls tls = caFile == null ? ClientTls.DEFAULT : ClientTls.DEFAULT.withTrustedCa(caFile);

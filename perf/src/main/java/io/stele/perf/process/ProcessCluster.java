@@ -166,8 +166,10 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** A new client of all members. */
     public SteleClient connect(Duration requestTimeout) {
-        return SteleClient.connect(
-                new ClientContext().endpoints(String.join(",", endpoints())).requestTimeout(requestTimeout));
+        return SteleClient.connect(new ClientContext()
+                .endpoints(String.join(",", endpoints()))
+                .followLeader(true)
+                .requestTimeout(requestTimeout));
     }
 
     public String clientUrl(int member) {

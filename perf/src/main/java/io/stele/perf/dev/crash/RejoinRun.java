@@ -92,7 +92,8 @@ public final class RejoinRun {
     }
 
     private static SteleClient connect(String endpoints) {
-        return SteleClient.connect(new ClientContext().endpoints(endpoints).requestTimeout(TIMEOUT));
+        return SteleClient.connect(
+                new ClientContext().endpoints(endpoints).followLeader(true).requestTimeout(TIMEOUT));
     }
 
     private static int follower(ProcessCluster cluster, SteleClient client) {

@@ -14,7 +14,8 @@ record FencedKeys(SteleClient client, String prefix) {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     static SteleClient connect(String endpoints) {
-        return SteleClient.connect(new ClientContext().endpoints(endpoints).requestTimeout(TIMEOUT));
+        return SteleClient.connect(
+                new ClientContext().endpoints(endpoints).followLeader(true).requestTimeout(TIMEOUT));
     }
 
     Bytes lock(int run) {

@@ -1,0 +1,107 @@
+package io.stele.client;
+
+import io.stele.client.ClientContext.Endpoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The connections that a {@link ConnectionSlot} is opening. A slow one is never given up or begun again: another
+ * endpoint is dialled beside it, and the first to open wins. Guarded by the slot's lock.
+ */
+final class Dials {
+    private static final Backoff BACKOFF = new Backoff(TimeUnit.MILLISECONDS.toNanos(20), TimeUnit.SECONDS.toNanos(1));
+
+    private final SteleClient client;
+    private final ConnectionSlot slot;
+    private final Scheduler scheduler;
+    private final List<MemberConnection> opening = new ArrayList<>();
+    private int turn;
+    private int failureCount;
+
+    Dials(SteleClient client, ConnectionSlot slot, int index) {
+        this.client = client;
+        this.slot = slot;
+        scheduler = client.context.scheduler;
+        turn = index;
+    }
+
+    /** The delay after so many failures in a row: hardly any until every endpoint has failed once, then a backoff. */
+    static long delayNs(int failureCount, int endpointCount, Scheduler scheduler) {
+        int rounds = failureCount / endpointCount;
+        return rounds == 0 ? scheduler.random(0, BACKOFF.firstNs()) : BACKOFF.delayNs(rounds - 1, scheduler);
+    }
+
+    boolean isEmpty() {
+        return opening.isEmpty();
+    }
+
+    boolean contains(MemberConnection connection) {
+        return opening.contains(connection);
+    }
+
+    /** Dials the best endpoint that is not being dialled yet. */
+    void dialNext() {
+        List<Endpoint> dialled =
+                opening.stream().map(MemberConnection::endpoint).toList();
+        Endpoint next = client.endpoints.next(turn++, slot.isDirect(), dialled, scheduler.nanoTime());
+        if (next != null) {
+            start(next);
+        }
+    }
+
+    /** Dials this endpoint, unless that is under way. Any other connection is closed when it opens. */
+    void dialOnly(Endpoint endpoint) {
+        opening.removeIf(other -> !other.endpoint().equals(endpoint));
+        if (opening.isEmpty()) {
+            start(endpoint);
+        }
+    }
+
+    private void start(Endpoint endpoint) {
+        MemberConnection connection = new MemberConnection(client, slot, endpoint);
+        opening.add(connection);
+        client.dial(connection);
+        if (client.context.isCluster()) {
+            client.schedule(() -> check(connection), client.silenceLimitNs());
+        }
+    }
+
+    /** A paused server accepts connections but never responds. So does, for a while, one with many handshakes to do. */
+    private void check(MemberConnection slow) {
+        synchronized (slot) {
+            if (!opening.contains(slow) || client.dispatcher.isClosed) {
+                return;
+            }
+            long nowNs = scheduler.nanoTime();
+            long limitNs = client.silenceLimitNs();
+            long leftNs = limitNs - (nowNs - slow.progressNs());
+            if (leftNs > 0 || !slot.needsConnectionSoon(nowNs - slow.progressNs(), nowNs)) {
+                client.schedule(() -> check(slow), leftNs > 0 ? leftNs : limitNs);
+                return;
+            }
+            client.endpoints.failed(slow.endpoint(), slow.address(), nowNs);
+            dialNext();
+        }
+    }
+
+    /** A connection has opened. The others are closed when they do. */
+    void onSuccess() {
+        opening.clear();
+        failureCount = 0;
+    }
+
+    /** Returns whether the connection was being dialled. */
+    boolean remove(MemberConnection connection) {
+        return opening.remove(connection);
+    }
+
+    /** Returns the number of failures in a row. */
+    int countFailure() {
+        return ++failureCount;
+    }
+
+    void close() {
+        opening.forEach(MemberConnection::close);
+    }
+}
