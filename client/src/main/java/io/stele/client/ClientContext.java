@@ -386,7 +386,7 @@ public final class ClientContext {
     /**
      * In cluster mode, whether requests go straight to the leader, which saves a hop. Otherwise they go to the client's home
      * member, which is chosen at random and does not change with an election. By default, the client follows the leader
-     * while it is busy: from a hundred requests more than five a second, until up to a minute after it has slowed down.
+     * while it is busy: after a second of steady requests or a burst of a hundred, until up to a minute after it has slowed down.
      *
      * @since 0.9.0
      */

@@ -24,8 +24,8 @@ final class ConnectionSlot implements ConnectionOwner {
     private static final Backoff UNREACHABLE =
             new Backoff(TimeUnit.MILLISECONDS.toNanos(500), TimeUnit.SECONDS.toNanos(4));
 
-    /** Members and addresses change, so a client that sends anything lists them this often. */
-    private static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(30);
+    /** The keep-alive of cluster mode. It lists the members, which change, and keeps a NAT from forgetting the client. */
+    private static final Backoff REFRESH = new Backoff(TimeUnit.SECONDS.toNanos(45), TimeUnit.SECONDS.toNanos(45));
 
     private final SteleClient client;
     private final ClientContext context;
@@ -121,7 +121,26 @@ final class ConnectionSlot implements ConnectionOwner {
 
     // ---- opening and closing
 
-    synchronized void dial() {
+    void start() {
+        dial();
+        if (context.isCluster()) {
+            client.schedule(this::keepAlive, REFRESH.delayNs(0, context.scheduler));
+        }
+    }
+
+    private void keepAlive() {
+        if (client.dispatcher.isClosed) {
+            return;
+        }
+        refresh();
+        MemberConnection unused = spare;
+        if (unused != null) {
+            unused.sendReserved(RequestTimeouts.PING, SteleClient.IGNORE_REPLY);
+        }
+        client.schedule(this::keepAlive, REFRESH.delayNs(0, context.scheduler));
+    }
+
+    private synchronized void dial() {
         if (!isClosed && dials.isEmpty() && !hasLastingConnection()) {
             dials.dialNext();
         }
@@ -293,7 +312,11 @@ final class ConnectionSlot implements ConnectionOwner {
         synchronized (this) {
             endpoints.failed(old.endpoint(), old.address(), nanoTime());
             substitute = detach(old);
-            dial();
+            if (watchesSilence()) {
+                dial();
+            } else {
+                dialAgain(); // a second connection to the same server may be under way
+            }
         }
         announce(substitute);
     }
@@ -438,14 +461,13 @@ final class ConnectionSlot implements ConnectionOwner {
 
     @Override
     public void onRequests(int count, long nowNs) {
-        if (!context.isCluster()) {
-            return;
-        }
-        if (count > 0 && context.followsLeaderWhileBusy() && activity.add(count, nowNs) && becomeDirect()) {
+        if (context.isCluster()
+                && count > 0
+                && context.followsLeaderWhileBusy()
+                && activity.add(count, nowNs)
+                && becomeDirect()) {
             client.schedule(this::checkActivity, activity.leftNs(nowNs));
             refresh();
-        } else {
-            lookups.startIfOlder(connection, REFRESH_NS, nowNs);
         }
     }
 

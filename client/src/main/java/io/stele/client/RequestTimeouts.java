@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
 final class RequestTimeouts implements ReplyHandler {
     static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    private static final DirectBuffer PING = new HeapBuffer(new RequestWriter().ping());
+    static final DirectBuffer PING = new HeapBuffer(new RequestWriter().ping());
 
     private final MemberConnection connection;
     private final PendingRequests pendings;

@@ -151,7 +151,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         raw = new RawClient(connectionSlots);
         watch = new WatchClient(this);
         for (ConnectionSlot connectionSlot : connectionSlots) {
-            connectionSlot.dial();
+            connectionSlot.start();
         }
 
         if (!isForStreams && !context.clusterListeners.isEmpty()) {

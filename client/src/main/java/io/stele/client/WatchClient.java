@@ -438,7 +438,7 @@ public final class WatchClient implements AutoCloseable {
     }
 
     private void redial() {
-        if (connection == null && !isClosed) {
+        if (connection == null && (hasWatches() || !unsentProgressRequests.isEmpty())) {
             dial();
         }
     }

@@ -185,7 +185,7 @@ final class HomeMemberTest {
             long home = cluster.join(client.kv().get("k")).header().memberId();
 
             for (int election = 0; election < 3; election++) {
-                for (int i = 0; i < 300; i++) {
+                for (int i = 0; i < 60; i++) {
                     cluster.join(client.kv().get("k"));
                 }
                 long startNs = cluster.nanoTime();
@@ -221,6 +221,21 @@ final class HomeMemberTest {
     }
 
     @Test
+    void shouldStayLightThroughAShortBurstAndOccasionalRequests() {
+        forEachSeed(seed -> {
+            SteleClient client = SteleClient.connect(context());
+
+            Stream.generate(() -> client.kv().get("k")).limit(50).toList().forEach(cluster::join);
+            for (int i = 0; i < 500; i++) {
+                cluster.park(cluster.random.nextLong(SECOND));
+                cluster.join(client.kv().get("k"));
+            }
+
+            assertEquals(1, dialCount(), name);
+        });
+    }
+
+    @Test
     void shouldStayAtHomeUnderLoadIfAskedTo() {
         forEachSeed(seed -> {
             SteleClient client = SteleClient.connect(context().followLeader(false));
@@ -233,16 +248,16 @@ final class HomeMemberTest {
     }
 
     @Test
-    void shouldHaveNoTimerButThatOfAKeepAliveWhileIdle() {
+    void shouldHaveNoTimersButThoseOfKeepAlivesWhileIdle() {
         forEachSeed(seed -> {
             SteleClient client = SteleClient.connect(context());
             cluster.join(client.kv().get("k"));
             cluster.park(SECOND);
-            assertEquals(0, cluster.timerCount(), name);
+            assertEquals(1, cluster.timerCount(), name);
 
             client.lease().keepAlive(1, why -> {});
             cluster.park(12 * SECOND);
-            assertEquals(1, cluster.timerCount(), name);
+            assertEquals(2, cluster.timerCount(), name);
         });
     }
 

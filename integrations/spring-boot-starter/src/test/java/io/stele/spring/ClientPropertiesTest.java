@@ -29,6 +29,7 @@ final class ClientPropertiesTest {
             "clusterListener",
             "connectionListener",
             "requestListener",
+            "resources",
             "statisticsReader",
             "tracer");
 

@@ -2,6 +2,7 @@ package io.stele.transport.dial;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -33,6 +34,14 @@ import javax.net.ssl.SSLEngine;
 @SuppressWarnings("FutureReturnValueIgnored") // tasks report their results to the handler
 public final class Dialer implements AutoCloseable {
     private static final long FAREWELL_MS = 1000;
+    private static final int ARENA_COUNT = Math.min(4, Runtime.getRuntime().availableProcessors());
+
+    /**
+     * One pool for all threads, in chunks of 1 MiB. Netty's default keeps more than that for each thread, however little it
+     * does, and a JVM may have thousands of clients. A connection reuses its buffers, so it seldom takes the pool's lock.
+     */
+    private static final ByteBufAllocator BUFFERS =
+            new PooledByteBufAllocator(true, ARENA_COUNT, ARENA_COUNT, 8192, 7, 0, 0, false);
 
     private final DialerThreads pool;
     private final NetworkThreads threads;
@@ -140,6 +149,7 @@ public final class Dialer implements AutoCloseable {
         Bootstrap bootstrap = new Bootstrap()
                 .group(nextLoop())
                 .channel(threads.channelType(target))
+                .option(ChannelOption.ALLOCATOR, BUFFERS)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(256 * 1024, 1024 * 1024))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         TimeUnit.NANOSECONDS.toMillis(context.connectTimeoutNs))
