@@ -24,6 +24,10 @@ public final class ClientContext {
     private static final int PORT_DEFAULT = 2379;
     private static final long IN_FLIGHT_BYTES_MAX = 512 << 20;
     private static final int PATIENCE_FACTOR_MAX = 20;
+
+    /** Longer than a member lets a handshake wait for its turn. In cluster mode, other members are dialled meanwhile. */
+    private static final long HANDSHAKE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
+
     private static final long MEMORY_MIN = 1 << 20;
     private static final long MEMORY_MAX = 1L << 40;
 
@@ -45,6 +49,7 @@ public final class ClientContext {
     boolean failFast;
 
     long answerTimeoutNs = Duration.ofMillis(500).toNanos();
+    boolean hasAnswerTimeout;
     boolean connectLazily;
     Supplier<Credentials> credentials;
     Supplier<String> tokenSupplier;
@@ -61,6 +66,7 @@ public final class ClientContext {
     Executor threads;
 
     private ClientTls tls;
+    private boolean hasConnectTimeout;
     private Boolean isCluster;
     private Boolean followLeader;
     private Boolean spreadReads;
@@ -303,9 +309,13 @@ public final class ClientContext {
         return null;
     }
 
-    /** How long an attempt to connect to one endpoint may make no progress. Default: 5 seconds. */
+    /**
+     * How long an attempt to connect to one endpoint may make no progress. Default: 5 seconds, but in cluster mode a member
+     * that has accepted the connection has 15.
+     */
     public ClientContext connectTimeout(Duration value) {
         connectTimeoutNs = value.toNanos();
+        hasConnectTimeout = true;
         return this;
     }
 
@@ -419,10 +429,12 @@ public final class ClientContext {
 
     /**
      * How long a member may be unresponsive before the client fails over or, outside cluster mode, tries a second
-     * connection to it. Default: 500 ms.
+     * connection to it. Default: 500 ms, but a client that does not follow the leader waits until a request has used a
+     * third of its timeout.
      */
     public ClientContext answerTimeout(Duration value) {
         answerTimeoutNs = value.toNanos();
+        hasAnswerTimeout = true;
         return this;
     }
 
@@ -435,6 +447,7 @@ public final class ClientContext {
                 .loadsNativeCode(tls != null && tls.isNative())
                 .replyWaitNs(spinLimitNs)
                 .connectTimeoutNs(connectTimeoutNs)
+                .handshakeTimeoutNs(!hasConnectTimeout && isCluster() ? HANDSHAKE_TIMEOUT_NS : connectTimeoutNs)
                 .onFailure(onFailure);
         Dialer dialer = resources == null || purpose == null
                 ? new Dialer(sockets)
@@ -443,7 +456,7 @@ public final class ClientContext {
     }
 
     boolean isCluster() {
-        return isCluster;
+        return isCluster != null && isCluster;
     }
 
     boolean spreadsReads() {

@@ -23,6 +23,11 @@ interface ConnectionOwner {
         return false;
     }
 
+    /** Whether the server may be silent for longer than the answer timeout, because no request is late yet. */
+    default boolean isPatientWith(MemberConnection connection) {
+        return false;
+    }
+
     /** The server has been silent for longer than the answer timeout. */
     default void onSilent(MemberConnection connection) {}
 

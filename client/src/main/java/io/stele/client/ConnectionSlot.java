@@ -232,7 +232,7 @@ final class ConnectionSlot implements ConnectionOwner {
         if (reads != null) {
             reads.onMemberList();
         }
-        client.slotOpened();
+        client.slotOpened(current.handshakeNs());
         if (!client.authenticator().isLoginPending()) {
             lookups.start(current);
         }
@@ -341,6 +341,12 @@ final class ConnectionSlot implements ConnectionOwner {
     @Override
     public boolean watchesSilence() {
         return context.isCluster() && endpoints.count() > 1;
+    }
+
+    /** A member that is slow for a moment would only get slower if all its light clients dialled the others. */
+    @Override
+    public synchronized boolean isPatientWith(MemberConnection silent) {
+        return silent == connection && !isDirect && !context.hasAnswerTimeout && !lateness.isStuck(nanoTime());
     }
 
     @Override

@@ -76,7 +76,10 @@ final class Dials {
             long nowNs = scheduler.nanoTime();
             long limitNs = client.silenceLimitNs();
             long leftNs = limitNs - (nowNs - slow.progressNs());
-            if (leftNs > 0 || !slot.needsConnectionSoon(nowNs - slow.progressNs(), nowNs)) {
+            // A host that accepts is more often busy than paused, and so are the others. It gets twice the time, and
+            // once it has answered, no request is reason enough for a second dial.
+            long stalledNs = slow.isAnswering() ? 0 : (nowNs - slow.progressNs()) / (slow.isAccepted() ? 2 : 1);
+            if (leftNs > 0 || !slot.needsConnectionSoon(stalledNs, nowNs)) {
                 client.schedule(() -> check(slow), leftNs > 0 ? leftNs : limitNs);
                 return;
             }

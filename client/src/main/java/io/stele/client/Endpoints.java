@@ -163,14 +163,21 @@ final class Endpoints {
         return best == null ? null : best.endpoint;
     }
 
-    /** The endpoint for watches: the next in rank after the one that they have lost, or for null the best that works. */
-    synchronized Endpoint forWatches(Endpoint lost) {
+    /**
+     * The endpoint for watches: the next in rank after the one that they have lost, or for null the first. It skips those
+     * that have failed the requests, unless the watches have tried in vain already.
+     */
+    synchronized Endpoint forWatches(Endpoint lost, boolean skipsFailed) {
         List<Known> order = ranked();
         Known left = find(lost);
-        if (left != null) {
-            return order.get((order.indexOf(left) + 1) % order.size()).endpoint;
+        int first = left == null ? 0 : order.indexOf(left) + 1;
+        for (int i = 0; skipsFailed && i < order.size(); i++) {
+            Known known = order.get((first + i) % order.size());
+            if (!known.hasFailed && !known.equals(left)) {
+                return known.endpoint;
+            }
         }
-        return order.stream().filter(known -> !known.hasFailed).findFirst().orElse(order.get(0)).endpoint;
+        return order.get(first % order.size()).endpoint;
     }
 
     private static boolean isBetter(Known known, Known than) {

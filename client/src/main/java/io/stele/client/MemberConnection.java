@@ -61,6 +61,9 @@ final class MemberConnection implements ServerHandler {
     /** The highest revision in the member's replies. */
     private volatile long revision;
 
+    private final long dialledNs;
+    private volatile long handshakeNs;
+    private volatile boolean isAnswering;
     private long sendingNs;
     private boolean isRetired;
     private volatile boolean isAbandoned;
@@ -70,7 +73,8 @@ final class MemberConnection implements ServerHandler {
         this.client = client;
         this.owner = owner;
         this.endpoint = endpoint;
-        progressNs = nanoTime();
+        dialledNs = nanoTime();
+        progressNs = dialledNs;
         pendings = new PendingRequests(client.context.inFlightMax);
         silence = new Silence(client.silenceLimitNs(), nanoTime());
         timeouts = new RequestTimeouts(this, pendings, silence, client.context);
@@ -85,12 +89,30 @@ final class MemberConnection implements ServerHandler {
         owner = next;
     }
 
+    /** How long it took to open the connection. */
+    long handshakeNs() {
+        return handshakeNs;
+    }
+
+    /** Whether the host has accepted the connection, although the handshake may not have ended. */
+    boolean isAccepted() {
+        return progressNs != dialledNs;
+    }
+
+    /** Whether the server has sent a part of its handshake, and so is not paused. */
+    boolean isAnswering() {
+        return isAnswering;
+    }
+
     long progressNs() {
         return progressNs;
     }
 
     @Override
-    public void onHandshakeProgress() {
+    public void onHandshakeProgress(boolean isReceived) {
+        if (isReceived) {
+            isAnswering = true;
+        }
         progressNs = nanoTime();
     }
 
@@ -325,6 +347,7 @@ final class MemberConnection implements ServerHandler {
 
     @Override
     public void onConnected(ServerConnection value, ServerIdentity server) {
+        handshakeNs = nanoTime() - dialledNs;
         connection = value;
         identity = server;
         credentials = new ConnectionToken(client.authenticator(), value);

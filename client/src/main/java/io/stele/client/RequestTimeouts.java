@@ -215,7 +215,10 @@ final class RequestTimeouts implements ReplyHandler {
     }
 
     private void checkSilence(ConnectionOwner owner, long nowNs, long patienceNs) {
-        if (!silence.isTooLong(nowNs, patienceNs)) {
+        boolean mayWait = silence.isSuspect(nowNs)
+                && silence.durationNs(nowNs) <= context.patienceNs(timeoutNs)
+                && owner.isPatientWith(connection);
+        if (mayWait || !silence.isTooLong(nowNs, patienceNs)) {
             if (silence.isSuspect(nowNs)) {
                 owner.onSuspect(connection);
             }

@@ -65,8 +65,8 @@ final class ServerDetection implements ServerHandler {
     }
 
     @Override
-    public void onHandshakeProgress() {
-        handler.onHandshakeProgress();
+    public void onHandshakeProgress(boolean isReceived) {
+        handler.onHandshakeProgress(isReceived);
     }
 
     @Override

@@ -89,7 +89,7 @@ final class Silence {
         return isTooLong;
     }
 
-    private long durationNs(long nowNs) {
+    long durationNs(long nowNs) {
         return Math.min(nowNs - heardNs, Math.min(nowNs - awakeNs, nowNs - pongNs));
     }
 }

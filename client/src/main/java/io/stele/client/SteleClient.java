@@ -434,7 +434,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return authenticator;
     }
 
-    void slotOpened() {
+    void slotOpened(long handshakeNs) {
         hasTlsFailed = false;
         onConnectionChange();
         firstOpen.complete(null);
@@ -445,6 +445,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
             timeline.verify();
         }
         dispatcher.sendParked();
+        watch.onRequestsConnected(handshakeNs);
     }
 
     void slotFailed(String text, int failureCount, boolean isTlsFailure) {

@@ -67,6 +67,9 @@ public final class WatchClient implements AutoCloseable {
     /** Where the watches are served, if they could move from there; otherwise null. */
     private volatile Endpoint servedAt;
 
+    /** Whether the watches have lost their connection, and dial once the requests have one. */
+    private volatile boolean awaitsRequests;
+
     // Used only by the watch thread:
     private final Long2ObjectHashMap<Watch> watches = new Long2ObjectHashMap<>();
     private final List<CompletableFuture<WatchProgress>> unsentProgressRequests = new ArrayList<>();
@@ -316,6 +319,16 @@ public final class WatchClient implements AutoCloseable {
         return current != null && !open.isEmpty() && !endpoints.isHome(current);
     }
 
+    /** The longer that handshake took, the more clients are dialling, and the further their watches spread out in time. */
+    synchronized void onRequestsConnected(long handshakeNs) {
+        if (awaitsRequests && !isClosed) {
+            connector.schedule(this::redial, context.scheduler.random(handshakeNs, 3 * handshakeNs + 1));
+        }
+        if (next != null) {
+            next.onRequestsConnected(handshakeNs);
+        }
+    }
+
     /** The home member serves again. */
     void moveTo(Endpoint home) {
         if (isThisKindAway()) {
@@ -337,7 +350,7 @@ public final class WatchClient implements AutoCloseable {
         if (isClosed) {
             return; // the thread still runs its queued tasks while it shuts down
         }
-        Endpoint endpoint = endpoints.forWatches(lostEndpoint);
+        Endpoint endpoint = endpoints.forWatches(lostEndpoint, failureCount <= 1);
         connection = new WatchConnection(this, endpoint);
         endpoints.dial(connector, endpoint, connection);
     }
@@ -437,8 +450,11 @@ public final class WatchClient implements AutoCloseable {
         connector.schedule(this::redial, Dials.delayNs(failureCount, endpoints.count(), context.scheduler));
     }
 
+    /** Requests connect first, because leases depend on them. */
     private void redial() {
-        if (connection == null && (hasWatches() || !unsentProgressRequests.isEmpty())) {
+        awaitsRequests = connection == null && (hasWatches() || !unsentProgressRequests.isEmpty());
+        if (awaitsRequests && client.dispatcher.isConnected()) {
+            awaitsRequests = false;
             dial();
         }
     }

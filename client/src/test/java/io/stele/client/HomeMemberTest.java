@@ -104,6 +104,19 @@ final class HomeMemberTest {
     }
 
     @Test
+    void shouldStayWithMembersThatAreSlowButInTime() {
+        forEachSeed(seed -> {
+            startFleet();
+
+            cluster.nodes.forEach(node -> node.delayNs = cluster.random.nextLong(1500 * MS));
+            cluster.park(30 * SECOND);
+
+            assertNothingWasLost();
+            assertEquals(FLEET_SIZE, dialCount(), name);
+        });
+    }
+
+    @Test
     void shouldMoveOnlyTheClientsOfALostMemberAndBringThemBack() {
         forEachSeed(seed -> {
             startFleet();

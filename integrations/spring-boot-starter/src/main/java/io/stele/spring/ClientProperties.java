@@ -15,7 +15,8 @@ import org.springframework.util.unit.DataSize;
  * components are released API. One that is not set leaves the client's default.
  *
  * @param tokenFile File with a token that was issued elsewhere, read again whenever the token is rejected.
- * @param answerTimeout How long a member may be unresponsive before the client fails over. By default, 500ms.
+ * @param answerTimeout How long a member may be unresponsive before the client fails over. By default, 500ms,
+ *     or longer while the client is not busy.
  * @param followLeader Whether requests go straight to the leader. By default, only while the client is busy.
  * @param spreadReads Whether a client that follows the leader connects to all members for its gets. By default, true.
  * @param connectionCount Number of connections for requests. By default, 1.

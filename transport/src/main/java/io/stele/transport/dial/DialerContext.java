@@ -14,6 +14,7 @@ public final class DialerContext {
     int loopCount = 1;
     boolean useEpoll = true;
     long connectTimeoutNs = TimeUnit.SECONDS.toNanos(5);
+    long handshakeTimeoutNs = connectTimeoutNs;
     int frameLengthMax = 4 * 1024 * 1024;
     int ringCapacity = 1024 * 1024;
 
@@ -62,6 +63,13 @@ public final class DialerContext {
     /** For the TCP connection, and for each step of the handshake. */
     public DialerContext connectTimeoutNs(long value) {
         connectTimeoutNs = value;
+        handshakeTimeoutNs = value;
+        return this;
+    }
+
+    /** For each step of the handshake. Call it after {@link #connectTimeoutNs}. */
+    public DialerContext handshakeTimeoutNs(long value) {
+        handshakeTimeoutNs = value;
         return this;
     }
 

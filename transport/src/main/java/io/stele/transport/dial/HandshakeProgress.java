@@ -19,19 +19,19 @@ final class HandshakeProgress extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        onProgress();
+        onProgress(true);
         context.fireChannelRead(message);
     }
 
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // the promise has the result
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        onProgress();
+        onProgress(false);
         context.write(message, promise);
     }
 
-    private void onProgress() {
+    private void onProgress(boolean isReceived) {
         lastNs = System.nanoTime();
-        handler.onHandshakeProgress();
+        handler.onHandshakeProgress(isReceived);
     }
 }

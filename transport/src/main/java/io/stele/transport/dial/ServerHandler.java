@@ -13,7 +13,7 @@ public interface ServerHandler {
     }
 
     /** Bytes of the handshake have been sent or received. */
-    default void onHandshakeProgress() {}
+    default void onHandshakeProgress(boolean isReceived) {}
 
     /** The handshake is done: requests may be sent. */
     void onConnected(ServerConnection connection, ServerIdentity server);

@@ -29,7 +29,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
     /** A receive buffer that one large frame has grown beyond this is dropped afterwards. */
     private static final int RETAINED_LENGTH_MAX = 8 * 1024 * 1024;
 
-    /** A server that trickles bytes gets this many connect timeouts in all. */
+    /** A server that trickles bytes gets this many handshake timeouts in all. */
     private static final int HANDSHAKE_STEPS_MAX = 6;
 
     private final ChannelConnection connection;
@@ -60,7 +60,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         channelContext.writeAndFlush(ClientHandshake.clientHello(
                 channelContext.alloc(), context.frameLengthMax, context.clientName, context.credentials.get()));
         long startNs = System.nanoTime();
-        connection.schedule(() -> checkHandshake(channelContext, startNs), context.connectTimeoutNs);
+        connection.schedule(() -> checkHandshake(channelContext, startNs), context.handshakeTimeoutNs);
     }
 
     /** A slow handshake goes on while it makes progress, because a new one would be no quicker. */
@@ -69,8 +69,8 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
             return;
         }
         long nowNs = System.nanoTime();
-        long leftNs = context.connectTimeoutNs - (nowNs - connection.progress.lastNs());
-        if (leftNs > 0 && (nowNs - startNs) / HANDSHAKE_STEPS_MAX < context.connectTimeoutNs) {
+        long leftNs = context.handshakeTimeoutNs - (nowNs - connection.progress.lastNs());
+        if (leftNs > 0 && (nowNs - startNs) / HANDSHAKE_STEPS_MAX < context.handshakeTimeoutNs) {
             connection.schedule(() -> checkHandshake(channelContext, startNs), leftNs);
         } else {
             fail(channelContext, "no handshake in time: not a Stele server?", false);
