@@ -24,6 +24,7 @@ public final class ClientContext {
     private static final int PORT_DEFAULT = 2379;
     private static final long IN_FLIGHT_BYTES_MAX = 512 << 20;
     private static final int PATIENCE_FACTOR_MAX = 20;
+    private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** Longer than a member lets a handshake wait for its turn. In cluster mode, other members are dialled meanwhile. */
     private static final long HANDSHAKE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
@@ -37,7 +38,7 @@ public final class ClientContext {
     final List<RequestListener> requestListeners = new ArrayList<>();
     final List<Consumer<Supplier<ClientStatistics>>> statisticsReaders = new ArrayList<>();
     List<Endpoint> endpoints = List.of();
-    long connectTimeoutNs = Duration.ofSeconds(5).toNanos();
+    long connectTimeoutNs = CONNECT_TIMEOUT_NS;
     long requestTimeoutNs = Duration.ofSeconds(10).toNanos();
     int connectionCount = 1;
     int inFlightMax = 1024;
@@ -66,7 +67,6 @@ public final class ClientContext {
     Executor threads;
 
     private ClientTls tls;
-    private boolean hasConnectTimeout;
     private Boolean isCluster;
     private Boolean followLeader;
     private Boolean spreadReads;
@@ -315,7 +315,6 @@ public final class ClientContext {
      */
     public ClientContext connectTimeout(Duration value) {
         connectTimeoutNs = value.toNanos();
-        hasConnectTimeout = true;
         return this;
     }
 
@@ -447,7 +446,8 @@ public final class ClientContext {
                 .loadsNativeCode(tls != null && tls.isNative())
                 .replyWaitNs(spinLimitNs)
                 .connectTimeoutNs(connectTimeoutNs)
-                .handshakeTimeoutNs(!hasConnectTimeout && isCluster() ? HANDSHAKE_TIMEOUT_NS : connectTimeoutNs)
+                .handshakeTimeoutNs(
+                        connectTimeoutNs == CONNECT_TIMEOUT_NS && isCluster() ? HANDSHAKE_TIMEOUT_NS : connectTimeoutNs)
                 .onFailure(onFailure);
         Dialer dialer = resources == null || purpose == null
                 ? new Dialer(sockets)

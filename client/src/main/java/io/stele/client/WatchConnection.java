@@ -41,6 +41,11 @@ final class WatchConnection implements ServerHandler {
     /** A lost member is noticed within two of these, and a cache promises eight seconds. */
     private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(3500);
 
+    /** The link to etcd needs several progress requests in that time, to find a stream that hangs behind a proxy. */
+    private static final long ETCD_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1500);
+
+    private static final int ETCD_SILENT_CHECKS_MAX = 4;
+
     /** A request that is queued or awaits its reply. */
     private sealed interface Request {
         default void onLost(String text) {}
@@ -88,6 +93,7 @@ final class WatchConnection implements ServerHandler {
     private long checkedNs;
     private boolean isChecking;
     private boolean hasHeard;
+    private int silentCount;
     private boolean isBookmarkPending;
     private boolean isClosed;
 
@@ -402,7 +408,11 @@ final class WatchConnection implements ServerHandler {
     private void scheduleCheck() {
         hasHeard = false;
         checkedNs = client.scheduler().nanoTime();
-        connection.schedule(this::check, CHECK_INTERVAL_NS);
+        connection.schedule(this::check, checkIntervalNs());
+    }
+
+    private long checkIntervalNs() {
+        return LinkConnection.isEtcd(connection) ? ETCD_CHECK_INTERVAL_NS : CHECK_INTERVAL_NS;
     }
 
     private void check() {
@@ -411,12 +421,16 @@ final class WatchConnection implements ServerHandler {
             return;
         }
         // A slow listener may have kept this thread from reading the connection.
-        boolean wasBlocked = client.scheduler().nanoTime() - checkedNs > CHECK_INTERVAL_NS * 3 / 2;
-        if (!hasHeard && !wasBlocked) {
+        boolean wasBlocked = client.scheduler().nanoTime() - checkedNs > checkIntervalNs() * 3 / 2;
+        boolean isEtcd = LinkConnection.isEtcd(connection);
+        silentCount = hasHeard ? 0 : silentCount + 1;
+        if (silentCount >= (isEtcd ? ETCD_SILENT_CHECKS_MAX : 1) && !wasBlocked) {
             client.leave(this, "the member stopped responding");
             return;
         }
-        ping();
+        if (!isEtcd || !hasHeard) {
+            ping();
+        }
         requestBookmark();
         scheduleCheck();
     }
