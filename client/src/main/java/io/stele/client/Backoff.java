@@ -1,6 +1,8 @@
 package io.stele.client;
 
-/** Delays that double from a first ceiling to a last one. Each is random in the upper half, so that clients spread out. */
+/**
+ * Delays that double from a first ceiling to a last one. Each is random in the upper half, so that clients spread out.
+ */
 record Backoff(long firstNs, long lastNs) {
     /** The delay after so many earlier ones. */
     long delayNs(int count, Scheduler scheduler) {

@@ -5,13 +5,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Closes a client after an error, such as a full heap, has lost a task of its network threads or cut one short. That may
- * have been a lease's timer or a watch's event, so the client must not seem to work.
+ * Closes a client after an error, such as a full heap, has lost a task of its network threads or cut one short. That
+ * may have been a lease's timer or a watch's event, so the client must not seem to work.
  */
 final class Breakdown implements Consumer<Throwable> {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A thread that reports an error tries this often to start the closing. Later reports and close() go on with it. */
+    /**
+     * A thread that reports an error tries this often to start the closing. Later reports and close() go on with it.
+     */
     private static final int ATTEMPTS_MAX = 200;
 
     private final SteleClient client;
@@ -57,8 +59,9 @@ final class Breakdown implements Consumer<Throwable> {
                 System.getLogger(SteleClient.class.getName())
                         .log(
                                 System.Logger.Level.ERROR,
-                                "the Stele client has closed itself, because an error interrupted the work of its network"
-                                        + " threads; its watches have ended and its leases are lost; connect a new client",
+                                "the Stele client has closed itself, because an error interrupted the work of its"
+                                        + " network threads; its watches have ended and its leases are lost;"
+                                        + " connect a new client",
                                 cause);
                 return;
             } catch (OutOfMemoryError e) {

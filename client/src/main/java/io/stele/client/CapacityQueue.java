@@ -285,8 +285,8 @@ final class CapacityQueue {
     }
 
     /**
-     * The callbacks may need a lock that this thread has, so it waits for them for one timeout at most. An interrupt ends
-     * the wait, and the request stays queued.
+     * The callbacks may need a lock that this thread has, so it waits for them for one timeout at most. An interrupt
+     * ends the wait, and the request stays queued.
      */
     private void await(Place place, CountDownLatch left) {
         boolean wasInterrupted = Thread.interrupted(); // an earlier interrupt must not switch back pressure off

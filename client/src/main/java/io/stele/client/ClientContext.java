@@ -26,7 +26,9 @@ public final class ClientContext {
     private static final int PATIENCE_FACTOR_MAX = 20;
     private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Longer than a member lets a handshake wait for its turn. In cluster mode, other members are dialled meanwhile. */
+    /**
+     * Longer than a member lets a handshake wait for its turn. In cluster mode, other members are dialled meanwhile.
+     */
     private static final long HANDSHAKE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
 
     private static final long MEMORY_MIN = 1 << 20;
@@ -310,8 +312,8 @@ public final class ClientContext {
     }
 
     /**
-     * How long an attempt to connect to one endpoint may make no progress. Default: 5 seconds, but in cluster mode a member
-     * that has accepted the connection has 15.
+     * How long an attempt to connect to one endpoint may make no progress. Default: 5 seconds, but in cluster mode a
+     * member that has accepted the connection has 15.
      */
     public ClientContext connectTimeout(Duration value) {
         connectTimeoutNs = value.toNanos();
@@ -358,7 +360,8 @@ public final class ClientContext {
     /**
      * The bytes that the client may hold for the application: queued and outstanding requests, replies that wait for
      * their callbacks or to be polled, and the events of polled watches. The reads of a consumer that falls
-     * behind wait. Replies to writes, replies that a thread waits for, and a single long reply may exceed it. Default: a third of the heap.
+     * behind wait. Replies to writes, replies that a thread waits for, and a single long reply may exceed it. Default:
+     * a third of the heap.
      *
      * @throws IllegalArgumentException unless it is between 1 MiB and 1 TiB
      * @since 0.8.0
@@ -393,9 +396,10 @@ public final class ClientContext {
     }
 
     /**
-     * In cluster mode, whether requests go straight to the leader, which saves a hop. Otherwise they go to the client's home
-     * member, which is chosen at random and does not change with an election. By default, the client follows the leader
-     * while it is busy: after a second of steady requests or a burst of a hundred, until up to a minute after it has slowed down.
+     * In cluster mode, whether requests go straight to the leader, which saves a hop. Otherwise they go to the client's
+     * home member, which is chosen at random and does not change with an election. By default, the client follows the
+     * leader while it is busy: after a second of steady requests or a burst of a hundred, until up to a minute after it
+     * has slowed down.
      *
      * @since 0.9.0
      */
@@ -493,8 +497,8 @@ public final class ClientContext {
     }
 
     /**
-     * Runs the client on threads that it shares with other clients. It uses {@link #threadCount} of them, and they never
-     * spin. Closing the client leaves them to the others. Default: threads of its own.
+     * Runs the client on threads that it shares with other clients. It uses {@link #threadCount} of them, and they
+     * never spin. Closing the client leaves them to the others. Default: threads of its own.
      *
      * @since 0.9.0
      */

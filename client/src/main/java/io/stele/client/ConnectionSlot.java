@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Keeps one of the client's connections for requests open, and chooses its member.
  *
- * <p>In cluster mode, a light client stays at its home member, which forwards what it must. It leaves only a member that
- * is lost or silent, or that makes requests late. A busy client is <em>direct</em>: it follows the leader, and keeps its
- * earlier connection as a spare.
+ * <p>In cluster mode, a light client stays at its home member, which forwards what it must. It leaves only a member
+ * that is lost or silent, or that makes requests late. A busy client is <em>direct</em>: it follows the leader, and
+ * keeps its earlier connection as a spare.
  *
  * <pre>
  *     dialling ----&gt; current ----&gt; retired: takes no new requests, closes after its last reply
@@ -24,7 +24,9 @@ final class ConnectionSlot implements ConnectionOwner {
     private static final Backoff UNREACHABLE =
             new Backoff(TimeUnit.MILLISECONDS.toNanos(500), TimeUnit.SECONDS.toNanos(4));
 
-    /** The keep-alive of cluster mode. It lists the members, which change, and keeps a NAT from forgetting the client. */
+    /**
+     * The keep-alive of cluster mode. It lists the members, which change, and keeps a NAT from forgetting the client.
+     */
     private static final Backoff REFRESH = new Backoff(TimeUnit.SECONDS.toNanos(45), TimeUnit.SECONDS.toNanos(45));
 
     private final SteleClient client;

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The configured endpoints and, in cluster mode, those that the members advertise.
  *
- * <p>In cluster mode, each client ranks them in a random order of its own, which a change of the members does not upset.
- * The first voter is its <em>home</em>. So a fleet spreads evenly, and the clients of a lost member do so too.
+ * <p>In cluster mode, each client ranks them in a random order of its own, which a change of the members does not
+ * upset. The first voter is its <em>home</em>. So a fleet spreads evenly, and the clients of a lost member do so too.
  *
  * <p>A member list is ignored if one from a later term has been seen.
  */
@@ -142,9 +142,9 @@ final class Endpoints {
     }
 
     /**
-     * The endpoint for requests: the leader if that is wanted and has not just failed, else the endpoint whose last failure
-     * is oldest. Without ranks, {@code turn} counts the attempts of one connection slot, to rotate among equals. Null if all
-     * are being dialled.
+     * The endpoint for requests: the leader if that is wanted and has not just failed, else the endpoint whose last
+     * failure is oldest. Without ranks, {@code turn} counts the attempts of one connection slot, to rotate among
+     * equals. Null if all are being dialled.
      */
     synchronized Endpoint next(int turn, boolean wantsLeader, List<Endpoint> dialled, long nowNs) {
         Endpoint leader = wantsLeader ? leader(nowNs) : null;
@@ -164,8 +164,8 @@ final class Endpoints {
     }
 
     /**
-     * The endpoint for watches: the next in rank after the one that they have lost, or for null the first. It skips those
-     * that have failed the requests, unless the watches have tried in vain already.
+     * The endpoint for watches: the next in rank after the one that they have lost, or for null the first. It skips
+     * those that have failed the requests, unless the watches have tried in vain already.
      */
     synchronized Endpoint forWatches(Endpoint lost, boolean skipsFailed) {
         List<Known> order = ranked();

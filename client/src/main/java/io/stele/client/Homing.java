@@ -8,8 +8,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * Takes a client's requests and watches back to its home member, so that a fleet spreads again over members that have
- * returned or were added. While anything is away, it dials that member now and then. Nothing moves before the member has
- * answered a linearizable read.
+ * returned or were added. While anything is away, it dials that member now and then. Nothing moves before the member
+ * has answered a linearizable read.
  */
 final class Homing implements ConnectionOwner, ReplyHandler {
     private static final Backoff BACKOFF = new Backoff(TimeUnit.SECONDS.toNanos(20), TimeUnit.MINUTES.toNanos(1));

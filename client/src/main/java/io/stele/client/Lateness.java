@@ -1,8 +1,8 @@
 package io.stele.client;
 
 /**
- * What the late requests of a light client say about its member. A request is late when it has waited for a third of its
- * timeout, which leaves time to try another member. Guarded by the {@link ConnectionSlot}'s lock.
+ * What the late requests of a light client say about its member. A request is late when it has waited for a third of
+ * its timeout, which leaves time to try another member. Guarded by the {@link ConnectionSlot}'s lock.
  */
 final class Lateness {
     private static final int DOUBLINGS_MAX = 4;

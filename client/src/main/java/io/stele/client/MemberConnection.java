@@ -21,8 +21,9 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
- * One connection to a server: it sends requests, and passes each reply to its handler. {@link PendingRequests} has their
- * slots, {@link RequestTimeouts} and {@link Silence} their times, and {@link UnconfirmedResults} the results that wait.
+ * One connection to a server: it sends requests, and passes each reply to its handler. {@link PendingRequests} has
+ * their slots, {@link RequestTimeouts} and {@link Silence} their times, and {@link UnconfirmedResults} the results that
+ * wait.
  */
 final class MemberConnection implements ServerHandler {
     private static final int PROBES_SCHEMA_VERSION_MIN = 4;

@@ -217,8 +217,9 @@ final class MemoryBudget {
     }
 
     /**
-     * Charges a frame of a reply. Returns false if the read may wait and its account is at its limit without this reply,
-     * unless the reply was expected. Expected replies have half of the free memory, so they may be twice as long.
+     * Charges a frame of a reply. Returns false if the read may wait and its account is at its limit without this
+     * reply, unless the reply was expected. Expected replies have half of the free memory, so they may be twice as
+     * long.
      */
     boolean tryCharge(Request request, int frameLength) {
         Charge charge = request.charge;

@@ -1,8 +1,8 @@
 package io.stele.client;
 
 /**
- * One slot of a connection's {@link PendingRequests}. The caller takes it. Once the network thread has seen the request,
- * only that thread touches the slot, so a reply, a timeout and a lost connection cannot race.
+ * One slot of a connection's {@link PendingRequests}. The caller takes it. Once the network thread has seen the
+ * request, only that thread touches the slot, so a reply, a timeout and a lost connection cannot race.
  */
 final class Pending {
     enum Kind {
@@ -31,7 +31,9 @@ final class Pending {
     /** Whether the result needs the {@link ReadConfirmer}'s verdict. */
     boolean needsVerdict;
 
-    /** The last frame of such a result, while it is in {@link UnconfirmedResults}; null until the slot has needed it. */
+    /**
+     * The last frame of such a result, while it is in {@link UnconfirmedResults}; null until the slot has needed it.
+     */
     PooledBuffer result;
 
     int resultLength;

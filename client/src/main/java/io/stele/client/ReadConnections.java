@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * While a {@link ConnectionSlot} is direct, keeps a connection for probes and gets open to each other member. It dials the
- * endpoints that a failover would, but its failures do not affect where the slot connects.
+ * While a {@link ConnectionSlot} is direct, keeps a connection for probes and gets open to each other member. It dials
+ * the endpoints that a failover would, but its failures do not affect where the slot connects.
  */
 final class ReadConnections {
     private static final Backoff BACKOFF =

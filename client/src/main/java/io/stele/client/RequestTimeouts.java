@@ -8,7 +8,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * Sweeps the pending requests of one connection, for as long as there are any. It fails those that are overdue, and
- * tells the connection's owner of late ones, of their number and of a {@link Silence}. Used only by the connection's network thread.
+ * tells the connection's owner of late ones, of their number and of a {@link Silence}. Used only by the connection's
+ * network thread.
  */
 final class RequestTimeouts implements ReplyHandler {
     static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
@@ -140,7 +141,9 @@ final class RequestTimeouts implements ReplyHandler {
         }
     }
 
-    /** Returns whether the request has waited for longer than its patience, since it began or its last chunk arrived. */
+    /**
+     * Returns whether the request has waited for longer than its patience, since it began or its last chunk arrived.
+     */
     boolean reportIfLate(Pending pending, long nowNs) {
         long ownNs = pending.handler instanceof Request call ? call.deadline.timeoutNs() : timeoutNs;
         long startNs = pending.deadlineNs - ownNs;
@@ -166,7 +169,9 @@ final class RequestTimeouts implements ReplyHandler {
         }
     }
 
-    /** Fails the request if it is overdue. Returns whether it did, and the server has sent nothing since it was asked. */
+    /**
+     * Fails the request if it is overdue. Returns whether it did, and the server has sent nothing since it was asked.
+     */
     private boolean expire(Pending pending, long nowNs) {
         // A probe may wait behind long replies, as do the gets that depend on it.
         boolean mayExpire = !pending.isProbe() || nowNs - silence.heardNs() > timeoutNs;
@@ -193,8 +198,8 @@ final class RequestTimeouts implements ReplyHandler {
 
     /**
      * Fails an overdue call that has a timeout of its own. That timeout says nothing about the server's health, so the
-     * request stays pending until the client's timeout. One that is held must not be sent any more, and one whose result
-     * waits for a verdict has been answered.
+     * request stays pending until the client's timeout. One that is held must not be sent any more, and one whose
+     * result waits for a verdict has been answered.
      */
     private boolean detachCall(Pending pending) {
         if (!(pending.handler instanceof Request call)

@@ -21,7 +21,10 @@ final class UnconfirmedResults {
         this.pool = pool;
     }
 
-    /** Returns whether the last frame of a get that followed a probe can be delivered now. Otherwise it is kept or fails. */
+    /**
+     * Returns whether the last frame of a get that followed a probe can be delivered now. Otherwise it is kept or
+     * fails.
+     */
     boolean stands(Pending pending, DirectBuffer buffer, int offset, int length) {
         ReadConfirmer confirmer = connection.confirmer();
         if (!pending.needsVerdict) {

@@ -319,7 +319,9 @@ public final class WatchClient implements AutoCloseable {
         return current != null && !open.isEmpty() && !endpoints.isHome(current);
     }
 
-    /** The longer that handshake took, the more clients are dialling, and the further their watches spread out in time. */
+    /**
+     * The longer that handshake took, the more clients are dialling, and the further their watches spread out in time.
+     */
     synchronized void onRequestsConnected(long handshakeNs) {
         if (awaitsRequests && !isClosed) {
             connector.schedule(this::redial, context.scheduler.random(handshakeNs, 3 * handshakeNs + 1));
@@ -510,8 +512,8 @@ public final class WatchClient implements AutoCloseable {
     }
 
     /**
-     * The watches have just learnt the member's revision, and await nothing. They move only now, because a compaction would
-     * end one that resumed further back.
+     * The watches have just learnt the member's revision, and await nothing. They move only now, because a compaction
+     * would end one that resumed further back.
      */
     void onSynced() {
         if (successor == null || !successor.isOpen()) {

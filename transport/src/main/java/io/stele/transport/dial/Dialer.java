@@ -37,8 +37,9 @@ public final class Dialer implements AutoCloseable {
     private static final int ARENA_COUNT = Math.min(4, Runtime.getRuntime().availableProcessors());
 
     /**
-     * One pool for all threads, in chunks of 1 MiB. Netty's default keeps more than that for each thread, however little it
-     * does, and a JVM may have thousands of clients. A connection reuses its buffers, so it seldom takes the pool's lock.
+     * One pool for all threads, in chunks of 1 MiB. Netty's default keeps more than that for each thread, however
+     * little it does, and a JVM may have thousands of clients. A connection reuses its buffers, so it seldom takes the
+     * pool's lock.
      */
     private static final ByteBufAllocator BUFFERS =
             new PooledByteBufAllocator(true, ARENA_COUNT, ARENA_COUNT, 8192, 7, 0, 0, false);
@@ -286,7 +287,10 @@ public final class Dialer implements AutoCloseable {
         return false;
     }
 
-    /** Closes all connections and ends the threads that no other dialer uses. Queued requests are sent if the sockets accept them at once. */
+    /**
+     * Closes all connections and ends the threads that no other dialer uses. Queued requests are sent if the sockets
+     * accept them at once.
+     */
     @Override
     public void close() {
         batch.flush();
@@ -307,7 +311,9 @@ public final class Dialer implements AutoCloseable {
         }
     }
 
-    /** Returns when the handlers have been told that their connections are closed, and no task of theirs runs any more. */
+    /**
+     * Returns when the handlers have been told that their connections are closed, and no task of theirs runs any more.
+     */
     private void leaveSharedThreads() {
         for (Channel channel : channels) {
             if (!channel.closeFuture().awaitUninterruptibly(FAREWELL_MS)) {

@@ -4,7 +4,9 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 
-/** Notes when bytes of a handshake last passed the socket. It is first in the pipeline, until the connection is open. */
+/**
+ * Notes when bytes of a handshake last passed the socket. It is first in the pipeline, until the connection is open.
+ */
 final class HandshakeProgress extends ChannelDuplexHandler {
     private final ServerHandler handler;
     private long lastNs = System.nanoTime();
