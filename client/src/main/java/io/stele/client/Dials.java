@@ -63,8 +63,14 @@ final class Dials {
         opening.add(connection);
         client.dial(connection);
         if (client.context.isCluster()) {
-            client.schedule(() -> check(connection), client.silenceLimitNs());
+            client.schedule(() -> check(connection), limitNs());
         }
+    }
+
+    /** How long a dial stays the only one. A request with a short timeout needs the rest of it for another member. */
+    private long limitNs() {
+        long patienceNs = client.context.patienceNs(client.context.requestTimeoutNs);
+        return Math.min(client.silenceLimitNs(), Math.max(patienceNs, RequestTimeouts.SWEEP_INTERVAL_NS));
     }
 
     /** A paused server accepts connections but never responds. So does, for a while, one with many handshakes to do. */
@@ -74,7 +80,7 @@ final class Dials {
                 return;
             }
             long nowNs = scheduler.nanoTime();
-            long limitNs = client.silenceLimitNs();
+            long limitNs = limitNs();
             long leftNs = limitNs - (nowNs - slow.progressNs());
             // A host that accepts is more often busy than paused, and so are the others. It gets twice the time, and
             // once it has answered, no request is reason enough for a second dial.

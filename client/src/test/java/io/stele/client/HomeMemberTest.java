@@ -192,6 +192,23 @@ final class HomeMemberTest {
     }
 
     @Test
+    void shouldDialAnotherMemberWithinARequestTimeoutThatIsShorterThanTheAnswerTimeout() {
+        forEachSeed(seed -> {
+            Node slow = cluster.nodes.get(1);
+            slow.handshakeNs = cluster.random.nextLong(400 * MS, 4 * SECOND);
+
+            for (int i = 0; i < FLEET_SIZE; i++) {
+                Duration timeout = Duration.ofMillis(cluster.random.nextLong(200, 400));
+                SteleClient client = SteleClient.connect(context().requestTimeout(timeout));
+                requests.add(client.kv().get("k"));
+            }
+
+            assertNothingWasLost();
+            assertTrue(slow.dialCount > 0, name);
+        });
+    }
+
+    @Test
     void shouldFollowTheLeaderOnlyWhileBusy() {
         forEachSeed(seed -> {
             SteleClient client = SteleClient.connect(context());
