@@ -144,7 +144,7 @@ final class PlantedRecipeFaultsTest {
                 // This one is rare, so its search begins at a seed that has found it.
                 new Fault(
                         "a late creation brings back a released key",
-                        5158,
+                        50728,
                         claim,
                         "wanted == null && isCreationRepeated && request.isOnOwnLease()",
                         "false"),
