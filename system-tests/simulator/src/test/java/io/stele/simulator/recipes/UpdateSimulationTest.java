@@ -94,7 +94,7 @@ final class UpdateSimulationTest {
             String item = "i" + appends.size();
             CompletableFuture<String> result = kv.typed(Codec.STRING).update("list", "", list -> {
                 conflictCount += attempted.add(item) ? 0 : 1;
-                return list + item + " ";
+                return list + item + ",";
             });
             appends.add(new Append(item, process, result));
             return result;
@@ -109,7 +109,7 @@ final class UpdateSimulationTest {
         private void checkList() {
             String list = stored("list", "");
             for (Append append : appends) {
-                int count = Collections.frequency(List.of(list.split(" ", -1)), append.item);
+                int count = Collections.frequency(List.of(list.split(",", -1)), append.item);
                 Outcome outcome = outcome(append.result);
                 assertTrue(
                         count <= (outcome == Outcome.NOT_APPLIED ? 0 : 1),
