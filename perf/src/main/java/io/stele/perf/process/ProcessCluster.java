@@ -8,7 +8,6 @@ import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -162,14 +161,6 @@ public final class ProcessCluster implements AutoCloseable {
 
     public List<String> endpoints() {
         return IntStream.range(0, count()).mapToObj(this::endpoint).toList();
-    }
-
-    /** A new client of all members. */
-    public SteleClient connect(Duration requestTimeout) {
-        return SteleClient.connect(new ClientContext()
-                .endpoints(String.join(",", endpoints()))
-                .followLeader(true)
-                .requestTimeout(requestTimeout));
     }
 
     public String clientUrl(int member) {

@@ -8,6 +8,7 @@ import io.stele.client.KeyValue;
 import io.stele.client.SteleClient;
 import io.stele.harness.Program;
 import io.stele.machine.StateBootstrap;
+import io.stele.perf.process.ClusterClients;
 import io.stele.perf.process.ProcessCluster;
 import io.stele.server.cli.Main;
 import io.stele.storage.file.DiskFileStore;
@@ -64,7 +65,7 @@ final class PointInTimeRestoreTest {
                 "--backup-retention-count=0",
                 "--wal-segment-bytes=" + 4 * 1024 * 1024);
         try (ProcessCluster cluster = ProcessCluster.start(root.resolve("cluster"), 3, flags);
-                SteleClient client = cluster.connect(Duration.ofMinutes(1))) {
+                SteleClient client = ClusterClients.connect(cluster, Duration.ofMinutes(1))) {
             for (int i = 0; i < 8; i++) { // so that a snapshot takes long enough to be interrupted
                 client.blocking().put(Bytes.of("padding/" + i), Bytes.of(new byte[256 * 1024]));
             }

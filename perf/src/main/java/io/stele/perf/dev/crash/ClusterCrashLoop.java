@@ -7,6 +7,7 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.process.ClusterClients;
 import io.stele.perf.process.MemberHosts;
 import io.stele.perf.process.ProcessCluster;
 import io.stele.perf.process.ProcessPauses;
@@ -127,9 +128,9 @@ public final class ClusterCrashLoop {
     public List<String> run(int rounds, List<Fault> faults, Duration rest) throws IOException, InterruptedException {
         try (pauses;
                 ProcessCluster cluster = ProcessCluster.start(directory, memberCount, flags, hosts);
-                SteleClient client = cluster.connect(TIMEOUT);
-                SteleClient second = cluster.connect(TIMEOUT);
-                SteleClient third = cluster.connect(TIMEOUT)) {
+                SteleClient client = ClusterClients.connect(cluster, TIMEOUT);
+                SteleClient second = ClusterClients.connect(cluster, TIMEOUT);
+                SteleClient third = ClusterClients.connect(cluster, TIMEOUT)) {
             RegisterClient writer = registers(client);
             List<RegisterClient> readers = List.of(registers(second), registers(third));
             List<CompletableFuture<Void>> load = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.stele.perf.dev.crash;
 import io.stele.client.Bytes;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.Completion;
+import io.stele.perf.process.ClusterClients;
 import io.stele.perf.process.ProcessCluster;
 import io.stele.perf.process.ProcessPauses;
 import io.stele.perf.process.ScratchDirectory;
@@ -35,7 +36,7 @@ public final class LeaderKills implements WatchedServers, AutoCloseable {
             directory.close(); // prints where the members' logs are
             throw e;
         }
-        client = cluster.connect(TIMEOUT);
+        client = ClusterClients.connect(cluster, TIMEOUT);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Pacing;
 import io.stele.perf.load.Schedule;
 import io.stele.perf.platform.ServerMemory;
+import io.stele.perf.process.ClusterClients;
 import io.stele.perf.process.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,7 +47,7 @@ public final class RejoinRun {
     /** Starts a cluster in the directory and measures it. */
     public RejoinResult run(List<String> flags) throws IOException, InterruptedException {
         try (ProcessCluster cluster = ProcessCluster.start(directory, plan.members(), flags);
-                SteleClient client = cluster.connect(TIMEOUT)) {
+                SteleClient client = ClusterClients.connect(cluster, TIMEOUT)) {
 
             byte[] bytes = new byte[plan.valueLength()];
             new Random(1).nextBytes(bytes);
