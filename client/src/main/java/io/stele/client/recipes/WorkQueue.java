@@ -251,7 +251,7 @@ public final class WorkQueue {
     /**
      * Removes and returns the next item, or returns empty in time, like {@link Mutex#tryLock(Duration)}. An item whose
      * removal is confirmed only after that is put back. Fails with {@link io.stele.client.UnknownOutcomeException} if
-     * the reply to a removal is lost for good; after an empty result, that is logged with the item's key.
+     * the reply to a removal never arrives; after an empty result, that is logged with the item's key.
      *
      * @since 0.2.0
      */
