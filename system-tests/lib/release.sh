@@ -43,7 +43,7 @@ case $version in
     0.5.0) release_commit=b4a10090 feature_level=3 ctl_module=ctl modules=gateway,ctl,:stele-testkit${libraries:+,$libraries} ;;
     0.6.0) release_commit=d09baa45 feature_level=4 ctl_module=ctl modules=gateway,ctl,:stele-testkit${libraries:+,$libraries} ;;
     0.7.0) release_commit=a591b18c feature_level=5 ctl_module=ctl modules=gateway,ctl,:stele-testkit${libraries:+,$libraries} ;;
-    0.8.0) release_commit=9a9fb372 feature_level=5 ctl_module=ctl modules=:stele-gateway,ctl,:stele-testkit${libraries:+,$libraries} ;;
+    0.8.0) release_commit=9a9fb372 feature_level=5 ctl_module=ctl modules=:stele-gateway,:stele-ctl,:stele-testkit${libraries:+,$libraries} ;;
     *) fail_usage "'$version' is not a release" ;;
 esac
 if [[ -z $release ]]; then need git mvn; fi
