@@ -331,6 +331,29 @@ class LeaseClusterTest {
         assertEquals(600, timeToLive(second, 8));
     }
 
+    @Test
+    void shouldRenewThousandsOfCheckpointedLeasesAtOnce() {
+        start(1);
+        Member node = cluster.leader();
+        node.leaseCheckpointMs = 2000;
+        node.restart();
+        cluster.untilReady(node);
+        int count = 3000;
+        for (int i = 1; i <= count; i++) {
+            node.send(buffer, codec.leaseGrant(i, 30).withId(1));
+        }
+        for (int i = 1; i <= count; i++) {
+            assertFalse(isError(node.answerFrame()));
+        }
+        cluster.until("all are checkpointed", () -> remaining(node, 1) < 30 && remaining(node, count) < 30);
+        for (int i = 1; i <= count; i++) {
+            sendKeepAlive(node, i);
+        }
+        for (int i = 1; i <= count; i++) {
+            assertEquals(30, receiveKeepAlive(node));
+        }
+    }
+
     /** Such a checkpoint would end a keep-alive's wait for its renewal, and a later one would then shorten the TTL. */
     @Test
     void shouldLogNoCheckpointThatRoundsUpToTheFullTtl() {

@@ -9,9 +9,10 @@ import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.codec.LeaseCheckpointRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
+import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.collections.LongArrayList;
 
 /**
  * Proposes lease checkpoints: the remaining TTL of long leases, many per entry, and renewals of such leases.
@@ -31,7 +32,7 @@ final class LeaseCheckpoints {
     private final StateView state;
     private final InternalRequests requests;
     private final LeaseRecord record = new LeaseRecord();
-    private final LongArrayList renewals = new LongArrayList();
+    private final ArrayDeque<Long> renewals = new ArrayDeque<>();
     private final ExpandableArrayBuffer items = new ExpandableArrayBuffer(ITEMS_MAX * ITEM_LENGTH);
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(ITEMS_MAX * ITEM_LENGTH + 128);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -76,9 +77,9 @@ final class LeaseCheckpoints {
         put(leaseId, (leftMs + 999) / 1000);
     }
 
-    /** Queues a renewal; false if too many are queued. */
-    boolean addRenewal(long leaseId) {
-        return renewals.size() < ITEMS_MAX && renewals.add(leaseId);
+    /** Queues a renewal. A lease has at most one pending. */
+    void addRenewal(long leaseId) {
+        renewals.add(leaseId);
     }
 
     int propose(long nowMs) {
@@ -88,11 +89,13 @@ final class LeaseCheckpoints {
         if (renewals.isEmpty()) {
             return 0;
         }
-        for (int i = 0; i < renewals.size(); i++) {
-            put(renewals.getLong(i), 0);
+        int count = Math.min(renewals.size(), ITEMS_MAX);
+        Iterator<Long> oldest = renewals.iterator();
+        for (int i = 0; i < count; i++) {
+            put(oldest.next(), 0);
         }
-        if (flush()) {
-            renewals.clear();
+        for (int i = flush() ? count : 0; i > 0; i--) {
+            renewals.poll();
         }
         return 1;
     }

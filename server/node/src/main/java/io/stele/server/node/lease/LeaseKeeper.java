@@ -11,8 +11,10 @@ import io.stele.server.node.state.StateView;
 import io.stele.transport.codec.LeaseExpireRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -48,6 +50,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     private final InternalRequests requests;
     private final NanoClock cycleTime;
     private final LeaseCheckpoints checkpoints;
+    private final LongArrayList decided = new LongArrayList();
     private final LeaseRecord record = new LeaseRecord();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -60,7 +63,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     private long nextToLoad;
     private boolean isLoaded;
     private int expiringCount;
-    private long outcomeCount;
+    private long endCount;
     private boolean hasPaused;
 
     public LeaseKeeper(
@@ -92,9 +95,17 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         return clock;
     }
 
-    /** Increases with each outcome that a keep-alive may be waiting for. */
-    public long outcomeCount() {
-        return outcomeCount;
+    /** Increases when all timers are dropped. */
+    public long endCount() {
+        return endCount;
+    }
+
+    /** Reports the leases whose pending expiry or renewal has been decided since the previous call. */
+    public void takeDecided(LongConsumer to) {
+        for (int i = 0; i < decided.size(); i++) {
+            to.accept(decided.getLong(i));
+        }
+        decided.clear();
     }
 
     /** Whether the process has paused since the previous call, so that leadership must be confirmed again. */
@@ -156,7 +167,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         machine = null;
         timers = null;
         clock = null;
-        outcomeCount++;
+        endCount++;
     }
 
     /** Loads the next slice of existing leases. */
@@ -212,14 +223,11 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     }
 
     /** Renews a checkpointed lease through the log, or a later leader would use the shorter, checkpointed TTL. */
-    public boolean renewThroughLog(int slot) {
-        if (!checkpoints.addRenewal(timers.leaseId(slot))) {
-            return false;
-        }
+    public void renewThroughLog(int slot) {
+        checkpoints.addRenewal(timers.leaseId(slot));
         timers.state(slot, State.RENEWING);
         timers.stop(slot);
         timers.schedule(slot, clock.nowMs() + RETRY_MS);
-        return true;
     }
 
     /** Whole seconds that it has left, as in etcd. The clock's current millisecond has begun, so it does not count. */
@@ -310,7 +318,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
             timers.checkpointed(slot, false);
             renew(slot);
             timers.schedule(slot);
-            outcomeCount++;
+            decided.addLong(lease.leaseId());
         }
     }
 
@@ -320,8 +328,8 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         if (slot != LeaseTimers.NONE) {
             expiringCount -= timers.state(slot) == State.EXPIRING ? 1 : 0;
             timers.remove(slot);
+            decided.addLong(leaseId);
         }
-        outcomeCount++;
     }
 
     @Override
@@ -339,7 +347,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
             expiringCount--;
             timers.state(slot, State.LIVE);
             timers.schedule(slot);
+            decided.addLong(leaseId);
         }
-        outcomeCount++;
     }
 }

@@ -17,8 +17,8 @@ import java.util.function.LongPredicate;
  * renews leases, and a keep-alive never waits for the memory or the turn of other reads.
  */
 final class KeepAliveQueue implements LinearizableReads.Server {
-    /** Heap bytes of the keep-alives that wait for the apply. */
-    private static final int BEHIND_BYTES_MAX = 8 * 1024 * 1024;
+    /** The keep-alives that wait for log entries may take this fraction of the heap. */
+    private static final int HEAP_FRACTION = 8;
 
     private record Behind(Envelope request, long logIndex, long term) {}
 
@@ -28,8 +28,8 @@ final class KeepAliveQueue implements LinearizableReads.Server {
     private final LeaseEndings endings;
     private final LongPredicate isKnown;
     private final LinearizableReads.Server server;
-    private final RequestQueue<Behind> behind =
-            new RequestQueue<>(new MemoryAccount(BEHIND_BYTES_MAX), Behind::request);
+    private final MemoryAccount account = new MemoryAccount(Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
+    private final RequestQueue<Behind> behind = new RequestQueue<>(account, Behind::request);
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final LeaseKeepAliveRequestDecoder keepAlive = new LeaseKeepAliveRequestDecoder();
 
@@ -55,6 +55,11 @@ final class KeepAliveQueue implements LinearizableReads.Server {
         return keepAlive
                 .wrapAndApplyHeader(request.buffer(), request.offset(), header)
                 .leaseId();
+    }
+
+    /** The memory of all keep-alives that wait for log entries. */
+    MemoryAccount account() {
+        return account;
     }
 
     /** The queue of those that wait for their read index. */

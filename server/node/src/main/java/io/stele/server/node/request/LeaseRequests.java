@@ -10,13 +10,13 @@ import io.stele.server.node.lease.LeaseTimers;
 import io.stele.server.node.lease.LeaseTimers.State;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
-import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.LeaseKeepAliveRequestEncoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
@@ -29,25 +29,22 @@ import org.agrona.ExpandableArrayBuffer;
  * a keep-alive from before its deadline waits, and one that the leader fails for lack of time still restarts the TTL.
  */
 final class LeaseRequests {
-    /** Heap bytes of the keep-alives that wait for a pending expiry or renewal entry. */
-    private static final int WAITING_BYTES_MAX = 8 * 1024 * 1024;
-
-    private record Waiting(Envelope request, long leaseId) {}
-
     private final StateView state;
     private final LeaseKeeper keeper;
     private final KeepAliveQueue queue;
     private final Responder responder;
     private final NodeCounters counters;
     private final Consumer<Envelope> resubmit;
-    private final RequestQueue<Waiting> waiting =
-            new RequestQueue<>(new MemoryAccount(WAITING_BYTES_MAX), Waiting::request);
+    private final UndecidedKeepAlives waiting;
+    private final Consumer<Envelope> retry = this::retry;
+    private final LongConsumer onDecided;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final LeaseKeepAliveRequestEncoder keepAliveEncoder = new LeaseKeepAliveRequestEncoder();
     private final LeaseTimeToLiveRequestDecoder timeToLive = new LeaseTimeToLiveRequestDecoder();
-    private long seenOutcomes;
+    private long seenEndCount;
+    private int retriedCount;
 
     LeaseRequests(
             StateView state,
@@ -62,6 +59,8 @@ final class LeaseRequests {
         this.responder = responder;
         this.counters = counters;
         this.resubmit = resubmit;
+        waiting = new UndecidedKeepAlives(queue.account());
+        onDecided = leaseId -> waiting.drain(leaseId, retry);
     }
 
     /** Whether it is the read by which the lease clock confirms the leadership. */
@@ -116,27 +115,29 @@ final class LeaseRequests {
         if (keeper.isActive() && keeper.takePaused()) {
             confirmLeadership(nowNs);
         }
-        if (waiting.isEmpty() || keeper.outcomeCount() == seenOutcomes) {
-            return 0;
+        retriedCount = 0;
+        if (keeper.endCount() != seenEndCount) {
+            seenEndCount = keeper.endCount();
+            waiting.drainAll(retry);
         }
-        seenOutcomes = keeper.outcomeCount();
-        int count = waiting.count();
-        for (int i = 0; i < count; i++) {
-            Waiting next = waiting.poll();
-            if (keeper.isActive()) {
-                renew(next.request, next.leaseId);
-            } else {
-                resubmit.accept(next.request);
-            }
+        keeper.takeDecided(onDecided);
+        return retriedCount;
+    }
+
+    private void retry(Envelope request) {
+        retriedCount++;
+        if (keeper.isActive()) {
+            renew(request, queue.leaseId(request));
+        } else {
+            resubmit.accept(request);
         }
-        return count;
     }
 
     /** An entry may stay undecided for long: a leader whose disk hangs may have no successor. */
     int expire(long nowNs) {
         int count = 0;
-        while (waiting.hasExpired(nowNs)) {
-            responder.fail(waiting.poll().request, ApiError.TIMEOUT);
+        for (Envelope late = waiting.pollExpired(nowNs); late != null; late = waiting.pollExpired(nowNs)) {
+            responder.fail(late, ApiError.TIMEOUT);
             count++;
         }
         return count;
@@ -177,10 +178,9 @@ final class LeaseRequests {
             keeper.renew(slot);
             counters.onLeaseRenewed();
             answer(request, leaseId, keeper.timers().ttl(slot));
-        } else if (keeper.renewThroughLog(slot)) {
-            await(request, leaseId);
         } else {
-            failKeepAlive(request, ApiError.TOO_MANY_REQUESTS);
+            keeper.renewThroughLog(slot);
+            await(request, leaseId);
         }
     }
 
@@ -192,7 +192,7 @@ final class LeaseRequests {
     }
 
     private void await(Envelope request, long leaseId) {
-        if (!waiting.offer(new Waiting(request.retain(), leaseId))) {
+        if (!waiting.offer(request, leaseId)) {
             responder.fail(request, ApiError.TOO_MANY_REQUESTS);
         }
     }
