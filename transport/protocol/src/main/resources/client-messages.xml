@@ -529,6 +529,12 @@
         <field name="correlationId" id="1" type="int64" description="0"/>
         <field name="amount" id="2" type="int64" description="Added to the revision; positive"/>
     </sbe:message>
+    <sbe:message name="SessionExpireRequest" id="46" semanticType="INTERNAL" sinceVersion="5" description="From feature level 6: closes the idle sessions in a range of IDs, which compare as unsigned numbers">
+        <field name="correlationId" id="1" type="int64" description="0"/>
+        <field name="firstId" id="2" type="int64" description="First session ID of the range"/>
+        <field name="lastId" id="3" type="int64" description="Last session ID of the range"/>
+        <field name="usedIndexMax" id="4" type="int64" description="A session is idle if no entry after this log index has opened it or written in it"/>
+    </sbe:message>
     <sbe:message name="TokenRequest" id="29" semanticType="INTERNAL" sinceVersion="2" description="Changes the replicated table of simple tokens">
         <field name="correlationId" id="1" type="int64" description="Chosen by the proposing member"/>
         <field name="logIndex" id="2" type="int64" description="RENEW, EXPIRE: see TokenAction"/>

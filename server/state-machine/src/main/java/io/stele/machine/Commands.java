@@ -32,6 +32,7 @@ import io.stele.transport.codec.FeatureLevelRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
 import io.stele.transport.codec.RevisionJumpRequestDecoder;
+import io.stele.transport.codec.SessionExpireRequestDecoder;
 import io.stele.transport.codec.StopQueueRequestDecoder;
 import org.agrona.DirectBuffer;
 
@@ -59,6 +60,7 @@ final class Commands {
     private final PrincipalEntry principals = new PrincipalEntry();
     private final CompactRequestDecoder compact = new CompactRequestDecoder();
     private final OpenSessionRequestDecoder openSession = new OpenSessionRequestDecoder();
+    private final SessionExpireRequestDecoder sessionExpire = new SessionExpireRequestDecoder();
     private final CloseSessionRequestDecoder closeSession = new CloseSessionRequestDecoder();
     /** Holds a reply that a session must store when no client waits on this member. */
     private final ReplyEncoder unsent = new ReplyEncoder();
@@ -95,6 +97,7 @@ final class Commands {
         operations.yieldHook(value);
         auth.yieldHook(value);
         tokens.yieldHook(value);
+        sessions.yieldHook(value);
     }
 
     void apply(
@@ -137,6 +140,14 @@ final class Commands {
             case TXN -> txn.fetch(buffer, offset, requestLength, hasReply);
             case LEASE_GRANT, LEASE_REVOKE, LEASE_EXPIRE -> leaseOperations.fetch(sequence, logIndex);
             case INDEX_BUILD -> indexes.operations().fetchBuild(sequence);
+            case OPEN_SESSION ->
+                sessions.exists(
+                        SessionTable.proposedId(sequence.decode(openSession).nonce(), logIndex));
+            case CLOSE_SESSION -> sessions.exists(sequence.decode(closeSession).closedSessionId());
+            case SESSION_EXPIRE -> {
+                sequence.decode(sessionExpire);
+                sessions.forEach(sessionExpire.firstId(), sessionExpire.lastId(), (id, usedIndex) -> {});
+            }
             default -> {}
         }
     }
@@ -232,6 +243,10 @@ final class Commands {
             case REVISION_JUMP -> jumpRevision();
             case OPEN_SESSION -> executeOpenSession(principal, logIndex, reply);
             case CLOSE_SESSION -> executeCloseSession(principal, reply);
+            case SESSION_EXPIRE -> {
+                sequence.decode(sessionExpire);
+                sessions.expire(sessionExpire.firstId(), sessionExpire.lastId(), sessionExpire.usedIndexMax());
+            }
             case ALARM -> systemOperations.alarm(sequence, space.revision(), reply);
             case DOWNGRADE -> systemOperations.downgrade(sequence, limits.clusterVersion(), space.revision(), reply);
             case RANGE,
@@ -322,11 +337,11 @@ final class Commands {
 
     private void executeOpenSession(Principal principal, long logIndex, ReplyEncoder reply) {
         sequence.decode(openSession);
-        long sessionId = sessions.open(openSession.nonce(), logIndex, limits.sessionsMax());
-        if (authTable.isEnabled() && principal.isUser()) {
-            sessions.owner(sessionId, principal.user());
-        }
-        if (reply != null) {
+        String owner = authTable.isEnabled() && principal.isUser() ? principal.user() : "";
+        long sessionId = sessions.open(openSession.nonce(), logIndex, owner);
+        if (sessionId == 0) {
+            request.fail(ApiError.TOO_MANY_REQUESTS, openSession.correlationId(), reply);
+        } else if (reply != null) {
             reply.openSession(openSession.correlationId(), space.revision(), sessionId, SessionDescriptor.SLOT_COUNT);
         }
     }

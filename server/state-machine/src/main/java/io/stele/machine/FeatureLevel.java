@@ -49,6 +49,9 @@ public final class FeatureLevel {
      */
     public static final int LINEAGE = 5;
 
+    /** The tables of sessions and tokens hold a fleet, and only entries that the leader has found idle leave them. */
+    public static final int NO_EVICTION = MachineMetadata.NO_EVICTION_LEVEL;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

@@ -3,6 +3,7 @@ package io.stele.machine;
 import io.stele.machine.auth.AuthTable;
 import io.stele.machine.auth.TokenTable;
 import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.MemberRecord;
 import io.stele.machine.record.StateDigest;
@@ -41,7 +42,7 @@ public final class MachineRestore {
         MachineMetadata metadata = new MachineMetadata(store.userMetadata());
         StateDigest digest = new StateDigest();
         digest.load(metadata.digestLow(), metadata.digestHigh());
-        new TokenTable(new AuthTable(store, digest)).removeAll();
+        new TokenTable(new AuthTable(store, digest), new MachineLimits()).removeAll();
         metadata.digest(digest.low(), digest.high());
         MemberTable.in(store).begin(members);
         metadata.installed();

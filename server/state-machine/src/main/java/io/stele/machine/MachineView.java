@@ -80,8 +80,7 @@ public interface MachineView {
 
     IndexesView indexes();
 
-    /** The number of client sessions, which deduplicate writes. */
-    long sessionCount();
+    SessionsView sessions();
 
     /** Whether entries and reads need a dry run with {@code fetch} first. */
     boolean isCold();

@@ -43,6 +43,7 @@ public final class ReceivedState {
     private long keyCount;
     private long keysWithValue;
     private long leaseCount;
+    private long replyBytes;
     private String malformed;
 
     /** Verifies the entries that are received into an empty store. */
@@ -143,6 +144,7 @@ public final class ReceivedState {
         check(kind != SessionDescriptor.HEAD || value.length() == SessionDescriptor.HEAD_LENGTH, "a session");
         check(!SessionDescriptor.isTile(kind) || value.length() == SessionDescriptor.TILE_LENGTH, "a session's tile");
         digest.addSession(SessionDescriptor.sessionId(buffer, keyAt), kind, value);
+        replyBytes += SessionDescriptor.isTile(kind) ? SessionDescriptor.tileCharge(value.buffer(), value.offset()) : 0;
     }
 
     private static void check(boolean holds, String what) {
@@ -174,6 +176,9 @@ public final class ReceivedState {
         }
         if (metadata.leaseCount() != leaseCount) {
             return leaseCount + " leases were received, expected " + metadata.leaseCount();
+        }
+        if (metadata.replyBytes() != replyBytes) {
+            return replyBytes + " bytes of stored replies were received, expected " + metadata.replyBytes();
         }
         return indexes.problem(metadata);
     }

@@ -8,9 +8,11 @@ import static io.stele.machine.record.SessionDescriptor.PUT;
 import static io.stele.machine.record.SessionDescriptor.TILE_LENGTH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.machine.auth.TokenTable;
+import io.stele.machine.auth.UserShares;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.YieldHook;
+import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.SessionDescriptor;
 import io.stele.machine.record.StateDigest;
@@ -22,12 +24,12 @@ import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
-import java.util.Collections;
-import java.util.Map;
-import java.util.TreeMap;
-import org.agrona.collections.Long2ObjectHashMap;
+import java.util.function.Consumer;
+import org.agrona.collections.LongArrayList;
+import org.agrona.collections.LongLongConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -37,18 +39,26 @@ import org.agrona.concurrent.UnsafeBuffer;
  * maps to it. The client reuses a slot only after the previous write in it was answered or abandoned. So a higher
  * sequence is new, an equal one is a retry, and a lower one is obsolete. Replies need no acknowledgement to be dropped.
  *
- * <p>When the table is full, opening a session evicts the least recently used ones, by log index, as there is no clock
- * here. A reply that is too long is not stored; a retry then learns only that the write was applied.
+ * <p>There is no clock here, so the leader says which sessions are idle, and {@link #expire} removes those. A full
+ * table refuses a new session. A reply that is too long, or beyond the session's part of the space for replies, is not
+ * stored; a retry then learns only that the write was applied.
  *
  * <p>A sliding window in place of the slots would need more state, and one stuck write would block the rest. Errors are
  * stored too, or a delayed duplicate could succeed after the client saw a failure.
  */
-final class SessionTable {
+final class SessionTable implements SessionsView {
     /** Longest reply that is kept. */
     static final int REPLY_LENGTH_MAX = 2048;
 
-    /** Sessions are evicted in batches, so that not every opening has to search the table. */
-    static final int EVICTION_BATCH = 16;
+    /** The range of all IDs, which are ordered as unsigned numbers. No session has the ID 0. */
+    static final long FIRST_ID = 0;
+
+    static final long LAST_ID = -1;
+
+    /** A session's replies may take this fraction of the free space, so those with the most are refused first. */
+    private static final int FREE_PER_HELD_BYTE = 256;
+
+    private static final int CACHED_OWNERS = 4096;
 
     /** The result of looking a write up. */
     enum Verdict {
@@ -58,7 +68,7 @@ final class SessionTable {
         REPEATED,
         /** A later write in its slot was applied, so the client no longer waits for this one. */
         OVERTAKEN,
-        /** The session does not exist or was evicted. */
+        /** The session does not exist or has expired. */
         UNKNOWN_SESSION
     }
 
@@ -70,26 +80,50 @@ final class SessionTable {
     private final UnsafeBuffer key = KeySpace.scratch(KEY_LENGTH);
     private final UnsafeBuffer tile = KeySpace.scratch(TILE_LENGTH);
     private final UnsafeBuffer reply = KeySpace.scratch(REPLY_LENGTH_MAX);
-    private final long[] victims = new long[EVICTION_BATCH];
-    private final long[] victimsUsed = new long[EVICTION_BATCH];
-    /** A cache of the tree's owner entries. */
-    private final Long2ObjectHashMap<String> owners = new Long2ObjectHashMap<>();
+    private final MachineLimits limits;
+    private final UserShares shares;
 
-    private int victimCount;
+    /** A cache of the tree's owner entries, by the low bits of the ID. */
+    private final long[] ownedIds = new long[CACHED_OWNERS];
 
+    private final String[] owners = new String[CACHED_OWNERS];
+
+    private YieldHook yieldHook = YieldHook.NONE;
     private long sessionId;
     private long sequence;
     private int slot;
 
-    SessionTable(PageStore store, StateDigest digest) {
+    SessionTable(PageStore store, StateDigest digest, MachineLimits limits) {
         tree = store.tree(TreeIds.SESSIONS);
         cursor = tree.cursor();
         this.digest = digest;
+        this.limits = limits;
         metadata = new MachineMetadata(store.userMetadata());
+        shares = new UserShares(limits.sessionCapacity(), this::forEachOwner);
     }
 
-    long count() {
+    void yieldHook(YieldHook value) {
+        yieldHook = value;
+    }
+
+    @Override
+    public long count() {
         return tree.countedEntries();
+    }
+
+    @Override
+    public boolean isCrowded() {
+        return count() > limits.sessionCapacity() / 2 || metadata.replyBytes() > limits.replyCapacity() / 2;
+    }
+
+    @Override
+    public boolean hasSurplus() {
+        return count() > limits.sessionsMax();
+    }
+
+    @Override
+    public long idleMs() {
+        return limits.sessionIdleMs();
     }
 
     /** Whether the current request is a write with a session, which must be deduplicated. */
@@ -99,25 +133,24 @@ final class SessionTable {
 
     /** The user that opened the session; empty if authentication was disabled then, or there is no such session. */
     String owner(long id) {
-        String owner = owners.get(id);
-        if (owner == null) {
+        int place = cachePlace(id);
+        if (ownedIds[place] != id || owners[place] == null) {
             SessionDescriptor.encodeKey(key, id, SessionDescriptor.OWNER);
             if (!tree.get(key, 0, KEY_LENGTH, slice)) {
                 return "";
             }
-            owner = slice.buffer().getStringWithoutLengthUtf8(slice.offset(), slice.length());
-            owners.put(id, owner);
+            ownedIds[place] = id;
+            owners[place] = text(slice);
         }
-        return owner;
+        return owners[place];
     }
 
-    /** Gives a session that was just opened its owner. */
-    void owner(long id, String user) {
-        UnsafeBuffer name = new UnsafeBuffer(user.getBytes(UTF_8));
-        SessionDescriptor.encodeKey(key, id, SessionDescriptor.OWNER);
-        tree.put(key, 0, KEY_LENGTH, name, 0, name.capacity(), false);
-        slice.wrap(name, 0, name.capacity());
-        digest.addSession(id, SessionDescriptor.OWNER, slice);
+    private static int cachePlace(long id) {
+        return (int) id & (CACHED_OWNERS - 1);
+    }
+
+    private static String text(Slice name) {
+        return name.buffer().getStringWithoutLengthUtf8(name.offset(), name.length());
     }
 
     /** Looks a write up. {@link #remember} or {@link #replay} may follow, with nothing else in between. */
@@ -154,7 +187,8 @@ final class SessionTable {
         int slotAt = SessionDescriptor.slotAt(slot);
         long seen = SessionDescriptor.sequence(tile, slotAt);
         long before = SessionDescriptor.outcome(tile, slotAt);
-        long outcome = outcome(answer);
+        long outcome = outcome(answer, SessionDescriptor.charge(before));
+        charge(SessionDescriptor.charge(outcome) - SessionDescriptor.charge(before));
         SessionDescriptor.index(tile, logIndex);
         SessionDescriptor.encodeSlot(tile, slotAt, sequence, outcome);
         tree.putSought(tile, 0, TILE_LENGTH, false);
@@ -162,40 +196,73 @@ final class SessionTable {
             digest.removeSlot(sessionId, seen, before);
         }
         digest.addSlot(sessionId, sequence, outcome);
-        if (SessionDescriptor.outcomeKind(outcome) == KEPT) {
+        if (SessionDescriptor.hasReply(outcome)) {
             reply.putBytes(0, answer.buffer(), 0, answer.length());
             ReplyEncoder.address(reply, 0, 0);
             SessionDescriptor.encodeKey(key, sessionId, SessionDescriptor.FIRST_REPLY + slot);
             tree.put(key, 0, KEY_LENGTH, reply, 0, answer.length(), false);
-        } else if (seen != 0 && SessionDescriptor.outcomeKind(before) == KEPT) {
+        } else if (seen != 0 && SessionDescriptor.hasReply(before)) {
             SessionDescriptor.encodeKey(key, sessionId, SessionDescriptor.FIRST_REPLY + slot);
             tree.remove(key, 0, KEY_LENGTH);
         }
     }
 
-    private static long outcome(ReplyEncoder answer) {
+    private void charge(int bytes) {
+        if (bytes != 0) {
+            metadata.replyBytes(metadata.replyBytes() + bytes);
+        }
+    }
+
+    /** {@code freed}: the charge of the reply that this one replaces. */
+    private long outcome(ReplyEncoder answer, int freed) {
         long revision = answer.buffer()
                 .getLong(
                         MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.revisionEncodingOffset(),
                         PutReplyDecoder.BYTE_ORDER);
         boolean isPut = RequestFrame.templateId(answer.buffer(), 0) == PutReplyDecoder.TEMPLATE_ID
                 && answer.length() == MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.BLOCK_LENGTH;
-        int kind = answer.length() <= REPLY_LENGTH_MAX ? KEPT : NOT_KEPT;
-        return SessionDescriptor.outcome(isPut ? PUT : kind, revision);
+        if (isPut || answer.length() > REPLY_LENGTH_MAX) {
+            return SessionDescriptor.outcome(isPut ? PUT : NOT_KEPT, revision);
+        }
+        if (metadata.featureLevel() < FeatureLevel.NO_EVICTION) {
+            return SessionDescriptor.outcome(KEPT, revision);
+        }
+        // The charge is part of the digest, and the text of an error may differ between releases.
+        boolean isError = RequestFrame.templateId(answer.buffer(), 0) == ErrorReplyDecoder.TEMPLATE_ID;
+        int charge = isError ? REPLY_LENGTH_MAX : answer.length();
+        return charge <= freed || hasSpaceFor(charge - freed)
+                ? SessionDescriptor.chargedOutcome(revision, charge)
+                : SessionDescriptor.outcome(NOT_KEPT, revision);
+    }
+
+    /** Whether the session that was looked up may store more. Leaves the tree at the place of the write's tile. */
+    private boolean hasSpaceFor(int bytes) {
+        long heldMax = (limits.replyCapacity() - metadata.replyBytes()) / FREE_PER_HELD_BYTE;
+        if (heldMax >= SessionDescriptor.SLOT_COUNT * REPLY_LENGTH_MAX) {
+            return true;
+        }
+        long held = bytes;
+        for (int first = 0; first < SessionDescriptor.SLOT_COUNT; first += SessionDescriptor.SLOTS_PER_TILE) {
+            if (seekTile(SessionDescriptor.tileKind(first))) {
+                held += SessionDescriptor.tileCharge(slice.buffer(), slice.offset());
+            }
+        }
+        seekTile(SessionDescriptor.tileKind(slot));
+        return held <= heldMax;
     }
 
     /** Writes the stored reply of the repeated write that was looked up. */
     void replay(long correlationId, long revision, ReplyEncoder answer) {
         long outcome = SessionDescriptor.outcome(tile, SessionDescriptor.slotAt(slot));
-        switch (SessionDescriptor.outcomeKind(outcome)) {
-            case PUT -> answer.put(correlationId, SessionDescriptor.outcomeRevision(outcome), false);
-            case KEPT -> {
-                SessionDescriptor.encodeKey(key, sessionId, SessionDescriptor.FIRST_REPLY + slot);
-                boolean found = tree.get(key, 0, KEY_LENGTH, slice);
-                assert found : "a session slot refers to a missing reply";
-                answer.replay(correlationId, slice.buffer(), slice.offset(), slice.length());
-            }
-            default -> answer.replyLost(correlationId, revision);
+        if (SessionDescriptor.outcomeKind(outcome) == PUT) {
+            answer.put(correlationId, SessionDescriptor.outcomeRevision(outcome), false);
+        } else if (SessionDescriptor.hasReply(outcome)) {
+            SessionDescriptor.encodeKey(key, sessionId, SessionDescriptor.FIRST_REPLY + slot);
+            boolean found = tree.get(key, 0, KEY_LENGTH, slice);
+            assert found : "a session slot refers to a missing reply";
+            answer.replay(correlationId, slice.buffer(), slice.offset(), slice.length());
+        } else {
+            answer.replyLost(correlationId, revision);
         }
     }
 
@@ -204,12 +271,16 @@ final class SessionTable {
         return tree.get(key, 0, KEY_LENGTH, slice);
     }
 
-    /** Opens a session with a new ID, evicting others if the table is full. */
-    long open(long nonce, long logIndex, int sessionsMax) {
-        if (count() >= sessionsMax) {
-            evict();
+    /** Opens a session of a user, or of "" for none. Returns its new ID, or 0 if the table has no place for it. */
+    long open(long nonce, long logIndex, String user) {
+        if (metadata.featureLevel() >= FeatureLevel.NO_EVICTION) {
+            if (!shares.admits(user, count())) {
+                return 0;
+            }
+        } else if (count() >= limits.sessionsMax()) {
+            LegacySessionEviction.evict(this, metadata.featureLevel());
         }
-        long id = mixed(nonce ^ mixed(logIndex));
+        long id = proposedId(nonce, logIndex);
         while (id == 0 || exists(id)) {
             id++;
         }
@@ -217,7 +288,19 @@ final class SessionTable {
         SessionDescriptor.index(tile, logIndex);
         tree.put(key, 0, KEY_LENGTH, tile, 0, SessionDescriptor.HEAD_LENGTH, true);
         digest.addSlot(id, 0, logIndex);
+        if (!user.isEmpty()) {
+            UnsafeBuffer name = new UnsafeBuffer(user.getBytes(UTF_8));
+            SessionDescriptor.encodeKey(key, id, SessionDescriptor.OWNER);
+            tree.put(key, 0, KEY_LENGTH, name, 0, name.capacity(), false);
+            digest.addSession(id, SessionDescriptor.OWNER, slice.wrap(name, 0, name.capacity()));
+            shares.onAdded(user);
+        }
         return id;
+    }
+
+    /** The ID of a new session, unless it is taken. */
+    static long proposedId(long nonce, long logIndex) {
+        return mixed(nonce ^ mixed(logIndex));
     }
 
     private static long mixed(long value) {
@@ -243,15 +326,17 @@ final class SessionTable {
         return SessionDescriptor.sessionId(cursor.key().buffer(), cursor.key().offset()) == id;
     }
 
-    /** Takes the entry that the cursor is at out of the digest. */
+    /** Takes the entry that the cursor is at out of the digest and the totals. */
     private void forget(long id, int kind) {
         Slice value = cursor.value();
         if (kind == HEAD) {
             digest.removeSlot(id, 0, SessionDescriptor.index(value.buffer(), value.offset()));
         } else if (kind == SessionDescriptor.OWNER) {
             digest.removeSessionOwner(id, value);
-            owners.remove(id);
+            owners[cachePlace(id)] = null;
+            shares.onRemoved(text(value));
         } else if (SessionDescriptor.isTile(kind)) {
+            charge(-SessionDescriptor.tileCharge(value.buffer(), value.offset()));
             for (int i = 0; i < SessionDescriptor.SLOTS_PER_TILE; i++) {
                 int at = value.offset() + SessionDescriptor.slotAt(i);
                 long seen = SessionDescriptor.sequence(value.buffer(), at);
@@ -262,63 +347,54 @@ final class SessionTable {
         }
     }
 
-    /** Evicts the least recently used sessions among those without an owner or of the owner with the most. */
-    private void evict() {
-        String largest = metadata.featureLevel() < TokenTable.FAIR_EVICTION_LEVEL ? null : largestOwner();
-        victimCount = 0;
-        long id = 0;
-        long used = 0;
-        for (boolean on = cursor.first(); on; on = cursor.next()) {
-            Slice found = cursor.key();
-            int kind = SessionDescriptor.kind(found.buffer(), found.offset());
-            if (kind == HEAD) {
-                offerVictim(id, used, largest);
-                id = SessionDescriptor.sessionId(found.buffer(), found.offset());
-                used = 0;
+    /** Closes the sessions in a range of IDs that were last used at or before a log index. */
+    void expire(long firstId, long lastId, long usedIndexMax) {
+        LongArrayList idle = new LongArrayList();
+        forEach(firstId, lastId, (id, usedIndex) -> {
+            if (usedIndex <= usedIndexMax) {
+                idle.addLong(id);
             }
+        });
+        for (int i = 0; i < idle.size(); i++) {
+            close(idle.getLong(i));
+            yieldHook.run();
+        }
+    }
+
+    /** Reports the ID of each session in a range, and the log index of its last write or else of its opening. */
+    void forEach(long firstId, long lastId, LongLongConsumer visitor) {
+        long id = 0;
+        long usedIndex = 0;
+        SessionDescriptor.encodeKey(key, firstId, HEAD);
+        for (boolean on = cursor.seek(key, 0, KEY_LENGTH); on; on = cursor.next()) {
+            Slice found = cursor.key();
+            long foundId = SessionDescriptor.sessionId(found.buffer(), found.offset());
+            int kind = SessionDescriptor.kind(found.buffer(), found.offset());
+            if (Long.compareUnsigned(foundId, lastId) > 0) {
+                break;
+            }
+            if (kind == HEAD && id != 0) {
+                visitor.accept(id, usedIndex);
+                usedIndex = 0;
+            }
+            id = foundId;
             if (kind == HEAD || SessionDescriptor.isTile(kind)) {
                 Slice value = cursor.value();
-                used = Math.max(used, SessionDescriptor.index(value.buffer(), value.offset()));
+                usedIndex = Math.max(usedIndex, SessionDescriptor.index(value.buffer(), value.offset()));
             }
         }
-        offerVictim(id, used, largest);
-        for (int i = 0; i < victimCount; i++) {
-            close(victims[i]);
+        if (id != 0) {
+            visitor.accept(id, usedIndex);
         }
     }
 
-    /** The first by name in a tie; empty if no session has an owner. */
-    private String largestOwner() {
-        TreeMap<String, Integer> counts = new TreeMap<>();
+    /** Reports the owner of each session that has one. */
+    void forEachOwner(Consumer<String> visitor) {
         for (boolean on = cursor.first(); on; on = cursor.next()) {
             if (SessionDescriptor.kind(cursor.key().buffer(), cursor.key().offset()) == SessionDescriptor.OWNER) {
-                Slice name = cursor.value();
-                counts.merge(name.buffer().getStringWithoutLengthUtf8(name.offset(), name.length()), 1, Integer::sum);
+                visitor.accept(text(cursor.value()));
             }
+            yieldHook.run();
         }
-        return counts.isEmpty()
-                ? ""
-                : Collections.max(counts.entrySet(), Map.Entry.comparingByValue())
-                        .getKey();
-    }
-
-    /**
-     * Collects the least recently used sessions, oldest first. {@code largestOwner}: null to consider every session.
-     */
-    private void offerVictim(long id, long used, String largestOwner) {
-        if (id == 0 || (victimCount == EVICTION_BATCH && used >= victimsUsed[victimCount - 1])) {
-            return;
-        }
-        if (largestOwner != null && !owner(id).isEmpty() && !owner(id).equals(largestOwner)) {
-            return;
-        }
-        int at = victimCount < EVICTION_BATCH ? victimCount++ : victimCount - 1;
-        while (at > 0 && victimsUsed[at - 1] > used) {
-            victims[at] = victims[at - 1];
-            victimsUsed[at] = victimsUsed[at - 1];
-            at--;
-        }
-        victims[at] = id;
-        victimsUsed[at] = used;
     }
 }

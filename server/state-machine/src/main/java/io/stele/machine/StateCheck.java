@@ -8,6 +8,7 @@ import io.stele.machine.kv.VersionChain;
 import io.stele.machine.record.Bytes;
 import io.stele.machine.record.KeyDescriptor;
 import io.stele.machine.record.KeyRecord;
+import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.SessionDescriptor;
@@ -232,6 +233,7 @@ public final class StateCheck {
         long sessionId = 0;
         long kept = 0;
         long replies = 0;
+        long charged = 0;
         for (boolean on = cursor.first(); on; on = cursor.next()) {
             Slice key = cursor.key();
             Slice value = cursor.value();
@@ -245,11 +247,14 @@ public final class StateCheck {
             expect(cursor.counted() == (kind == SessionDescriptor.HEAD), "session is counted wrongly", key);
             if (SessionDescriptor.isTile(kind)) {
                 kept += checkTile(kind, value);
+                charged += SessionDescriptor.tileCharge(value.buffer(), value.offset());
             } else if (kind >= SessionDescriptor.FIRST_REPLY) {
                 replies++;
             }
         }
         expect(kept == replies, kept + " replies that sessions keep, " + replies + " there", null);
+        long counted = new MachineMetadata(machine.store().userMetadata()).replyBytes();
+        expect(charged == counted, charged + " bytes of stored replies, " + counted + " counted", null);
     }
 
     private void checkAuth() {
@@ -272,7 +277,7 @@ public final class StateCheck {
             long sequence = SessionDescriptor.sequence(tile.buffer(), at);
             long outcome = SessionDescriptor.outcome(tile.buffer(), at);
             if (sequence != 0) {
-                kept += SessionDescriptor.outcomeKind(outcome) == SessionDescriptor.KEPT ? 1 : 0;
+                kept += SessionDescriptor.hasReply(outcome) ? 1 : 0;
                 int slot = SessionDescriptor.slot(sequence);
                 boolean isHere =
                         SessionDescriptor.tileKind(slot) == kind && slot % SessionDescriptor.SLOTS_PER_TILE == i;

@@ -203,8 +203,8 @@ public final class StateMachine implements MachineView {
     }
 
     @Override
-    public long sessionCount() {
-        return state.sessions.count();
+    public SessionsView sessions() {
+        return state.sessions;
     }
 
     /** Marks the state in a store as installed from another member's snapshot. */

@@ -62,14 +62,14 @@ final class StateParts {
         alarmRules = new AlarmRules(alarms);
         downgrade = new DowngradeTarget(store);
         systemOperations = new SystemOperations(alarms, downgrade);
-        sessions = new SessionTable(store, digest);
+        sessions = new SessionTable(store, digest, limits);
         space = new KeySpace(store, index, metadata, digest, leases);
         if (metadata.featureLevel() >= FeatureLevel.VALUE_EXTENTS) {
             space.useExtents();
         }
         indexes = new Indexes(store, space, metadata, digest, limits);
         authTable = new AuthTable(store, digest);
-        tokens = new TokenTable(authTable);
+        tokens = new TokenTable(authTable, limits);
         authorizer = new Authorizer(authTable, new LeaseTable(store, metadata, digest));
         auth = new AuthOperations(authTable, tokens, space);
         operations = new Operations(space, leases, counts);

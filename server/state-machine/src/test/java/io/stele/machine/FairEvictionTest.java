@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A user who fills a table evicts its own entries. Below feature level 3 the oldest go, as on older members. */
+/** At feature levels 3 to 5, a user who fills a table evicts its own entries. Below those, the oldest go. */
 class FairEvictionTest {
     private static MachineFixture atLevel(int level) {
         MachineFixture fixture = new MachineFixture().withAuth();
@@ -56,7 +56,7 @@ class FairEvictionTest {
             }
             assertEquals(level == 3, SessionTableTest.hasSession(fixture, ofRoot));
             assertFalse(SessionTableTest.hasSession(fixture, ofEve));
-            assertTrue(fixture.machine().sessionCount() <= 1024);
+            assertTrue(fixture.machine().sessions().count() <= 1024);
             fixture.check();
         }
     }

@@ -181,7 +181,7 @@ class SessionTableTest {
     }
 
     @Test
-    void shouldEvictTheLeastRecentlyUsedSessions() {
+    void shouldEvictTheLeastRecentlyUsedSessionsBelowLevelSix() {
         MachineLimits limits = new MachineLimits().sessionsMax(40);
         try (MachineFixture small = new MachineFixture(limits)) {
             List<Long> ids = new ArrayList<>();
@@ -191,9 +191,11 @@ class SessionTableTest {
             small.ask(new Request.Once(ids.get(0), 1, Request.put("a", "1")));
             small.ask(new Request.Once(ids.get(3), 100, Request.put("a", "1")));
             small.ask(new Request.OpenSession(6));
-            assertEquals(40 - SessionTable.EVICTION_BATCH + 1, small.machine().sessionCount());
+            assertEquals(
+                    40 - LegacySessionEviction.BATCH + 1,
+                    small.machine().sessions().count());
             for (int i = 0; i < 40; i++) {
-                boolean isOld = i != 0 && i != 3 && i < SessionTable.EVICTION_BATCH + 2;
+                boolean isOld = i != 0 && i != 3 && i < LegacySessionEviction.BATCH + 2;
                 assertEquals(!isOld, hasSession(small, ids.get(i)), "session " + i);
             }
             assertEquals(ids.size(), ids.stream().distinct().count(), "the same count, but different sessions");
@@ -235,7 +237,7 @@ class SessionTableTest {
                 }
                 assertEquals(heard.machine().digestLow(), unheard.machine().digestLow(), "step " + step);
             }
-            assertTrue(heard.machine().sessionCount() > 10);
+            assertTrue(heard.machine().sessions().count() > 10);
             assertEquals(heard.machine().revision(), unheard.machine().revision());
         }
     }
@@ -260,6 +262,6 @@ class SessionTableTest {
     }
 
     static boolean hasSession(MachineFixture fixture, long id) {
-        return new SessionTable(fixture.store(), new StateDigest()).exists(id);
+        return new SessionTable(fixture.store(), new StateDigest(), new MachineLimits()).exists(id);
     }
 }

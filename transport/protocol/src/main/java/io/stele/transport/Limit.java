@@ -12,6 +12,8 @@ public enum Limit {
     TXN_NESTING("txn-nesting", "transactions are nested more than 8 deep"),
     TXN_KEYS("txn-keys", "a transaction would examine more than 50,000,000 keys"),
     LEASES("leases", "the cluster has 4,000,000 leases"),
+    SESSIONS("sessions", "the table of deduplication sessions has no place for another one of this user"),
+    TOKENS("tokens", "the table of simple tokens has no place for another one of this user"),
     WATCHES("watches", "the member or the connection has its maximum of watches"),
     WATCH_STREAMS("watch-streams", "the member has its maximum of gRPC and JSON watch streams"),
     WATCH_REVISION("watch-revision", "the events of one revision are too long for a gRPC or JSON watch"),

@@ -23,6 +23,7 @@ import io.stele.server.node.maintenance.AlarmKeeper;
 import io.stele.server.node.maintenance.AutoCompactor;
 import io.stele.server.node.maintenance.FeatureLevelUpgrade;
 import io.stele.server.node.maintenance.IndexBuilder;
+import io.stele.server.node.maintenance.SessionExpiry;
 import io.stele.server.node.maintenance.StopQueueKeeper;
 import io.stele.server.node.member.IncarnationHandshake;
 import io.stele.server.node.member.LineageCheck;
@@ -101,6 +102,7 @@ public final class NodeAgent implements Agent {
     private final AutoCompactor compactor;
     private final AlarmKeeper alarms;
     private final IndexBuilder indexBuilder;
+    private final SessionExpiry sessionExpiry;
     private final FeatureLevelUpgrade upgrade;
     private final StopQueueKeeper stopQueue;
     private final Checkpoints checkpoints;
@@ -164,6 +166,7 @@ public final class NodeAgent implements Agent {
         compactor = new AutoCompactor(raft, state, pipeline, config.server().autoCompaction(), nowNs);
         alarms = new AlarmKeeper(raft, state, state.integrity(), pipeline.quota(), pipeline);
         indexBuilder = new IndexBuilder(raft, state, pipeline, nowNs);
+        sessionExpiry = new SessionExpiry(raft, state, pipeline, config.electionTimeoutNs(), nowNs);
         upgrade = new FeatureLevelUpgrade(raft, log.level(), state, peers, pipeline, nowNs);
         stopQueue = new StopQueueKeeper(raft.memberId(), state, pipeline, nowNs);
         checkpoints = new Checkpoints(config, log, state, diagnostics.counters(), snapshots, backup);
@@ -330,7 +333,11 @@ public final class NodeAgent implements Agent {
         stopQueue.onTick(nowNs);
         warmUp.onTick(nowNs);
         warmUp.onApplied(state.machine().revision(), status.ready() && status.appliedIndex() >= traffic.leaderCommit());
-        return pipeline.expire(nowNs) + compactor.doWork(nowNs) + provisionalPeers.doWork() + upgrade.onTick(nowNs);
+        return pipeline.expire(nowNs)
+                + compactor.doWork(nowNs)
+                + provisionalPeers.doWork()
+                + upgrade.onTick(nowNs)
+                + sessionExpiry.onTick(nowNs);
     }
 
     private int advanceDurableIndex(long nowNs) {

@@ -10,6 +10,7 @@ import io.stele.machine.model.Reply;
 import io.stele.machine.model.ReplyCodec;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
+import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.AutoCompaction;
 import io.stele.server.config.ClusterConfig;
@@ -49,6 +50,7 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -83,6 +85,9 @@ public final class SimCluster implements AutoCloseable {
         public int featureLevelMax = FeatureLevel.CURRENT;
 
         public int walSegmentBytes = 64 * 1024;
+
+        /** Changes its state machine's limits, from its next start. */
+        UnaryOperator<MachineLimits> limits = UnaryOperator.identity();
 
         long leaseCheckpointMs = new NodeContext().leaseCheckpointMs;
 
@@ -172,6 +177,7 @@ public final class SimCluster implements AutoCloseable {
                     .config(config(name, peerHost, host.flags(forcesNew))
                             .with(builder -> builder.featureLevelMax(featureLevelMax)))
                     .featureLevel(featureLevel)
+                    .machine(limits)
                     .leaseCheckpointMs(leaseCheckpointMs)
                     .leaderPriority(leaderPriority)
                     .lineageQuery(lineageQuery)

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The renewal indexes of each user's tokens. Derived from the token table, and only kept while that is nearly full. */
+/** The renewal indexes of each user's tokens, for evictions below feature level 6. Derived from a full token table. */
 final class TokenOwners {
     private final TreeMap<byte[], TreeSet<Long>> byUser = new TreeMap<>(Arrays::compareUnsigned);
 

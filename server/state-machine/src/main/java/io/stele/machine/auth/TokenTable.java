@@ -1,17 +1,21 @@
 package io.stele.machine.auth;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.YieldHook;
 import io.stele.machine.record.AuthDescriptor;
 import io.stele.machine.record.AuthRecord;
+import io.stele.machine.record.MachineLimits;
+import io.stele.machine.record.MachineMetadata;
 import io.stele.storage.page.layout.Slice;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.TokenRequestDecoder;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -21,22 +25,29 @@ import org.agrona.MutableDirectBuffer;
  * too: members propose renewals of tokens in use, and the leader proposes the expiry of the others.
  */
 public final class TokenTable implements TokensView {
-    /** From this feature level on, a full table of tokens or sessions evicts only those of the user with the most. */
+    /** At feature levels 3 to 5, a full table of tokens or sessions evicts only those of the user with the most. */
     public static final int FAIR_EVICTION_LEVEL = 3;
 
-    /** A login beyond this evicts a token. */
-    static final int TOKENS_MAX = 100_000;
+    /** Below feature level 6, a login beyond this evicts a token. */
+    private static final int LEGACY_TOKENS_MAX = 100_000;
+
+    /** From feature level 6 on, one entry lets at most so many tokens expire. The leader then proposes another. */
+    private static final int EXPIRED_PER_ENTRY_MAX = 16 * 1024;
 
     private final AuthTable table;
+    private final int capacity;
+    private final UserShares shares;
     private final TokenRequestDecoder request = new TokenRequestDecoder();
     private final MutableDirectBuffer value = new ExpandableArrayBuffer();
     private YieldHook yieldHook = YieldHook.NONE;
     private long changeCount;
-    /** Null until the table is full. */
+    /** Null until the table is full below feature level 6. */
     private TokenOwners owners;
 
-    public TokenTable(AuthTable table) {
+    public TokenTable(AuthTable table, MachineLimits limits) {
         this.table = table;
+        capacity = limits.tokenCapacity();
+        shares = new UserShares(capacity, visitor -> forEach(token -> visitor.accept(userOf(token))));
     }
 
     public void yieldHook(YieldHook newYieldHook) {
@@ -51,6 +62,11 @@ public final class TokenTable implements TokensView {
     @Override
     public long count() {
         return table.tokenCount();
+    }
+
+    @Override
+    public boolean isCrowded() {
+        return count() > capacity / 2;
     }
 
     @Override
@@ -72,7 +88,7 @@ public final class TokenTable implements TokensView {
             case ISSUE -> issue(logIndex);
             case RENEW -> renew(request.logIndex(), logIndex);
             case EXPIRE -> {
-                expire(request.logIndex());
+                expire(request.logIndex(), evicts() ? Long.MAX_VALUE : EXPIRED_PER_ENTRY_MAX);
                 yield null;
             }
             case NULL_VAL, SBE_UNKNOWN -> ApiError.UNIMPLEMENTED;
@@ -85,7 +101,7 @@ public final class TokenTable implements TokensView {
     }
 
     public void removeAll() {
-        expire(Long.MAX_VALUE);
+        expire(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
     void removeOf(byte[] user) {
@@ -111,7 +127,12 @@ public final class TokenTable implements TokensView {
         if (user == null || request.authRevision() < table.validSince(user)) {
             return ApiError.AUTH_FAILED; // the password changed while it was being checked
         }
-        if (count() >= TOKENS_MAX) {
+        if (!evicts()) {
+            owners = null;
+            if (!shares.admits(new String(userName, UTF_8), count())) {
+                return ApiError.TOO_MANY_REQUESTS;
+            }
+        } else if (count() >= LEGACY_TOKENS_MAX) {
             removeRenewedAt(
                     table.featureLevel() < FAIR_EVICTION_LEVEL
                             ? oldestRenewedIndex()
@@ -119,6 +140,10 @@ public final class TokenTable implements TokensView {
         }
         put(logIndex, new AuthRecord.Token(logIndex, hash, userName));
         return null;
+    }
+
+    private boolean evicts() {
+        return table.featureLevel() < MachineMetadata.NO_EVICTION_LEVEL;
     }
 
     private ApiError renew(long issuedIndex, long logIndex) {
@@ -131,12 +156,12 @@ public final class TokenTable implements TokensView {
         return null;
     }
 
-    private void expire(long renewedIndexMax) {
-        while (count() > 0 && oldestRenewedIndex() <= renewedIndexMax) {
+    private void expire(long renewedIndexMax, long countMax) {
+        for (long i = 0; i < countMax && count() > 0 && oldestRenewedIndex() <= renewedIndexMax; i++) {
             removeRenewedAt(oldestRenewedIndex());
             yieldHook.run();
         }
-        if (count() < TOKENS_MAX / 2) {
+        if (count() < LEGACY_TOKENS_MAX / 2) {
             owners = null;
         }
     }
@@ -149,18 +174,27 @@ public final class TokenTable implements TokensView {
     private TokenOwners owners() {
         if (owners == null) {
             TokenOwners all = new TokenOwners();
-            for (byte[] name = table.nameAfter(AuthDescriptor.TOKEN, null);
-                    name != null;
-                    name = table.nameAfter(AuthDescriptor.TOKEN, name)) {
-                all.add(find(logIndex(name)));
-                yieldHook.run();
-            }
+            forEach(all::add);
             owners = all;
         }
         return owners;
     }
 
+    private void forEach(Consumer<AuthRecord.Token> visitor) {
+        for (byte[] name = table.nameAfter(AuthDescriptor.TOKEN, null);
+                name != null;
+                name = table.nameAfter(AuthDescriptor.TOKEN, name)) {
+            visitor.accept(find(logIndex(name)));
+            yieldHook.run();
+        }
+    }
+
+    private static String userOf(AuthRecord.Token token) {
+        return new String(token.user(), UTF_8);
+    }
+
     private void put(long issuedIndex, AuthRecord.Token token) {
+        shares.onAdded(userOf(token));
         if (owners != null) {
             owners.add(token);
         }
@@ -171,6 +205,7 @@ public final class TokenTable implements TokensView {
 
     private void remove(long issuedIndex) {
         AuthRecord.Token token = find(issuedIndex);
+        shares.onRemoved(userOf(token));
         if (owners != null) {
             owners.remove(token);
         }

@@ -9,6 +9,9 @@ public interface TokensView {
 
     long count();
 
+    /** Whether the tokens take over half of the places for them. */
+    boolean isCrowded();
+
     /** Null if there is no such token. */
     AuthRecord.Token find(long issuedIndex);
 

@@ -22,6 +22,10 @@ public final class MachineLimits {
     private int requestLengthMax = 1536 * 1024;
     private int txnOperationsMax = 128;
     private int sessionsMax = 1024;
+    private int sessionCapacity = 2_000_000;
+    private long replyCapacity = 256L * 1024 * 1024;
+    private long sessionIdleMs = 60_000;
+    private int tokenCapacity = 1_000_000;
     private long leasesMax = 4_000_000;
     private int wholeReplyLength = SLICE_LENGTH;
     private int copiedValuesLength = 16 * 1024;
@@ -47,9 +51,36 @@ public final class MachineLimits {
         return this;
     }
 
-    /** The maximum number of client sessions. Must be the same on all members, because it affects apply. */
+    /**
+     * The maximum number of client sessions below feature level 6. From that level on, so many are kept however long
+     * they are idle. Must be the same on all members, because it affects apply.
+     */
     public MachineLimits sessionsMax(int sessions) {
         sessionsMax = sessions;
+        return this;
+    }
+
+    /** The places for client sessions from feature level 6 on. Must be the same on all members. */
+    public MachineLimits sessionCapacity(int sessions) {
+        sessionCapacity = sessions;
+        return this;
+    }
+
+    /** The bytes for the replies that sessions store, from feature level 6 on. Must be the same on all members. */
+    public MachineLimits replyCapacity(long bytes) {
+        replyCapacity = bytes;
+        return this;
+    }
+
+    /** The shortest time without a write after which the leader lets a session expire. */
+    public MachineLimits sessionIdleMs(long ms) {
+        sessionIdleMs = ms;
+        return this;
+    }
+
+    /** The places for simple tokens from feature level 6 on. Must be the same on all members. */
+    public MachineLimits tokenCapacity(int tokens) {
+        tokenCapacity = tokens;
         return this;
     }
 
@@ -168,6 +199,22 @@ public final class MachineLimits {
 
     public int sessionsMax() {
         return sessionsMax;
+    }
+
+    public int sessionCapacity() {
+        return sessionCapacity;
+    }
+
+    public long replyCapacity() {
+        return replyCapacity;
+    }
+
+    public long sessionIdleMs() {
+        return sessionIdleMs;
+    }
+
+    public int tokenCapacity() {
+        return tokenCapacity;
     }
 
     public long leasesMax() {

@@ -18,9 +18,9 @@ import org.agrona.MutableDirectBuffer;
  *   | digestLow     | digestHigh    | sweptMain     | sweptSub  int | sweptTarget   | leaseCount |
  *   +---------------+---------------+---------------+---------------+---------------+------------+
  *   40              48              56              64              72              80           88
- *   | installedIndex| indexBytes    | indexDropRev  | compactedBytes| purgeRevision |
- *   +---------------+---------------+---------------+---------------+---------------+
- *   88              96              104             112             120             128
+ *   | installedIndex| indexBytes    | indexDropRev  | compactedBytes| purgeRevision | replyBytes |
+ *   +---------------+---------------+---------------+---------------+---------------+------------+
+ *   88              96              104             112             120             128          136
  * </pre>
  *
  * <p>format: six bytes of magic, then the cluster's feature level plus 1, so that a release refuses newer state.
@@ -32,10 +32,15 @@ import org.agrona.MutableDirectBuffer;
  *
  * <p>compactedBytes: of the compacted versions that are still stored. purgeRevision: if not 0, all of those are to be
  * removed once the sweep has passed this revision. Both are 0 below feature level 3, and differ between members.
+ *
+ * <p>replyBytes: the sum of the charges in the slots of all sessions; 0 below feature level 6.
  */
 public final class MachineMetadata {
     /** The highest feature level whose state this build can read. */
-    public static final int FEATURE_LEVEL_MAX = 5;
+    public static final int FEATURE_LEVEL_MAX = 6;
+
+    /** The feature level from which a full table of sessions or tokens refuses new entries, and evicts none. */
+    public static final int NO_EVICTION_LEVEL = 6;
 
     /** The feature level that brought value extents, and with them the tree {@link TreeIds#COMPACTED}. */
     public static final int VALUE_EXTENTS_LEVEL = 3;
@@ -58,6 +63,7 @@ public final class MachineMetadata {
     private static final int INDEX_DROP_REVISION = 104;
     private static final int COMPACTED_BYTES = 112;
     private static final int PURGE_REVISION = 120;
+    private static final int REPLY_BYTES = 128;
 
     private static final long FIRST_REVISION = 1;
     private static final long NEVER_COMPACTED = -1;
@@ -208,6 +214,14 @@ public final class MachineMetadata {
 
     public void purgeRevision(long revision) {
         put(PURGE_REVISION, revision);
+    }
+
+    public long replyBytes() {
+        return at(REPLY_BYTES);
+    }
+
+    public void replyBytes(long bytes) {
+        put(REPLY_BYTES, bytes);
     }
 
     private long at(int offset) {

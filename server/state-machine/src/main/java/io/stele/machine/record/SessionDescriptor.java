@@ -20,6 +20,7 @@ import org.agrona.MutableDirectBuffer;
  *                       kind - 128
  *
  *   slot:  | sequence 8 | outcome 8: kind of outcome in the two highest bits, revision |
+ *   outcome of the kind CHARGED:  | kind 2 bits | the revision's low 50 bits | charge in bytes, 12 bits |
  * </pre>
  *
  * <p>Sequence s has slot s mod {@value #SLOT_COUNT}. A slot remembers the highest sequence it has seen, and what
@@ -43,6 +44,11 @@ public final class SessionDescriptor {
     public static final int KEPT = 1;
     /** The write was applied, but its reply was too long to store. */
     public static final int NOT_KEPT = 2;
+
+    /** Replaces {@link #KEPT} from feature level 6 on: the reply also counts towards the total of stored replies. */
+    private static final int CHARGED = 3;
+
+    private static final int CHARGE_BITS = 12;
 
     private static final int KIND_AT = 8;
     private static final int SLOTS_AT = 8;
@@ -106,6 +112,29 @@ public final class SessionDescriptor {
 
     public static long outcome(int kind, long revision) {
         return (long) kind << OUTCOME_SHIFT | revision;
+    }
+
+    public static long chargedOutcome(long revision, int charge) {
+        assert charge > 0 && charge < 1 << CHARGE_BITS : charge;
+        return outcome(CHARGED, (revision << CHARGE_BITS | charge) & REVISION_MASK);
+    }
+
+    /** Whether the slot's reply has an entry of its own. */
+    public static boolean hasReply(long outcome) {
+        return outcomeKind(outcome) == KEPT || outcomeKind(outcome) == CHARGED;
+    }
+
+    public static int charge(long outcome) {
+        return outcomeKind(outcome) == CHARGED ? (int) outcome & ((1 << CHARGE_BITS) - 1) : 0;
+    }
+
+    /** The sum of the charges of a tile's slots. */
+    public static int tileCharge(DirectBuffer tile, int offset) {
+        int sum = 0;
+        for (int i = 0; i < SLOTS_PER_TILE; i++) {
+            sum += charge(outcome(tile, offset + slotAt(i)));
+        }
+        return sum;
     }
 
     public static int outcomeKind(long outcome) {

@@ -38,6 +38,7 @@ import io.stele.transport.codec.RangeRequestDecoder;
 import io.stele.transport.codec.RevisionJumpRequestDecoder;
 import io.stele.transport.codec.SelectRequestDecoder;
 import io.stele.transport.codec.SelectWatchRequestDecoder;
+import io.stele.transport.codec.SessionExpireRequestDecoder;
 import io.stele.transport.codec.SnapshotRequestDecoder;
 import io.stele.transport.codec.StatusRequestDecoder;
 import io.stele.transport.codec.StopQueueRequestDecoder;
@@ -385,6 +386,15 @@ public enum RequestType {
     REVISION_JUMP(
             RevisionJumpRequestDecoder.TEMPLATE_ID,
             5,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.BOOKKEEPING,
+            QuotaCost.NONE),
+    SESSION_EXPIRE(
+            SessionExpireRequestDecoder.TEMPLATE_ID,
+            6,
             RouteRule.PROPOSE,
             Availability.INTERNAL,
             Validator.NONE,

@@ -12,6 +12,7 @@ import io.stele.transport.codec.IndexBuildRequestDecoder;
 import io.stele.transport.codec.IndexPurgeRequestDecoder;
 import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
+import io.stele.transport.codec.SessionExpireRequestDecoder;
 import io.stele.transport.codec.TokenRequestDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,6 +46,7 @@ public final class CommittedPrefix {
                         FeatureLevelRequestDecoder.TEMPLATE_ID,
                         IndexBuildRequestDecoder.TEMPLATE_ID,
                         IndexPurgeRequestDecoder.TEMPLATE_ID,
+                        SessionExpireRequestDecoder.TEMPLATE_ID,
                         TokenRequestDecoder.TEMPLATE_ID -> true;
                 default -> false;
             };

@@ -281,7 +281,18 @@ final class ClusterOptions {
             limits.indexSliceEntries((int) Prng.logUniform(random, 1, 50))
                     .selectStepsPerSlice((int) Prng.logUniform(random, 1, 100));
         }
-        return once == null ? limits : limits.sessionsMax(once.sessionsMax);
+        if (once != null) {
+            limits.sessionsMax(once.sessionsMax)
+                    .sessionCapacity(sessionCapacity())
+                    .sessionIdleMs(Prng.logUniform(prng.stream(Decision.OPTIONS, 96, member), 10, 1000));
+        }
+        return limits;
+    }
+
+    /** The model does not know the sessions' owners, so the table never fills in a run with authentication. */
+    int sessionCapacity() {
+        long drawn = Prng.logUniform(prng.stream(Decision.OPTIONS, 97, 0), 2, 4L * once.sessionsMax);
+        return has(Feature.AUTH) ? Integer.MAX_VALUE : (int) drawn;
     }
 
     /** Small event buffers, slices and frames, so that every path of event delivery runs. */

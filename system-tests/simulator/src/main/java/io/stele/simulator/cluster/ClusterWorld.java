@@ -95,8 +95,9 @@ final class ClusterWorld {
         rollout = new Rollout(this);
         levels = new LevelCheck(coverage, options.oldLevel());
         raft = new RaftChecks(this::trackedById, coverage);
-        ReferenceModel model =
-                options.once == null ? new ReferenceModel() : new ReferenceModel(options.once.sessionsMax);
+        ReferenceModel model = options.once == null
+                ? new ReferenceModel()
+                : new ReferenceModel(options.once.sessionsMax, options.sessionCapacity());
         answers = new ClusterReplyCheck(model, prefix, coverage);
         leases = new LeaseCheck(time, answers.model(), coverage, options.driftPpmMax, options.electionMs * MS_NS);
         for (SimHost host : testbed.initialHosts()) {

@@ -64,8 +64,12 @@ sealed interface Op {
     /** Proposed by a member to raise or clear an alarm. */
     record Alarm(AlarmAction action, int alarm, long memberId) implements Op {}
 
-    /** Opens a session, whose ID the model cannot predict. */
-    record OpenSession() implements Op {}
+    record OpenSession(long nonce) implements Op {}
+
+    /** Proposed by the leader for the sessions in a range of IDs that have been idle since a log index. */
+    record ExpireSessions(long firstId, long lastId, long usedIndexMax) implements Op {}
+
+    record RaiseLevel(int level) implements Op {}
 
     record CloseSession(long sessionId) implements Op {}
 

@@ -10,6 +10,7 @@ import io.stele.transport.codec.CloseSessionRequestDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.CompareDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
+import io.stele.transport.codec.FeatureLevelRequestDecoder;
 import io.stele.transport.codec.IndexCreateRequestDecoder;
 import io.stele.transport.codec.IndexDropRequestDecoder;
 import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
@@ -24,6 +25,7 @@ import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
 import io.stele.transport.codec.SelectFlagsDecoder;
 import io.stele.transport.codec.SelectRequestDecoder;
+import io.stele.transport.codec.SessionExpireRequestDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +72,16 @@ final class OpReader {
                 var d = decode(m, new AlarmRequestDecoder()::wrap);
                 yield new Op.Alarm(d.action(), d.alarm(), d.memberId());
             }
-            case OpenSessionRequestDecoder.TEMPLATE_ID -> new Op.OpenSession();
+            case OpenSessionRequestDecoder.TEMPLATE_ID ->
+                new Op.OpenSession(
+                        decode(m, new OpenSessionRequestDecoder()::wrap).nonce());
+            case SessionExpireRequestDecoder.TEMPLATE_ID -> {
+                var d = decode(m, new SessionExpireRequestDecoder()::wrap);
+                yield new Op.ExpireSessions(d.firstId(), d.lastId(), d.usedIndexMax());
+            }
+            case FeatureLevelRequestDecoder.TEMPLATE_ID ->
+                new Op.RaiseLevel(
+                        decode(m, new FeatureLevelRequestDecoder()::wrap).level());
             case CloseSessionRequestDecoder.TEMPLATE_ID ->
                 new Op.CloseSession(
                         decode(m, new CloseSessionRequestDecoder()::wrap).closedSessionId());

@@ -54,12 +54,12 @@ public final class ReferenceModel {
     private long entryTerm;
 
     public ReferenceModel() {
-        this(SessionModel.SESSIONS_MAX_DEFAULT);
+        this(SessionModel.SESSIONS_MAX_DEFAULT, Integer.MAX_VALUE);
     }
 
-    /** @param sessionsMax how many sessions are remembered */
-    public ReferenceModel(int sessionsMax) {
-        sessions = new SessionModel(sessionsMax);
+    /** The places for sessions: below feature level 6, and from it on. */
+    public ReferenceModel(int sessionsMax, int sessionCapacity) {
+        sessions = new SessionModel(sessionsMax, sessionCapacity);
     }
 
     /** Records the ID of the session that an entry opened. False if that conflicts with an earlier record. */
@@ -305,6 +305,9 @@ public final class ReferenceModel {
         if (op instanceof Op.Grant grant) {
             return keys.hasLease(grant.leaseId()) ? ApiError.LEASE_EXISTS : null;
         }
+        if (op instanceof Op.OpenSession) {
+            return sessions.refusesNew() ? ApiError.TOO_MANY_REQUESTS : null;
+        }
         if (op instanceof Op.CloseSession close) {
             return sessions.exists(close.sessionId()) ? null : ApiError.SESSION_NOT_FOUND;
         }
@@ -379,8 +382,14 @@ public final class ReferenceModel {
             reply.keepAlive(correlationId, keys.revision, renewal.leaseId(), keys.ttl(renewal.leaseId()));
         } else if (op instanceof Op.Leases) {
             reply.leases(correlationId, keys.revision, keys.leaseIds());
-        } else if (op instanceof Op.OpenSession) {
-            sessions.open(entryIndex);
+        } else if (op instanceof Op.RaiseLevel raise) {
+            sessions.onFeatureLevel(raise.level());
+            reply.revoke(correlationId, keys.revision); // no client receives this reply
+        } else if (op instanceof Op.ExpireSessions expiry) {
+            sessions.expire(expiry);
+            reply.revoke(correlationId, keys.revision);
+        } else if (op instanceof Op.OpenSession open) {
+            sessions.open(entryIndex, open.nonce());
             reply.openSession(correlationId, keys.revision);
         } else if (op instanceof Op.CloseSession close) {
             sessions.close(close.sessionId());

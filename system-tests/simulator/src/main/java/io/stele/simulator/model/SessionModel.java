@@ -11,6 +11,7 @@ import java.util.TreeMap;
 final class SessionModel {
     static final int SLOTS = 128;
     static final int SESSIONS_MAX_DEFAULT = 1024;
+    private static final int NO_EVICTION_LEVEL = 6;
     private static final int EVICTION_BATCH = 16;
     private static final int REPLY_LENGTH_MAX = 2048;
 
@@ -28,9 +29,14 @@ final class SessionModel {
     private static final class SessionState {
         final Map<Long, Done> slots = new HashMap<>();
         long usedIndex;
+
+        /** Its ID, by which it expires. The reply that names it may be lost. */
+        long id;
     }
 
     private final int sessionsMax;
+    private final int capacity;
+    private boolean evicts = true;
 
     /** The live sessions, by the log index that opened them. */
     private final TreeMap<Long, SessionState> sessions = new TreeMap<>();
@@ -40,8 +46,30 @@ final class SessionModel {
 
     private long disownedTo;
 
-    SessionModel(int sessionsMax) {
+    SessionModel(int sessionsMax, int capacity) {
         this.sessionsMax = sessionsMax;
+        this.capacity = capacity;
+    }
+
+    void onFeatureLevel(int level) {
+        evicts &= level < NO_EVICTION_LEVEL;
+    }
+
+    /** Without authentication, the sessions may take seven eighths of the places. */
+    boolean refusesNew() {
+        return !evicts && 8L * sessions.size() >= 7L * capacity;
+    }
+
+    void expire(Op.ExpireSessions expiry) {
+        sessions.values()
+                .removeIf(session -> session.usedIndex <= expiry.usedIndexMax()
+                        && Long.compareUnsigned(session.id, expiry.firstId()) >= 0
+                        && Long.compareUnsigned(session.id, expiry.lastId()) <= 0);
+    }
+
+    private static long mixed(long value) {
+        long mixed = (value ^ (value >>> 31)) * 0x9E3779B97F4A7C15L;
+        return mixed ^ (mixed >>> 29);
     }
 
     boolean name(long logIndex, long sessionId) {
@@ -52,14 +80,15 @@ final class SessionModel {
         return sessionId != 0 && !isOther && !hasOther;
     }
 
-    void open(long logIndex) {
-        if (sessions.size() >= sessionsMax) {
+    void open(long logIndex, long nonce) {
+        if (evicts && sessions.size() >= sessionsMax) {
             for (int i = 0; i < EVICTION_BATCH && !sessions.isEmpty(); i++) {
                 sessions.remove(usedLongestAgo());
             }
         }
         SessionState session = new SessionState();
         session.usedIndex = logIndex;
+        session.id = mixed(nonce ^ mixed(logIndex));
         sessions.put(logIndex, session);
     }
 

@@ -25,7 +25,7 @@ public final class ExactlyOnceOptions {
     /** At one in this many actions, a session is closed or abandoned between two writes; 0 for never. */
     public final int closeOneIn;
 
-    /** Unused sessions that a client opens with each real one, to force evictions. */
+    /** Unused sessions that a client opens with each real one, to fill the table. */
     public final int unusedMax;
 
     /** The members' session limit, often below the number of open sessions. */

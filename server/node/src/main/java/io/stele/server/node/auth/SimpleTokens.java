@@ -6,6 +6,7 @@ import io.stele.machine.MachineView;
 import io.stele.machine.auth.Principal;
 import io.stele.machine.auth.TokensView;
 import io.stele.machine.record.AuthRecord;
+import io.stele.server.node.log.IndexAges;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.TokenAction;
 import io.stele.transport.codec.TokenRequestEncoder;
@@ -22,6 +23,9 @@ import org.agrona.ExpandableArrayBuffer;
  * <p>The TTL slides for the whole cluster. A member that sees a token older than a quarter of the TTL proposes its
  * renewal, and a token expires at one and a quarter. So it lasts at least the TTL after its last use on any member. A
  * member without quorum cannot renew; it keeps accepting a token that it has itself seen within the TTL.
+ *
+ * <p>A full table refuses logins. So that a long TTL does not let abandoned tokens fill it, a crowded table has a TTL
+ * of five minutes at most, counted from when it became crowded.
  */
 final class SimpleTokens implements TokenProvider {
     private static final int SECRET_BYTES = 32;
@@ -29,16 +33,21 @@ final class SimpleTokens implements TokenProvider {
     private static final Pattern FORMAT = Pattern.compile("[\\w-]{" + SECRET_LENGTH + "}\\.[1-9]\\d{0,17}");
     private static final int CACHED_MAX = 16 * 1024;
     private static final long RETRY_NS_MAX = TimeUnit.SECONDS.toNanos(1);
+    private static final long CROWDED_TTL_NS_MAX = TimeUnit.MINUTES.toNanos(5);
     private static final byte[] NO_BYTES = {};
 
     private final AuthHost host;
     private final AuthWorkers workers;
     private final long ttlNs;
     private final long retryNs;
-    private final IndexAges renewal;
-    private final IndexAges expiry;
+    private final long crowdedTtlNs;
+    private final Ages usual;
     private final LruCache<String, Known> known = new LruCache<>(CACHED_MAX);
     private final ArrayDeque<Known> toRenew = new ArrayDeque<>();
+    /** The ages that decide on renewals and expiry: {@link #usual}, unless the table is crowded. */
+    private Ages current;
+
+    private boolean isCrowded;
     private MachineView machine;
     private boolean isExpiring;
     private long expiryCheckedNs;
@@ -48,8 +57,9 @@ final class SimpleTokens implements TokenProvider {
         this.workers = workers;
         this.ttlNs = ttlNs;
         retryNs = Math.min(RETRY_NS_MAX, ttlNs / 8);
-        renewal = new IndexAges(ttlNs / 5); // with the sampling error, less than a quarter
-        expiry = new IndexAges(ttlNs + ttlNs / 4);
+        crowdedTtlNs = Math.min(ttlNs, CROWDED_TTL_NS_MAX);
+        usual = new Ages(ttlNs);
+        current = usual;
         expiryCheckedNs = nowNs;
     }
 
@@ -68,11 +78,12 @@ final class SimpleTokens implements TokenProvider {
     @Override
     public Principal principal(String token, long nowNs) {
         Known entry = find(token, nowNs);
-        if (entry == null || (entry.renewedIndex <= expiry.oldIndex() && nowNs - entry.usedNs >= ttlNs)) {
+        if (entry == null || (entry.renewedIndex <= usual.expiry.oldIndex() && nowNs - entry.usedNs >= ttlNs)) {
             return null;
         }
         entry.usedNs = nowNs;
-        if (entry.renewedIndex <= renewal.oldIndex() && !entry.isRenewing && nowNs - entry.renewalNs >= retryNs) {
+        long staleIndex = Math.max(usual.renewal.oldIndex(), current.renewal.oldIndex());
+        if (entry.renewedIndex <= staleIndex && !entry.isRenewing && nowNs - entry.renewalNs >= retryNs) {
             entry.isRenewing = true;
             entry.renewalNs = nowNs;
             toRenew.add(entry);
@@ -84,10 +95,10 @@ final class SimpleTokens implements TokenProvider {
         return entry.principal;
     }
 
-    /** Half of the TTL, so that the node hears of a use in time to renew the token. */
+    /** Half of the shortest TTL, so that the node hears of a use in time to renew the token. */
     @Override
     public long remainingNs(String token) {
-        return ttlNs / 2;
+        return crowdedTtlNs / 2;
     }
 
     @Override
@@ -108,13 +119,19 @@ final class SimpleTokens implements TokenProvider {
     /** A failed renewal is repeated at the token's next use, and a failed expiry at a later tick. */
     @Override
     public void onTick(long nowNs) {
-        MachineView current = host.machine();
-        if (!current.auth().isEnabled()) {
+        MachineView state = host.machine();
+        if (!state.auth().isEnabled()) {
             toRenew.clear();
             return;
         }
-        renewal.onTick(current.appliedIndex(), nowNs);
-        expiry.onTick(current.appliedIndex(), nowNs);
+        if (isCrowded != state.tokens().isCrowded()) {
+            isCrowded = !isCrowded;
+            current = isCrowded ? new Ages(crowdedTtlNs) : usual;
+        }
+        usual.onTick(state.appliedIndex(), nowNs);
+        if (isCrowded) {
+            current.onTick(state.appliedIndex(), nowNs);
+        }
         while (!toRenew.isEmpty()) {
             Known entry = toRenew.poll();
             propose(
@@ -127,15 +144,10 @@ final class SimpleTokens implements TokenProvider {
         }
         if (host.isLeader() && !isExpiring && nowNs - expiryCheckedNs >= retryNs) {
             expiryCheckedNs = nowNs;
-            if (current.tokens().oldestRenewedIndex() <= expiry.oldIndex()) {
+            long expiredIndex = Math.max(usual.expiry.oldIndex(), current.expiry.oldIndex());
+            if (state.tokens().oldestRenewedIndex() <= expiredIndex) {
                 isExpiring = true;
-                propose(
-                        TokenAction.EXPIRE,
-                        expiry.oldIndex(),
-                        0,
-                        NO_BYTES,
-                        NO_BYTES,
-                        (index, error) -> isExpiring = false);
+                propose(TokenAction.EXPIRE, expiredIndex, 0, NO_BYTES, NO_BYTES, (index, error) -> isExpiring = false);
             }
         }
     }
@@ -182,6 +194,22 @@ final class SimpleTokens implements TokenProvider {
         request.correlationId(0).logIndex(logIndex).authRevision(authRevision).action(action);
         request.putName(user, 0, user.length).putTokenHash(hash, 0, hash.length);
         host.propose(buffer, request.limit(), onResult);
+    }
+
+    /** The entries that are old enough for a renewal, and for expiry. */
+    private static final class Ages {
+        private final IndexAges renewal;
+        private final IndexAges expiry;
+
+        Ages(long ttlNs) {
+            renewal = new IndexAges(ttlNs / 5); // with the sampling error, less than a quarter
+            expiry = new IndexAges(ttlNs + ttlNs / 4);
+        }
+
+        void onTick(long appliedIndex, long nowNs) {
+            renewal.onTick(appliedIndex, nowNs);
+            expiry.onTick(appliedIndex, nowNs);
+        }
     }
 
     /** A token whose secret matched its hash. */

@@ -116,9 +116,18 @@ public final class Responder {
         }
         sendReply(request.connectionId());
         ErrorCode outcome = outcome(reply.buffer(), 0, reply.length());
+        if (outcome == ErrorCode.RESOURCE_EXHAUSTED) {
+            onRefusedByApply(request.type());
+        }
         request.notifyListener(outcome, reply.buffer(), 0);
         meter.onReply(request, nowNs - replyBeganNs, reply.length(), true, nowNs);
         end(request, outcome, nowNs);
+    }
+
+    private void onRefusedByApply(RequestType type) {
+        if (type == RequestType.OPEN_SESSION || type == RequestType.TOKEN) {
+            limits.onReached(type == RequestType.TOKEN ? Limit.TOKENS : Limit.SESSIONS);
+        }
     }
 
     /** Sends an encoded frame as the final reply. */

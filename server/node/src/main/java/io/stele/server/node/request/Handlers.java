@@ -99,6 +99,7 @@ final class Handlers {
                     COMPACT,
                     OPEN_SESSION,
                     CLOSE_SESSION,
+                    SESSION_EXPIRE,
                     LEASE_GRANT,
                     LEASE_REVOKE,
                     LEASE_EXPIRE,

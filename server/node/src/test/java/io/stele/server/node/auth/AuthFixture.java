@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.stele.machine.MachineFixture;
 import io.stele.machine.StateMachine;
 import io.stele.machine.auth.Principal;
+import io.stele.machine.record.MachineLimits;
 import io.stele.server.config.AuthConfig;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.Caller;
@@ -17,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** An authenticator on a single member that applies its proposals at once, with a clock that the test moves. */
 final class AuthFixture implements AuthHost, AutoCloseable {
-    final MachineFixture state = new MachineFixture().withAuth();
+    final MachineFixture state;
     Authenticator authenticator;
     boolean hasQuorum = true;
     long nowNs;
@@ -26,6 +27,11 @@ final class AuthFixture implements AuthHost, AutoCloseable {
     String token;
 
     AuthFixture() {
+        this(new MachineLimits());
+    }
+
+    AuthFixture(MachineLimits limits) {
+        state = new MachineFixture(limits).withAuth();
         start(AuthConfig.DEFAULT);
     }
 

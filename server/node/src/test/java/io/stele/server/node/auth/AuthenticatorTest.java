@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.AuthRequests;
 import io.stele.machine.MachineRestore;
 import io.stele.machine.auth.Principal;
+import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MemberRecord;
+import io.stele.server.config.AuthConfig;
 import io.stele.transport.ApiError;
 import io.stele.transport.PasswordHash;
 import io.stele.transport.client.Caller;
@@ -18,6 +21,7 @@ import io.stele.transport.codec.AuthChange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +54,28 @@ class AuthenticatorTest {
         auth.pass(390);
         assertNull(auth.userOf(used));
         assertEquals(0, auth.machine().tokens().count());
+    }
+
+    @Test
+    void shouldRefuseTheLargestHolderOfTokensUntilUnusedOnesHaveLeftACrowdedTable() {
+        try (AuthFixture small = new AuthFixture(new MachineLimits().tokenCapacity(16))) {
+            small.state.admin(AuthRequests.level(6), password(AuthChange.USER_ADD, "eve", "secret"));
+            small.start(AuthConfig.DEFAULT.withTokenTtlNs(TimeUnit.DAYS.toNanos(1)));
+            assertNull(small.login("host", "eve", "secret"));
+            String used = small.token;
+            small.pass(1000);
+            for (int i = 1; i < 14; i++) {
+                assertNull(small.login("host", "eve", "secret"));
+            }
+            assertEquals(ApiError.TOO_MANY_REQUESTS, small.login("host", "eve", "secret"));
+            small.rootToken();
+            for (int i = 0; i < 4; i++) {
+                small.pass(200);
+                assertEquals("eve", small.userOf(used));
+            }
+            assertEquals(1, small.machine().tokens().count());
+            assertNull(small.login("host", "eve", "secret"));
+        }
     }
 
     @Test

@@ -210,7 +210,7 @@ public final class ClusterReplyCheck {
 
     /** Checks that session IDs are unique. */
     private void nameSession(Call call) {
-        if (call.templateId == OpenSessionRequestDecoder.TEMPLATE_ID && !call.isDenied) {
+        if (call.templateId == OpenSessionRequestDecoder.TEMPLATE_ID && call.error() == null) {
             long id = CanonicalReply.openedSession(call.frames.get(0));
             if (!model.nameSession(call.logIndex, id)) {
                 throw new Violation(

@@ -1,12 +1,13 @@
-package io.stele.server.node.auth;
+package io.stele.server.node.log;
 
 import java.util.ArrayDeque;
 
 /**
- * Tells how long ago this member applied a log index, from samples of its own monotonic clock, so that token lifetimes
- * need no agreement on the time of day. Entries from before a restart count as applied at the restart.
+ * Tells how long ago this member applied a log index, from samples of its own monotonic clock, so that the lifetimes of
+ * tokens and sessions need no agreement on the time of day. Entries from before a restart count as applied at the
+ * restart.
  */
-final class IndexAges {
+public final class IndexAges {
     private static final int SAMPLES_PER_AGE = 32;
 
     private final long ageNs;
@@ -14,16 +15,16 @@ final class IndexAges {
     private long oldIndex;
     private long sampledIndex;
 
-    IndexAges(long ageNs) {
+    public IndexAges(long ageNs) {
         this.ageNs = ageNs;
     }
 
     /** Entries up to this one were applied at least the given age ago. */
-    long oldIndex() {
+    public long oldIndex() {
         return oldIndex;
     }
 
-    void onTick(long appliedIndex, long nowNs) {
+    public void onTick(long appliedIndex, long nowNs) {
         while (!samples.isEmpty() && nowNs - samples.peek().timeNs >= ageNs) {
             oldIndex = samples.poll().logIndex;
         }
