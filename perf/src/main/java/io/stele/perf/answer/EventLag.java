@@ -1,10 +1,10 @@
 package io.stele.perf.answer;
 
 import io.stele.client.Bytes;
+import io.stele.perf.load.BesideLane;
 import io.stele.perf.load.Clock;
 import io.stele.perf.load.Completion;
 import io.stele.perf.load.ForwardingClient;
-import io.stele.perf.load.Histograms;
 import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Phase;
@@ -24,8 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
-import org.HdrHistogram.Histogram;
-import org.HdrHistogram.Recorder;
 
 /** A workload's watchers: the time from sending a value to each of its events, and the events that never come. */
 final class EventLag implements AutoCloseable {
@@ -38,11 +36,12 @@ final class EventLag implements AutoCloseable {
     private final List<Target> targets = new ArrayList<>();
     private final List<LoadClient> loadClients = new ArrayList<>();
     private final Map<ByteBuffer, Integer> watchersByKey = new HashMap<>();
+    private final BesideLane lags = new BesideLane(Workload.WATCH_LANE);
     private volatile Period period;
     private volatile String lastLoss = "";
 
     /** The events of the values that were sent since a time. */
-    private record Period(long beginNs, Recorder lags, LongAdder missing) {}
+    private record Period(long beginNs, LongAdder missing) {}
 
     EventLag(Workload.Watchers watchers, LoadKeys keys, Clock clock) {
         this.watchers = watchers;
@@ -82,13 +81,18 @@ final class EventLag implements AutoCloseable {
     private void onEvent(Watcher.Event event) {
         Period current = period;
         if (event.valueLength() >= Long.BYTES && event.int64(0) - current.beginNs >= 0) {
-            current.lags.recordValue(Histograms.clamped(clock.nanoTime() - event.int64(0)));
+            lags.record(clock.nanoTime() - event.int64(0));
             current.missing.decrement();
         }
     }
 
+    BesideLane lane() {
+        return lags;
+    }
+
     void reset() {
-        period = new Period(clock.nanoTime(), Histograms.recorder(), new LongAdder());
+        period = new Period(clock.nanoTime(), new LongAdder());
+        lags.reset();
     }
 
     /** Waits for the events of all acknowledged writes. Those that do not come count as failed requests. */
@@ -101,12 +105,11 @@ final class EventLag implements AutoCloseable {
             clock.parkUntil(clock.nanoTime() + LOOK_NS);
         }
         long missing = period.missing.sum();
-        Histogram lags = period.lags.getIntervalHistogram();
         if (missing <= 0) {
-            return result.withBeside(Workload.WATCH_LANE, lags, Map.of());
+            return result;
         }
-        lags.recordValueWithCount(Phase.TIMEOUT_NS, missing);
-        return result.withBeside(Workload.WATCH_LANE, lags, Map.of("a watch event did not arrive" + lastLoss, missing));
+        lags.recordLost(0, missing);
+        return result.withErrors(Map.of("a watch event did not arrive" + lastLoss, missing));
     }
 
     /** Returns a client that writes the time into each value, if there are watchers to read it. */

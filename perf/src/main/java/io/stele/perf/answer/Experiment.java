@@ -1,8 +1,10 @@
 package io.stele.perf.answer;
 
+import io.stele.perf.fleet.FleetRun;
 import io.stele.perf.guard.Claim;
 import io.stele.perf.guard.Reservation;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.BesideLane;
 import io.stele.perf.load.ClientWarmUp;
 import io.stele.perf.load.Clock;
 import io.stele.perf.load.LoadKeys;
@@ -22,12 +24,14 @@ import io.stele.perf.workload.Workload;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.HdrHistogram.Histogram;
 
 /** One workload on one cluster, from the claim of its prefix to the clean-up. It can be measured many times. */
 public final class Experiment implements AutoCloseable {
@@ -65,6 +69,8 @@ public final class Experiment implements AutoCloseable {
     private EventLag events;
     private WorkloadLeases leases;
     private Relister relister;
+    private FleetRun fleet;
+    private final List<BesideLane> beside = new ArrayList<>();
     private long seed;
 
     /** Does nothing until {@link #prepare}. */
@@ -88,7 +94,22 @@ public final class Experiment implements AutoCloseable {
         keys = workload.data().under(prefix, seed);
         events = new EventLag(workload.watchers(), keys, clock);
         closings.push(events::close);
-        runner = new LoadRunner(() -> events.stamping(target.connect()), connections(), clock, permit);
+        if (workload.watchers().count() > 0) {
+            beside.add(events.lane());
+        }
+        if (workload.fleet() != null) {
+            progress.begin("joining");
+            fleet = new FleetRun(workload.fleet(), target, site.endpoints(), prefix, keys, permit, clock);
+            closings.push(fleet::close);
+            beside.addAll(fleet.lanes());
+            runner = new LoadRunner(() -> fleet.carrying(target.connect()), 1, clock, permit);
+            closings.push(runner::close);
+            fleet.awaitJoin();
+            warmUp(fleet.hasJoined() ? workload.pace().warmUp() : Duration.ZERO);
+            return;
+        }
+        runner = new LoadRunner(
+                () -> events.stamping(target.connect(workload.pace().timeout())), connections(), clock, permit);
         closings.push(runner::close);
         runner.connect(keys);
         load();
@@ -97,11 +118,13 @@ public final class Experiment implements AutoCloseable {
             progress.begin("granting leases");
             leases = new WorkloadLeases(workload.leases(), target, reservation, clock);
             closings.push(leases::close);
+            beside.add(leases.lane());
             leases.grantAll();
         }
         if (!workload.relists().period().isZero()) {
             relister = new Relister(workload, keys, site.openAnother(target.protocol(), 0), clock);
             closings.push(relister::close);
+            beside.add(relister.lane());
         }
         warmUp(workload.pace().warmUp());
     }
@@ -129,12 +152,13 @@ public final class Experiment implements AutoCloseable {
             return Permit.UNLIMITED;
         }
         LoadKeys wanted = workload.data().under(prefix, seed);
-        String shape = LoadKeys.shape(wanted.keyLength() - prefix.length()) + "|" + WorkloadLeases.SHAPE;
+        String shape = LoadKeys.shape(wanted.keyLength() - prefix.length()) + "|"
+                + (workload.fleet() == null ? WorkloadLeases.SHAPE : FleetRun.SHAPE);
         Claim claim = new Claim(
                 prefix,
                 placement.mayMove,
                 shape,
-                workload.leases().count(),
+                leaseCount(),
                 placement.runs == 0 ? 0 : estimate(wanted),
                 wanted.keyCount(),
                 wanted.keyLength());
@@ -155,7 +179,13 @@ public final class Experiment implements AutoCloseable {
                 + (loads()
                         ? (double) wanted.keyCount() * (double) Permit.storedBytes(wanted.keyLength(), valueSize)
                         : 0)
-                + workload.leases().count() * (double) Permit.storedBytes(wanted.keyLength(), 0);
+                + leaseCount() * (double) Permit.storedBytes(wanted.keyLength(), 0);
+    }
+
+    private int leaseCount() {
+        return workload.fleet() == null
+                ? workload.leases().count()
+                : workload.fleet().clients();
     }
 
     private static double known(Phase phase) {
@@ -201,6 +231,11 @@ public final class Experiment implements AutoCloseable {
         if (workload.mix().has(Operation.DELETE)) {
             load();
         }
+        Phase phase = workload.phase(keys, rate, seed++);
+        if (fleet != null && !fleet.hasJoined()) {
+            progress.end();
+            return withBeside(fleet.addTo(PhaseResult.none(phase, clock.epochMs())), listener);
+        }
         events.reset();
         List<String> invalid = start == null ? List.of() : await(start);
         if (leases != null) {
@@ -209,13 +244,60 @@ public final class Experiment implements AutoCloseable {
         if (relister != null) {
             relister.reset();
         }
+        if (fleet != null) {
+            fleet.begin(workload.pace().duration(), start != null);
+        }
         progress.begin(workload.name() + " on " + server);
-        PhaseResult result = events.addTo(runner.measure(workload.phase(keys, rate, seed++), progress.and(listener)));
+        PhaseListener companions = (running, sample, completed, lanes) -> {
+            closeIntervals(lanes.get(0).getStartTimeStamp(), lanes.get(0).getEndTimeStamp(), listener);
+            if (fleet != null && sample.atSeconds() * 1e9 < (double) phase.durationNs()) {
+                fleet.onSecond(sample.atSeconds());
+            }
+        };
+        PhaseResult result = runner.measure(phase, progress.and(listener).and(companions));
+        if (fleet == null && isOverloaded(result)) {
+            progress.begin("waiting for the cluster to recover");
+            result = new Recovery(runner, connections(), timeoutNs(), clock).addTo(result, phase);
+        }
+        result = events.addTo(result);
         result = relister == null ? result : relister.addTo(result);
+        result = fleet == null ? result : fleet.addTo(result);
         progress.end();
-        return (leases == null ? result : leases.addTo(result))
+        return withBeside(leases == null ? result : leases.addTo(result), listener)
                 .withInvalid(invalid)
                 .withInvalid(lostKeys(result) ? List.of(KEYS_MISSING) : List.of());
+    }
+
+    private long timeoutNs() {
+        return workload.pace().timeout().isZero()
+                ? Phase.TIMEOUT_NS
+                : workload.pace().timeout().toNanos();
+    }
+
+    private boolean isOverloaded(PhaseResult result) {
+        return result.offered() > 0
+                && !result.isStopped()
+                && (result.isBehind()
+                        || result.succeededWithin(timeoutNs()) < result.counts().operations());
+    }
+
+    private void closeIntervals(long startMs, long endMs, PhaseListener listener) {
+        for (BesideLane lane : beside) {
+            Histogram interval = lane.closeInterval();
+            interval.setStartTimeStamp(startMs);
+            interval.setEndTimeStamp(endMs);
+            listener.onBeside(lane.name(), interval);
+        }
+    }
+
+    /** What has come after the last operation is one more interval. */
+    private PhaseResult withBeside(PhaseResult result, PhaseListener listener) {
+        closeIntervals(result.startedAtMs() + (long) (1e3 * result.seconds()), clock.epochMs(), listener);
+        PhaseResult sum = result;
+        for (BesideLane lane : beside) {
+            sum = sum.withBeside(lane.name(), lane.takeTotal());
+        }
+        return sum;
     }
 
     /**

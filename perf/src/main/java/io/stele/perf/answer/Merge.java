@@ -72,8 +72,11 @@ public final class Merge {
                 beside,
                 part.timeline(),
                 part.errors(),
-                new PhaseResult.Counts(part.operations(), part.keys(), part.bytes(), part.empty(), part.unsent()),
-                part.invalid().stream().map(reason -> directory + ": " + reason).toList());
+                new PhaseResult.Counts(
+                        part.operations(), part.keys(), part.bytes(), part.empty(), part.unsent(), part.conflicts()),
+                part.invalid().stream().map(reason -> directory + ": " + reason).toList(),
+                part.fleet(),
+                part.overload());
     }
 
     private static String tag(Histogram interval) {
@@ -167,7 +170,7 @@ public final class Merge {
             }
         }
         return rates.keySet().stream()
-                .filter(bySecond::containsKey)
+                .filter(second -> bySecond.getOrDefault(second, Map.of()).containsKey(""))
                 .map(second -> Sample.of(
                         second + 1.0, rates.get(second), bySecond.get(second).get(""), errors.get(second)))
                 .toList();

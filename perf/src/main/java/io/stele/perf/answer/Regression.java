@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * Decides whether the candidate is worse than the baseline. A figure has regressed if its whole confidence interval
  * is worse than the tolerance. It passes if the measured loss is within the tolerance and the interval rules out a
- * large one. Otherwise the data cannot decide.
+ * large one. Otherwise the data cannot decide. Of a figure that has no interval, the measured change decides.
  */
 public final class Regression {
     public static final int SAMPLES_MIN = 3;
@@ -53,7 +53,9 @@ public final class Regression {
             "limit",
             "watchers",
             "leases",
-            "relist");
+            "relist",
+            "fleet",
+            "timeout");
 
     private record Side(List<Summary> runs, Map<String, Double> whole, List<Map<String, Double>> parts) {
         Side(List<Summary> runs, Stream<Map<String, Double>> parts) {
@@ -70,7 +72,9 @@ public final class Regression {
 
         long lost() {
             return runs.stream()
-                    .mapToLong(run -> run.errorCount() + run.unsent())
+                    .mapToLong(run -> run.errorCount()
+                            + run.unsent()
+                            + (run.fleet() == null ? 0 : run.fleet().failures()))
                     .sum();
         }
 
@@ -242,7 +246,7 @@ public final class Regression {
                 + (Double.isNaN(most)
                         ? " (noise unknown)"
                         : " (between " + percent(change.low()) + " and " + percent(change.high()) + ")");
-        boolean isWorse = least > tolerance;
+        boolean isWorse = (Double.isNaN(least) ? loss : least) > tolerance;
         String condition = name + " measures at most " + Figures.count(tolerance) + " % worse";
         double large = LARGE_LOSS * Math.max(tolerance, TOLERANCE_PERCENT_DEFAULT);
         if (loss <= tolerance && most >= large) {

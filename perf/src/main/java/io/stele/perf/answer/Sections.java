@@ -53,7 +53,9 @@ public record Sections(Summary run, List<Map<String, Double>> parts) {
         Map<String, Integer> seconds = new HashMap<>();
         Map<Integer, Map<String, Histogram>> sums = new HashMap<>();
         IntervalLog.read(report, interval -> {
-            if (interval.getTag() == null || run.lanes().containsKey(interval.getTag())) {
+            if (interval.getTag() == null
+                    || run.lanes().containsKey(interval.getTag())
+                    || run.beside().containsKey(interval.getTag())) {
                 String prefix = interval.getTag() == null ? "" : interval.getTag() + " ";
                 int part = (seconds.merge(prefix, 1, Integer::sum) - 1)
                         * parts.size()

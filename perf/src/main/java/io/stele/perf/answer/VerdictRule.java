@@ -1,5 +1,6 @@
 package io.stele.perf.answer;
 
+import io.stele.perf.load.FleetResult;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.report.Figures;
@@ -21,6 +22,51 @@ public final class VerdictRule {
 
     /** Failed requests fail a run even if it is invalid. Otherwise an invalid run neither passes nor fails. */
     public static Verdict of(PhaseResult result, List<Threshold> thresholds) {
+        Verdict verdict = withConflicts(ofOperations(result, thresholds), result.counts());
+        return result.fleet() == null ? verdict : withFleet(verdict, result.fleet());
+    }
+
+    /** Repeats that outnumber the operations are most of the load, so they come first among the causes. */
+    private static Verdict withConflicts(Verdict verdict, PhaseResult.Counts counts) {
+        if (counts.conflicts() <= counts.operations()) {
+            return verdict;
+        }
+        String conflicts = "the run's own updates had " + Figures.count(counts.conflicts()) + " conflicts";
+        List<String> notes = new ArrayList<>(verdict.notes());
+        notes.add(0, conflicts + ", and their repeats were most of its load: use more keys, or fewer clients");
+        String cause = verdict.status() == Verdict.Status.PASS ? "" : conflicts + ", and then ";
+        return new Verdict(verdict.status(), cause + verdict.headline(), verdict.checks(), notes);
+    }
+
+    /** No threshold excuses a lost lease. At a limit of the generator's host, no failure is the server's. */
+    private static Verdict withFleet(Verdict verdict, FleetResult fleet) {
+        List<Verdict.Check> checks = new ArrayList<>(List.of(
+                new Verdict.Check(
+                        "all clients join",
+                        Figures.count(fleet.joined()) + " of " + Figures.count(fleet.clients()),
+                        fleet.joined() == fleet.clients()),
+                new Verdict.Check(
+                        "no lease is lost", Figures.count(fleet.lostLeases()) + " lost", fleet.lostLeases() == 0),
+                new Verdict.Check(
+                        "all clients are connected at the end",
+                        Figures.count(fleet.away()) + " are not",
+                        fleet.away() == 0)));
+        String missed = checks.stream()
+                .filter(check -> !check.holds())
+                .map(check -> "'" + check.condition() + "' (" + check.measured() + ")")
+                .collect(Collectors.joining(", "));
+        if (fleet.joined() == fleet.clients()) {
+            checks.addAll(verdict.checks());
+        }
+        if (fleet.limit() != null) {
+            return new Verdict(Verdict.Status.INVALID, fleet.limit(), List.of(), List.of());
+        }
+        return missed.isEmpty()
+                ? new Verdict(verdict.status(), verdict.headline(), checks, verdict.notes())
+                : new Verdict(Verdict.Status.FAIL, "the fleet missed " + missed, checks, verdict.notes());
+    }
+
+    private static Verdict ofOperations(PhaseResult result, List<Threshold> thresholds) {
         List<Verdict.Check> checks = new ArrayList<>();
         thresholds.stream()
                 .filter(each -> each.kind() == Threshold.Kind.ERRORS)

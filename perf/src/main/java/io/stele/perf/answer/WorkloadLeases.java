@@ -3,10 +3,10 @@ package io.stele.perf.answer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.perf.guard.Reservation;
+import io.stele.perf.load.BesideLane;
 import io.stele.perf.load.Clock;
 import io.stele.perf.load.Completion;
 import io.stele.perf.load.ErrorTally;
-import io.stele.perf.load.Histograms;
 import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.HdrHistogram.Recorder;
 
 /** A workload's leases. Each has a key and is renewed three times per TTL, at evenly spread times. */
 final class WorkloadLeases implements AutoCloseable {
@@ -35,7 +34,7 @@ final class WorkloadLeases implements AutoCloseable {
     private final Clock clock;
     private final long beginNs;
     private final Clock.Repetition ticks;
-    private final Recorder latencies = Histograms.recorder();
+    private final BesideLane latencies = new BesideLane(Workload.KEEP_ALIVE_LANE);
 
     /** When each unanswered keep-alive was sent. A lease has one at most. */
     private final Map<Integer, Long> unanswered = new ConcurrentHashMap<>();
@@ -92,12 +91,15 @@ final class WorkloadLeases implements AutoCloseable {
     private void end(int number, String failure) {
         Long sentNs = unanswered.remove(number);
         if (sentNs != null) {
-            latencies.recordValue(
-                    Histograms.clamped(Math.max(clock.nanoTime() - sentNs, failure == null ? 0 : Phase.TIMEOUT_NS)));
+            latencies.record(Math.max(clock.nanoTime() - sentNs, failure == null ? 0 : Phase.TIMEOUT_NS));
             if (failure != null) {
                 errors.add("keep-alive: " + failure);
             }
         }
+    }
+
+    BesideLane lane() {
+        return latencies;
     }
 
     void reset() {
@@ -116,7 +118,7 @@ final class WorkloadLeases implements AutoCloseable {
                 }
             }
         });
-        return result.withBeside(Workload.KEEP_ALIVE_LANE, latencies.getIntervalHistogram(), errors.reasons());
+        return result.withErrors(errors.reasons());
     }
 
     @Override

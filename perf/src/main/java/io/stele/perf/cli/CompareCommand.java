@@ -138,6 +138,7 @@ final class CompareCommand extends WorkloadCommand {
                 rounds >= Regression.SAMPLES_MIN && rounds <= ROUNDS_MAX,
                 "--rounds must be between " + Regression.SAMPLES_MIN + " and " + ROUNDS_MAX);
         Workload workload = workload(arguments.get(0), file -> file.override("duration", duration));
+        require(workload.fleet() == null, "two fleets cannot take turns: run each with --report, and compare those");
         try (Experiment first = experiment(access.other("--baseline-", baseline.context), workload, rounds);
                 Experiment second = experiment(access.connection(), workload, rounds)) {
             first.prepare();

@@ -143,12 +143,20 @@ final class LoadOptions {
                         sequential ? Workload.Distribution.SEQUENTIAL : Workload.Distribution.UNIFORM,
                         valueSize,
                         valueSize),
-                new Workload.Pace(rate, clients, inFlight, total, duration == null ? Duration.ZERO : duration, warmUp),
+                new Workload.Pace(
+                        rate,
+                        clients,
+                        inFlight,
+                        total,
+                        duration == null ? Duration.ZERO : duration,
+                        warmUp,
+                        Duration.ZERO),
                 serializable,
                 limit,
                 Workload.Watchers.NONE,
                 Workload.Leases.NONE,
                 Workload.Relists.NONE,
+                null,
                 thresholds.stream()
                         .map(text -> Threshold.parse(text, mix.lanes()))
                         .toList());

@@ -17,6 +17,7 @@ final class ResultText {
         text.append(summary.title() + ": " + summary.load() + "\n");
         text.append("  throughput  %s  (%s operations in %s s, %s of values, %s errors)\n"
                 .formatted(RunPage.totals(summary).toArray()));
+        RunPage.outcomes(summary).forEach((name, value) -> text.append("  %-11s %s\n".formatted(name, value)));
         text.append(TextTable.format(Latency.COLUMNS, RunPage.latencies(summary)));
         if (summary.disk() != null && summary.oneAtATime()) {
             text.append("  p50 is ")

@@ -11,7 +11,6 @@ import io.stele.perf.report.Summary;
 import io.stele.perf.workload.Setting;
 import io.stele.perf.workload.Threshold;
 import io.stele.perf.workload.Workload;
-import io.stele.perf.workload.WorkloadFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -45,7 +44,11 @@ final class SearchCommand extends WorkloadCommand {
     private long rateMax = Workload.RATE_MAX;
 
     private final TreeMap<Long, Summary> runs = new TreeMap<>();
-    private boolean hasNodes;
+
+    /** "nodes" or "clients" if their number gives the rate, else null. */
+    private String population;
+
+    private long populationPerRate;
 
     @Override
     int run() throws IOException, InterruptedException {
@@ -54,12 +57,18 @@ final class SearchCommand extends WorkloadCommand {
         require(
                 workload.thresholds().stream().anyMatch(each -> each.kind() == Threshold.Kind.LATENCY),
                 "give --p99, or a workload with a threshold on latency");
-        try (Experiment shared = hasNodes ? null : experiment(access.connection(), workload, 1)) {
+        try (Experiment shared = population != null ? null : experiment(access.connection(), workload, 1)) {
             if (shared != null) {
                 shared.prepare();
             }
-            RateSearch.Trial trial = rate -> shared == null ? measureNodes(rate) : measure(shared, rate);
-            SearchReport found = new RateSearch(trial, workload.thresholds(), step -> print(step.text()))
+            RateSearch.Trial trial = rate -> shared == null ? measurePopulation(rate) : measure(shared, rate);
+            SearchReport found = new RateSearch(
+                            trial,
+                            workload.thresholds(),
+                            step -> print((!"clients".equals(population)
+                                            ? ""
+                                            : "%15s  ".formatted(populationAt(step.offered())))
+                                    + step.text()))
                     .run(workload.pace().rate(), rateMax);
             Summary shown = runs.ceilingEntry(found.rate()).getValue();
             if (engine.report != null) {
@@ -67,12 +76,15 @@ final class SearchCommand extends WorkloadCommand {
             }
             print("\n" + shown.title() + ": " + shown.load() + "\n"
                     + ResultText.ending(found.verdict(), engine.report));
-            if (hasNodes && found.rate() > 0) {
-                print("The highest step that passed had " + Figures.count(found.rate() * WorkloadFile.NODES_PER_RATE)
-                        + " nodes.");
+            if (population != null && found.rate() > 0) {
+                print("The highest step that passed had " + populationAt(found.rate()) + ".");
             }
             return found.verdict().exitCode();
         }
+    }
+
+    private String populationAt(long rate) {
+        return Figures.count(rate * populationPerRate) + " " + population;
     }
 
     /** A rate of 0 gives the first step. */
@@ -83,12 +95,13 @@ final class SearchCommand extends WorkloadCommand {
             file.overrideThresholds(p99 == null ? List.of() : List.of(new Setting("--p99", "p99 < " + p99)));
             file.scaleTo(
                     Math.min(rateMax, rate > 0 ? rate : file.workload().pace().rate()));
-            hasNodes = file.hasNodes();
+            population = file.hasFleet() ? "clients" : file.hasPopulation() ? "nodes" : null;
+            populationPerRate = file.populationPerRate();
         });
     }
 
-    /** More nodes also have more keys, so each step loads its own. */
-    private PhaseResult measureNodes(long rate) throws InterruptedException {
+    /** More nodes or clients also have more keys, so each step loads its own. */
+    private PhaseResult measurePopulation(long rate) throws InterruptedException {
         try (Experiment experiment = experiment(access.connection(), workloadAt(rate), 1)) {
             experiment.prepare();
             warmUp = null; // the flag is for the JVMs, and later steps need only the workload's own

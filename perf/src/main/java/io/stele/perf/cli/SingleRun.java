@@ -67,9 +67,6 @@ final class SingleRun {
                         comment,
                         (start == null ? Instant.now() : start).toEpochMilli())) {
             result = experiment.measure(workload.pace().rate(), start, log == null ? PhaseListener.NONE : log);
-            if (log != null) {
-                log.writeBeside(result);
-            }
         }
         List<Stage> stages = watched.get();
         Histogram disk = diskDir == null || result.isStopped()

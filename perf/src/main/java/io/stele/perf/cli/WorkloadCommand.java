@@ -20,8 +20,8 @@ import picocli.CommandLine.ParameterException;
 
 /** A command that answers a question about a workload file. */
 abstract class WorkloadCommand extends GuardedCommand {
-    static final String WORKLOAD = "A workload file, or an example: configuration, locks, kubernetes, kubernetes-nodes,"
-            + " ycsb-a, ycsb-b or ycsb-c.";
+    static final String WORKLOAD = "A workload file, or an example: configuration, locks, fleet, kubernetes,"
+            + " kubernetes-nodes, ycsb-a, ycsb-b or ycsb-c.";
 
     @Option(
             names = "--rate",
@@ -31,6 +31,12 @@ abstract class WorkloadCommand extends GuardedCommand {
 
     @Option(names = "--nodes", paramLabel = "N", description = "Kubernetes nodes. Default: the workload's")
     private String nodes;
+
+    @Option(names = "--fleet", paramLabel = "N", description = "Clients of a fleet. Default: the workload's")
+    private String fleet;
+
+    @Option(names = "--reconnect", description = "Make all clients of a fleet reconnect in the middle of the run.")
+    private boolean reconnects;
 
     @Option(
             names = Reservation.WHOLE_STORE_FLAG,
@@ -65,6 +71,8 @@ abstract class WorkloadCommand extends GuardedCommand {
             WorkloadFile file = WorkloadFile.read(source);
             file.override("rate", rate);
             file.override("nodes", nodes);
+            file.overrideFleet("clients", "--fleet", fleet);
+            file.overrideFleet("reconnect", "--reconnect", reconnects ? "true" : null);
             file.override("relist.compact", mayCompact ? null : "false");
             changes.accept(file);
             file.override("clients", clients);

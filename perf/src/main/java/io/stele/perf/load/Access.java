@@ -42,11 +42,19 @@ public record Access(
 
     /** The Java client's default settings, except that it is routed as a busy client at any rate of requests. */
     public ClientContext context(List<String> endpoints) {
-        ClientContext context =
-                new ClientContext().endpoints(String.join(",", endpoints)).followLeader(true);
+        return context(endpoints, ClientTls.DEFAULT).followLeader(true);
+    }
+
+    /** The default routing, and BoringSSL, because the JDK's handshakes would make the generator a fleet's limit. */
+    public ClientContext lightContext(List<String> endpoints) {
+        return context(endpoints, ClientTls.DEFAULT.withNativeProvider());
+    }
+
+    private ClientContext context(List<String> endpoints, ClientTls provider) {
+        ClientContext context = new ClientContext().endpoints(String.join(",", endpoints));
         if (usesTls) {
             ClientTls.allowServerCertificatesWithoutSubject();
-            ClientTls tls = caFile == null ? ClientTls.DEFAULT : ClientTls.DEFAULT.withTrustedCa(caFile);
+            ClientTls tls = caFile == null ? provider : provider.withTrustedCa(caFile);
             tls = certFile == null ? tls : tls.withCertificate(certFile, keyFile);
 
             context.tls(skipsVerification ? tls.withInsecureSkipVerify() : tls);

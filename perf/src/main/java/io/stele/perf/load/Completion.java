@@ -18,6 +18,11 @@ public interface Completion {
     /** The operation failed, or its outcome is unknown; the reason is short, and the same for the same cause. */
     void onFailure(String reason);
 
+    /** A guarded write has met another revision. Returns whether the caller still waits for it to be repeated. */
+    default boolean onConflict() {
+        return true;
+    }
+
     /** Ends with the call. Each of its keys has a value of that length. */
     default <T> void after(CompletableFuture<T> call, ToLongFunction<T> keys, int valueLength) {
         var unused = call.whenComplete((result, failure) -> {

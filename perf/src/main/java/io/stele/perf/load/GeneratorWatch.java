@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /** Decides whether a phase has measured the generator instead of the server. */
-final class GeneratorWatch {
+public final class GeneratorWatch {
     /** A shorter delay is normal scheduling on a busy host, and does not count as a pause. */
     private static final long PAUSE_MIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -25,7 +25,7 @@ final class GeneratorWatch {
     private long lateCount;
     private double busiestShare;
 
-    GeneratorWatch(Clock clock) {
+    public GeneratorWatch(Clock clock) {
         this.clock = clock;
         cpuBeforeNs = clock.threadCpuNs();
     }
@@ -44,12 +44,17 @@ final class GeneratorWatch {
      * No more load is offered. A very short phase counts as {@link #PAUSE_MIN_NS} long, so that no thread looks busy by
      * chance.
      */
-    void onOffered(long elapsedNs) {
+    public void onOffered(long elapsedNs) {
         long busiestNs = clock.threadCpuNs().entrySet().stream()
                 .mapToLong(thread -> thread.getValue() - cpuBeforeNs.getOrDefault(thread.getKey(), 0L))
                 .max()
                 .orElse(0);
         busiestShare = (double) busiestNs / Math.max(PAUSE_MIN_NS, elapsedNs);
+    }
+
+    /** Whether one of the threads was always busy while load was offered. */
+    public boolean wasBusy() {
+        return busiestShare > BUSY_SHARE_MAX;
     }
 
     /** The rate is 0 for a closed loop. {@code service} has each operation's time from send to reply. */
@@ -63,7 +68,7 @@ final class GeneratorWatch {
         // The client spins while it waits for a lone request, so its thread is then busy at any rate.
         boolean wantsMore = rate > 0 ? isBehind : slots > 1;
         boolean isLate = !isPaused && (double) lateCount > DISTURBED_SHARE_MAX * (double) service.getTotalCount();
-        if (isLate || (wantsMore && busiestShare > BUSY_SHARE_MAX)) {
+        if (isLate || (wantsMore && wasBusy())) {
             reasons.add("the generator's CPU was the limit: run several generators, and merge their reports");
         } else if (lacksSlots(rate, slots, service)) {
             reasons.add("the generator's limit of " + slots

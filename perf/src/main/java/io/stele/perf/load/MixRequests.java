@@ -61,10 +61,10 @@ final class MixRequests implements Slot.Requests {
 
     private void cas(byte[] value, Completion completion) {
         LongConsumer endOrRepeat = written -> {
-            if (written == 0) {
-                cas(value, completion);
-            } else {
+            if (written > 0) {
                 completion.onSuccess(written, value.length);
+            } else if (completion.onConflict()) {
+                cas(value, completion);
             }
         };
         LongConsumer current = revision -> revisions.put(number, revision);

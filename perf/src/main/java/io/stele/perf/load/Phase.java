@@ -62,6 +62,11 @@ public record Phase(
         return new Phase(Mix.of(write), keys, slots, keys.keyCount(), 0, 0, true, false, 0, seed);
     }
 
+    /** So many operations of another mix, all at once. */
+    public Phase once(Mix other, int count) {
+        return new Phase(other, keys, count, count, 0, 0, sequential, serializable, listLimit, seed);
+    }
+
     /** The same load with another duration, as for a warm-up. */
     public Phase lasting(long newDurationNs) {
         return ending(0, newDurationNs);

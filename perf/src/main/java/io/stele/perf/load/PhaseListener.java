@@ -18,6 +18,9 @@ public interface PhaseListener {
      */
     void onSecond(Phase phase, Sample sample, long completed, List<Histogram> lanes);
 
+    /** The latencies of an interval in a lane beside the operations, with start and end stamps. */
+    default void onBeside(String lane, Histogram interval) {}
+
     default PhaseListener and(PhaseListener other) {
         return (phase, sample, completed, lanes) -> {
             onSecond(phase, sample, completed, lanes);

@@ -20,6 +20,8 @@ import org.HdrHistogram.Histogram;
  * @param timeline the run by seconds.
  * @param errors failures by reason.
  * @param invalid the reasons why the figures do not describe the server.
+ * @param fleet null unless the workload has one.
+ * @param overload null unless the cluster did not keep up with an open loop.
  */
 public record PhaseResult(
         long startedAtMs,
@@ -31,7 +33,9 @@ public record PhaseResult(
         List<Sample> timeline,
         Map<String, Long> errors,
         Counts counts,
-        List<String> invalid) {
+        List<String> invalid,
+        FleetResult fleet,
+        Overload overload) {
     public static final String INTERRUPTED = "the run was interrupted";
     public static final String OUT_OF_SPACE = "the run stopped early, to keep the store well below its quota";
 
@@ -45,16 +49,56 @@ public record PhaseResult(
      * @param bytes of values that travelled.
      * @param empty replies without a key, and locks that were taken already.
      * @param unsent operations that were due but never sent.
+     * @param conflicts guarded writes that met another revision, and were sent again.
      */
-    public record Counts(long operations, long keys, long bytes, long empty, long unsent) {
+    public record Counts(long operations, long keys, long bytes, long empty, long unsent, long conflicts) {
         public Counts plus(Counts other) {
             return new Counts(
                     operations + other.operations,
                     keys + other.keys,
                     bytes + other.bytes,
                     empty + other.empty,
-                    unsent + other.unsent);
+                    unsent + other.unsent,
+                    conflicts + other.conflicts);
         }
+    }
+
+    /** The result of the operations alone. */
+    public PhaseResult(
+            long startedAtMs,
+            double seconds,
+            long offered,
+            Map<String, Histogram> lanes,
+            Histogram service,
+            Map<String, Histogram> beside,
+            List<Sample> timeline,
+            Map<String, Long> errors,
+            Counts counts,
+            List<String> invalid) {
+        this(startedAtMs, seconds, offered, lanes, service, beside, timeline, errors, counts, invalid, null, null);
+    }
+
+    /** The result of a phase that could not begin. */
+    public static PhaseResult none(Phase phase, long atMs) {
+        Map<String, Histogram> lanes = new LinkedHashMap<>();
+        phase.mix().lanes().forEach(lane -> lanes.put(lane, Histograms.empty()));
+        return new PhaseResult(
+                atMs,
+                0,
+                phase.rate(),
+                lanes,
+                Histograms.empty(),
+                Map.of(),
+                List.of(),
+                Map.of(),
+                new Counts(0, 0, 0, 0, 0, 0),
+                List.of());
+    }
+
+    /** The operations that succeeded in less than a time of at most {@link Phase#TIMEOUT_NS} after they were due. */
+    public long succeededWithin(long timeNs) {
+        Histogram all = all();
+        return all.getCountBetweenValues(0, all.lowestEquivalentValue(timeNs) - 1);
     }
 
     /** Latencies of all kinds of operation together. */
@@ -86,11 +130,49 @@ public record PhaseResult(
     public PhaseResult withInvalid(List<String> reasons) {
         List<String> both =
                 Stream.concat(invalid.stream(), reasons.stream()).distinct().toList();
-        return new PhaseResult(startedAtMs, seconds, offered, lanes, service, beside, timeline, errors, counts, both);
+        return new PhaseResult(
+                startedAtMs, seconds, offered, lanes, service, beside, timeline, errors, counts, both, fleet, overload);
+    }
+
+    public PhaseResult withErrors(Map<String, Long> failures) {
+        return new PhaseResult(
+                startedAtMs,
+                seconds,
+                offered,
+                lanes,
+                service,
+                beside,
+                timeline,
+                errorsWith(failures),
+                counts,
+                invalid,
+                fleet,
+                overload);
+    }
+
+    public PhaseResult withFleet(FleetResult value) {
+        return new PhaseResult(
+                startedAtMs,
+                seconds,
+                offered,
+                lanes,
+                service,
+                beside,
+                timeline,
+                errors,
+                counts,
+                invalid,
+                value,
+                overload);
+    }
+
+    public PhaseResult withOverload(Overload value) {
+        return new PhaseResult(
+                startedAtMs, seconds, offered, lanes, service, beside, timeline, errors, counts, invalid, fleet, value);
     }
 
     /** Adds what was measured beside the operations. */
-    public PhaseResult withBeside(String lane, Histogram latencies, Map<String, Long> failures) {
+    public PhaseResult withBeside(String lane, Histogram latencies) {
         return new PhaseResult(
                 startedAtMs,
                 seconds,
@@ -99,9 +181,11 @@ public record PhaseResult(
                 service,
                 joined(beside, Map.of(lane, latencies)),
                 timeline,
-                errorsWith(failures),
+                errors,
                 counts,
-                invalid);
+                invalid,
+                fleet,
+                overload);
     }
 
     /** Adds the operations of another phase. The caller knows whether they ran together or in turn. */
@@ -116,8 +200,21 @@ public record PhaseResult(
                         newTimeline,
                         errorsWith(other.errors),
                         counts.plus(other.counts),
-                        invalid)
+                        invalid,
+                        fleet == null || other.fleet == null ? null : fleet.beside(other.fleet),
+                        overloadWith(other))
                 .withInvalid(other.invalid);
+    }
+
+    private Overload overloadWith(PhaseResult other) {
+        if (overload == null) {
+            return other.overload == null ? null : other.overloadWith(this);
+        }
+        long timeoutNs = overload.timeoutNs();
+        return overload.plus(
+                other.overload == null
+                        ? new Overload(timeoutNs, other.succeededWithin(timeoutNs), 0, true)
+                        : other.overload);
     }
 
     /** This phase and a later one, without the time between them. */

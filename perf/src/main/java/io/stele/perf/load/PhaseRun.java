@@ -85,7 +85,7 @@ final class PhaseRun {
             unsent = openLoop() ? chargeUnsent(lengthNs) : 0;
         }
         ledger.closeInterval(nowNs());
-        PhaseResult.Counts counts = new PhaseResult.Counts(0, 0, 0, 0, unsent);
+        PhaseResult.Counts counts = new PhaseResult.Counts(0, 0, 0, 0, unsent, 0);
         for (Slot slot : slots) {
             counts = counts.plus(slot.counts());
             lengthNs = Math.max(lengthNs, slot.lastSuccessNs());

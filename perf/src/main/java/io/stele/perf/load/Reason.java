@@ -33,6 +33,9 @@ public final class Reason {
 
     /** The status code and its details. */
     public static String of(Status status) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && status.getCause() == null) {
+            return status.getCode().toString(); // its description has the times of this one call
+        }
         // gRPC's "io exception" says less than what caused it.
         String description = status.getCause() == null
                 ? status.getDescription()

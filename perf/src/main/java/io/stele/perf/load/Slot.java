@@ -44,6 +44,7 @@ final class Slot implements Completion {
     private long keyCount;
     private long byteCount;
     private long emptyCount;
+    private long conflictCount;
 
     Slot(PhaseRun run, Requests requests, Ledger ledger, Permit permit) {
         this.run = run;
@@ -118,6 +119,12 @@ final class Slot implements Completion {
         }
     }
 
+    @Override
+    public boolean onConflict() {
+        conflictCount++;
+        return !isAbandoned;
+    }
+
     /** Gives up the operation under way, if there is one. A later reply is ignored. */
     void abandon() {
         isAbandoned = true;
@@ -161,6 +168,6 @@ final class Slot implements Completion {
     }
 
     PhaseResult.Counts counts() {
-        return new PhaseResult.Counts(successCount, keyCount, byteCount, emptyCount, 0);
+        return new PhaseResult.Counts(successCount, keyCount, byteCount, emptyCount, 0, conflictCount);
     }
 }

@@ -1,5 +1,6 @@
 package io.stele.perf.load;
 
+import java.time.Duration;
 import java.util.Map;
 
 /** A store under load: etcd, Stele or a fake. */
@@ -15,6 +16,14 @@ public interface Target extends AutoCloseable {
 
     /** Opens one more client. */
     LoadClient connect();
+
+    /** The same, but its operations carry this timeout to the server. Zero leaves the protocol's default. */
+    default LoadClient connect(Duration timeout) {
+        return connect();
+    }
+
+    /** Opens what the clients of a fleet share. */
+    FleetDialer fleet();
 
     Store store();
 

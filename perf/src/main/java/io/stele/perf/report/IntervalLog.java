@@ -4,7 +4,6 @@ import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Histograms;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseListener;
-import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Reason;
 import io.stele.perf.load.Sample;
 import java.io.FileNotFoundException;
@@ -43,13 +42,9 @@ public final class IntervalLog implements PhaseListener, AutoCloseable {
         }
     }
 
-    /** Watch events and keep-alives have one interval for the whole run. */
-    public void writeBeside(PhaseResult result) {
-        result.beside().forEach((lane, times) -> {
-            times.setStartTimeStamp(result.startedAtMs());
-            times.setEndTimeStamp(result.startedAtMs() + (long) (result.seconds() * 1000));
-            write(lane, times);
-        });
+    @Override
+    public void onBeside(String lane, Histogram interval) {
+        write(lane, interval);
     }
 
     /** The tag is empty for all operations. */

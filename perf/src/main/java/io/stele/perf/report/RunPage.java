@@ -1,10 +1,15 @@
 package io.stele.perf.report;
 
+import io.stele.perf.load.FleetResult;
+import io.stele.perf.load.Overload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** {@code index.html} of one run. */
 public final class RunPage {
@@ -43,6 +48,9 @@ public final class RunPage {
         body.append(Html.table(
                 List.of("throughput", "operations", "seconds", "value bytes per second", "errors"),
                 List.of(totals(summary))));
+        if (!outcomes(summary).isEmpty()) {
+            body.append(Html.facts("Outcome", outcomes(summary)));
+        }
         body.append(Html.heading(2, "Latency"));
         body.append(Html.table(Latency.COLUMNS, latencies(summary)));
         if (!troubles(summary).isEmpty()) {
@@ -72,9 +80,63 @@ public final class RunPage {
         return rows;
     }
 
+    /** The figures of an overload and of a fleet, by their names. */
+    public static Map<String, String> outcomes(Summary summary) {
+        Map<String, String> facts = new LinkedHashMap<>();
+        Overload overload = summary.overload();
+        if (overload != null) {
+            facts.put(
+                    "useful rate",
+                    Figures.count(overload.useful() / Math.max(1e-9, summary.seconds())) + "/s succeeded within "
+                            + Figures.time(overload.timeoutNs()));
+            facts.put(
+                    "recovery",
+                    (overload.hasRecovered() ? "within " : "not within ") + Figures.time(overload.recoveryNs())
+                            + " after the load");
+        }
+        FleetResult fleet = summary.fleet();
+        if (fleet != null) {
+            facts.put("joined", Figures.count(fleet.joined()) + " of " + Figures.count(fleet.clients()) + " clients");
+            longest(summary, "join").ifPresent(time -> facts.merge("joined", " in " + time, String::concat));
+            if (fleet.isJoinLimited()) {
+                facts.merge("joined", ", limited by the generator's CPU", String::concat);
+            }
+            longest(summary, "rejoin")
+                    .ifPresent(time -> facts.put("recovery", "the longest that a client was away is " + time));
+            facts.put("lost leases", Figures.count(fleet.lostLeases()));
+            longest(summary, "watch").ifPresent(time -> facts.put("a change", "took up to " + time + " to reach all"));
+            facts.put("memory", memory(fleet));
+        }
+        return facts;
+    }
+
+    private static Optional<String> longest(Summary summary, String lane) {
+        return Optional.ofNullable(summary.beside().get(lane))
+                .filter(times -> times.count() > 0)
+                .map(times -> Figures.time(times.max()));
+    }
+
+    private static String memory(FleetResult fleet) {
+        if (fleet.memoryBefore() == 0 || fleet.memoryAfter() == 0) {
+            return "not measured";
+        }
+        double each = Math.max(0, fleet.memoryAfter() - fleet.memoryBefore()) / (double) fleet.clients();
+        return (fleet.isPart() ? "" : Figures.bytes(each) + " for each client; ")
+                + "the members' resident memory went from " + Figures.bytes(fleet.memoryBefore()) + " to "
+                + Figures.bytes(fleet.memoryAfter());
+    }
+
     public static List<List<String>> troubles(Summary summary) {
         List<List<String>> rows = new ArrayList<>();
         summary.errors().forEach((reason, count) -> rows.add(List.of(Figures.count(count), "errors: " + reason)));
+        if (summary.fleet() != null) {
+            summary.fleet()
+                    .retries()
+                    .forEach((reason, count) -> rows.add(List.of(Figures.count(count), "retries: " + reason)));
+        }
+        if (summary.conflicts() > 0) {
+            rows.add(List.of(Figures.count(summary.conflicts()), "conflicts, after which a cas was sent again"));
+        }
         if (summary.unsent() > 0) {
             rows.add(List.of(Figures.count(summary.unsent()), "operations were due but never sent"));
         }

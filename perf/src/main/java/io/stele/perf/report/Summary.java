@@ -1,6 +1,8 @@
 package io.stele.perf.report;
 
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.FleetResult;
+import io.stele.perf.load.Overload;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Sample;
 import java.io.IOException;
@@ -47,6 +49,9 @@ import org.apache.commons.math3.stat.StatUtils;
  * @param members    of the cluster.
  * @param beside     latencies of watch events and keep-alives.
  * @param stages     the members' own times.
+ * @param conflicts  guarded writes that met another revision, and were sent again.
+ * @param fleet      null unless the workload has one.
+ * @param overload   null unless the cluster did not keep up with an open loop.
  */
 public record Summary(
         int version,
@@ -73,8 +78,10 @@ public record Summary(
         List<String> invalid,
         List<String> members,
         Map<String, Latency> beside,
-        List<Stage> stages) {
-
+        List<Stage> stages,
+        long conflicts,
+        FleetResult fleet,
+        Overload overload) {
     public static final String RATE = "rate";
     static final int VERSION = 1;
 
@@ -124,7 +131,10 @@ public record Summary(
                 result.invalid(),
                 subject.members(),
                 latencies(result.beside()),
-                stages);
+                stages,
+                result.counts().conflicts(),
+                result.fleet(),
+                result.overload());
     }
 
     private static Map<String, Latency> latencies(Map<String, Histogram> histograms) {

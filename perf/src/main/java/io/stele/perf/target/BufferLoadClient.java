@@ -13,6 +13,7 @@ import io.stele.perf.load.ForwardingClient;
 import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Reason;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -34,6 +35,7 @@ final class BufferLoadClient implements ForwardingClient, BufferClient.Handler {
 
     private final LoadClient futures;
     private final BufferClient client;
+    private final Duration timeout;
     private final UnsafeBuffer keyView = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer valueView = new UnsafeBuffer(0, 0);
     private final Long2ObjectHashMap<Call> sent = new Long2ObjectHashMap<>();
@@ -44,8 +46,9 @@ final class BufferLoadClient implements ForwardingClient, BufferClient.Handler {
     private long nextToken;
     private volatile boolean isClosed;
 
-    BufferLoadClient(SteleClient owner) {
-        futures = new SteleLoadClient(owner);
+    BufferLoadClient(SteleClient owner, Duration timeout) {
+        this.timeout = timeout;
+        futures = new SteleLoadClient(owner, timeout);
         client = owner.newBufferClient();
         Thread poller = new Thread(this::poll, "bench-poller");
         poller.setDaemon(true);
@@ -122,7 +125,8 @@ final class BufferLoadClient implements ForwardingClient, BufferClient.Handler {
                 return;
             }
             Call call = waiting.remove();
-            call.encoder.apply(request).send(nextToken);
+            BufferRequest encoded = call.encoder.apply(request);
+            (timeout.isZero() ? encoded : encoded.timeout(timeout)).send(nextToken);
             sent.put(nextToken++, call);
         }
     }

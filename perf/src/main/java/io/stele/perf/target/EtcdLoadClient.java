@@ -22,6 +22,7 @@ import io.stele.perf.load.Completion;
 import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Reason;
 import io.stele.perf.load.Watcher;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -36,9 +37,12 @@ final class EtcdLoadClient implements LoadClient {
 
     private final ManagedChannel channel;
     private final EtcdKeepAlives keepAlives;
+    private final long timeoutNs;
     private EtcdWatches watches;
 
-    EtcdLoadClient(ManagedChannel channel) {
+    /** With a timeout of zero, calls have no deadline. */
+    EtcdLoadClient(ManagedChannel channel, Duration timeout) {
+        timeoutNs = timeout.toNanos();
         this.channel = channel;
         keepAlives = new EtcdKeepAlives(channel);
     }
@@ -175,7 +179,11 @@ final class EtcdLoadClient implements LoadClient {
                 }
             }
         };
-        ClientCall<Q, R> call = channel.newCall(method, CallOptions.DEFAULT);
+        ClientCall<Q, R> call = channel.newCall(
+                method,
+                timeoutNs == 0
+                        ? CallOptions.DEFAULT
+                        : CallOptions.DEFAULT.withDeadlineAfter(timeoutNs, TimeUnit.NANOSECONDS));
         call.start(reply, new Metadata());
         call.request(2); // one more than there may be, so that a second one is noticed
         call.sendMessage(request);

@@ -2,6 +2,7 @@ package io.stele.perf.target;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
@@ -11,12 +12,14 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.FleetDialer;
 import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.ScrapedMetrics;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
 import io.stele.transport.ApiError;
 import io.stele.transport.ErrorTexts;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -96,7 +99,22 @@ final class EtcdTarget implements Target {
 
     @Override
     public LoadClient connect() {
-        return new EtcdLoadClient(channel(endpoints.get(connectionCount++ % endpoints.size())));
+        return connect(Duration.ZERO);
+    }
+
+    @Override
+    public LoadClient connect(Duration timeout) {
+        return new EtcdLoadClient(channel(endpoints.get(connectionCount++ % endpoints.size())), timeout);
+    }
+
+    /** Each channel resolves its name on the caller's thread, or a burst of dials would start a thread for each. */
+    @Override
+    public FleetDialer fleet() {
+        return new EtcdFleet(
+                endpoints,
+                endpoints.stream()
+                        .map(endpoint -> builder(endpoint).offloadExecutor(Runnable::run))
+                        .toList());
     }
 
     @Override
@@ -105,14 +123,17 @@ final class EtcdTarget implements Target {
     }
 
     private ManagedChannel channel(String endpoint) {
+        return builder(endpoint).build();
+    }
+
+    private NettyChannelBuilder builder(String endpoint) {
         return access.channel(endpoint)
                 .directExecutor()
                 .eventLoopGroup(eventLoops)
                 .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(Integer.MAX_VALUE)
-                .disableRetry()
-                .build();
+                .disableRetry();
     }
 
     @Override

@@ -28,7 +28,8 @@ public record Link(Target target, LoadClient client) implements AutoCloseable {
         ServerInfo server = new ServerInfo(turned, access);
         Target target = switch (protocol) {
             case "stele" ->
-                new SteleTarget(access.context(turned).directCallbacks(true).requestTimeout(TIMEOUT), server, 1, false);
+                new SteleTarget(
+                        access.context(turned).directCallbacks(true).requestTimeout(TIMEOUT), server, 1, 1, false);
             case "etcd" -> new EtcdTarget(turned, access, server, 1, 1);
             default -> throw new BenchException("unknown target '" + protocol + "'");
         };

@@ -46,6 +46,14 @@ final class ServerInfo {
         this.access = access;
     }
 
+    List<String> endpoints() {
+        return endpoints;
+    }
+
+    Access access() {
+        return access;
+    }
+
     /** Such as "stele 0.6.0". Over gRPC, Stele reports etcd's API version, so this takes the native handshake. */
     Optional<String> stele() {
         if (releases == null) {

@@ -20,6 +20,7 @@ import io.stele.perf.load.Completion;
 import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Reason;
 import io.stele.perf.load.Watcher;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
@@ -31,9 +32,10 @@ final class SteleLoadClient implements LoadClient {
     private final SteleClient client;
     private final KvClient kv;
 
-    SteleLoadClient(SteleClient client) {
+    /** A timeout of zero leaves the client's own. */
+    SteleLoadClient(SteleClient client, Duration timeout) {
         this.client = client;
-        kv = client.kv();
+        kv = timeout.isZero() ? client.kv() : client.kv().withTimeout(timeout);
     }
 
     static GetOptions reading(boolean serializable) {

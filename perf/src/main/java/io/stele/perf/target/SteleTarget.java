@@ -4,10 +4,12 @@ import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.FleetDialer;
 import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.ScrapedMetrics;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
+import java.time.Duration;
 import java.util.Map;
 
 /** Stele through its public Java client, which routes the requests as it does for any application. */
@@ -18,14 +20,17 @@ final class SteleTarget implements Target {
     private final SteleClient client;
     private final ServerInfo server;
     private final int connections;
+    private final int ioThreads;
     private final boolean usesBuffers;
 
-    SteleTarget(ClientContext context, ServerInfo server, int connections, boolean usesBuffers) {
+    SteleTarget(ClientContext context, ServerInfo server, int connections, int ioThreads, boolean usesBuffers) {
+        this.ioThreads = ioThreads;
         this.server = server;
         this.connections = connections;
         this.usesBuffers = usesBuffers;
         try {
-            client = SteleClient.connect(context.connectionCount(connections)
+            client = SteleClient.connect(context.threadCount(ioThreads)
+                    .connectionCount(connections)
                     .inFlightMax(Math.min(IN_FLIGHT_MAX, Math.max(1024, 2 * IN_FLIGHT_MAX / connections))));
         } catch (SteleException e) {
             throw new BenchException(e.getMessage(), e);
@@ -53,7 +58,17 @@ final class SteleTarget implements Target {
 
     @Override
     public LoadClient connect() {
-        return usesBuffers ? new BufferLoadClient(client) : new SteleLoadClient(client);
+        return connect(Duration.ZERO);
+    }
+
+    @Override
+    public LoadClient connect(Duration timeout) {
+        return usesBuffers ? new BufferLoadClient(client, timeout) : new SteleLoadClient(client, timeout);
+    }
+
+    @Override
+    public FleetDialer fleet() {
+        return new SteleFleet(server.endpoints(), server.access(), ioThreads);
     }
 
     @Override

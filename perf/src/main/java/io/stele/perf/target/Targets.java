@@ -28,9 +28,6 @@ public final class Targets {
                     endpoints, access, server, connections == 0 ? GRPC_CONNECTIONS_DEFAULT : connections, ioThreads);
         }
         return new SteleTarget(
-                access.context(endpoints).threadCount(ioThreads),
-                server,
-                Math.max(1, connections),
-                name.equals(BUFFER));
+                access.context(endpoints), server, Math.max(1, connections), ioThreads, name.equals(BUFFER));
     }
 }

@@ -3,15 +3,14 @@ package io.stele.perf.workload;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.BesideLane;
 import io.stele.perf.load.Clock;
 import io.stele.perf.load.ErrorTally;
-import io.stele.perf.load.Histograms;
 import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
-import org.HdrHistogram.Recorder;
 
 /**
  * Lists all keys periodically, in pages at one revision, as an API server does to fill its cache. Half a period later,
@@ -23,7 +22,7 @@ public final class Relister implements AutoCloseable {
     private final Target target;
     private final Clock clock;
     private final Clock.Repetition turns;
-    private final Recorder latencies = Histograms.recorder();
+    private final BesideLane latencies = new BesideLane(Workload.RELIST_LANE);
     private volatile ErrorTally errors = new ErrorTally();
     private long turn;
     private long listedRevision;
@@ -63,12 +62,16 @@ public final class Relister implements AutoCloseable {
             page = target.store().page(next, to, workload.listLimit(), listedRevision);
             count += page.keys().size();
         }
-        latencies.recordValue(Histograms.clamped(clock.nanoTime() - beginNs));
+        latencies.record(clock.nanoTime() - beginNs);
         if (count < keys.keyCount()
                 && workload.mix().needsData()
                 && !workload.mix().has(Operation.DELETE)) {
             throw new BenchException("keys were missing");
         }
+    }
+
+    public BesideLane lane() {
+        return latencies;
     }
 
     public void reset() {
@@ -78,7 +81,7 @@ public final class Relister implements AutoCloseable {
 
     /** Waits for a list that is under way. */
     public synchronized PhaseResult addTo(PhaseResult result) {
-        return result.withBeside(Workload.RELIST_LANE, latencies.getIntervalHistogram(), errors.reasons());
+        return result.withErrors(errors.reasons());
     }
 
     @Override

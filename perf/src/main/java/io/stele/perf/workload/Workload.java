@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
  * A load and what is expected of it, from a file or from a command such as {@code put}.
  *
  * @param listLimit keys per list, or 0 for all
+ * @param fleet null unless each key has a client of its own
  */
 public record Workload(
         String name,
@@ -26,10 +27,13 @@ public record Workload(
         Watchers watchers,
         Leases leases,
         Relists relists,
+        Fleet fleet,
         List<Threshold> thresholds) {
     public static final String WATCH_LANE = "watch";
     public static final String KEEP_ALIVE_LANE = "keep-alive";
     public static final String RELIST_LANE = "relist";
+    public static final String JOIN_LANE = "join";
+    public static final String REJOIN_LANE = "rejoin";
     public static final int CLIENTS_MAX = 65_536;
     public static final int OPEN_LOOP_CLIENTS_DEFAULT = 1024;
     public static final int RATE_MAX = 10_000_000;
@@ -68,8 +72,26 @@ public record Workload(
      * @param total operations after which it ends, or 0
      * @param duration after which it ends, or zero
      * @param warmUp null to warm up until compilation settles
+     * @param timeout of each request, or zero for the protocol's default
      */
-    public record Pace(long rate, int clients, int inFlight, long total, Duration duration, Duration warmUp) {}
+    public record Pace(
+            long rate, int clients, int inFlight, long total, Duration duration, Duration warmUp, Duration timeout) {}
+
+    /**
+     * Light clients that each have a connection, a lease, a key and watches.
+     *
+     * @param changePeriod of the key that all watch
+     * @param reconnects whether all close their connections in the middle of a measurement
+     */
+    public record Fleet(int clients, long ttlSeconds, int watches, Duration changePeriod, boolean reconnects) {
+        public static final List<String> LANES = List.of(JOIN_LANE, REJOIN_LANE, WATCH_LANE, KEEP_ALIVE_LANE);
+
+        String describe() {
+            return clients + " clients, each with a lease of " + ttlSeconds + " s and " + watches
+                    + (watches == 1 ? " watch" : " watches") + ", a change every " + changePeriod.toSeconds() + " s"
+                    + (reconnects ? ", all reconnect once" : "");
+        }
+    }
 
     /** Watchers of the whole prefix and of one key each, and the connections that they share. */
     public record Watchers(int ofPrefix, int ofKey, int connections, Watcher.Kind kind) {
@@ -110,6 +132,9 @@ public record Workload(
 
     /** The load in words. */
     public String describe(int connections, long rate) {
+        if (fleet != null) {
+            return "a fleet of " + fleet.describe() + ", " + rate + " puts/s of " + data.valueSize + " B";
+        }
         return pace.clients + (pace.clients == 1 ? " client" : " clients") + " × " + pace.inFlight + " in flight, "
                 + connections + (connections == 1 ? " connection, " : " connections, ")
                 + (rate > 0 ? "open loop at " + rate + "/s, " : "closed loop, ") + data.keys + " keys of "
@@ -148,6 +173,8 @@ public record Workload(
                                 + (watchers.kind == Watcher.Kind.WITH_PREVIOUS ? ", with previous values" : ""));
         map.put("leases", leases.count == 0 ? "" : leases.count + " of " + leases.ttlSeconds + " s");
         map.put("relist", relists.period.isZero() ? "" : relists.describe());
+        map.put("fleet", fleet == null ? "" : fleet.describe());
+        map.put("timeout", pace.timeout.isZero() ? "" : pace.timeout.toMillis() + "ms");
         map.put("thresholds", thresholds.stream().map(Threshold::text).collect(Collectors.joining("; ")));
         return map;
     }

@@ -2,6 +2,7 @@ package io.stele.perf.workload;
 
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
+import io.stele.perf.load.Phase;
 import io.stele.perf.load.Watcher;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,10 +19,10 @@ import java.util.stream.Stream;
 /** Turns a file and the flags that override it into a workload. A mistake is an {@link IllegalArgumentException}. */
 public final class WorkloadFile {
     public static final List<String> EXAMPLES =
-            List.of("configuration", "locks", "kubernetes", "kubernetes-nodes", "ycsb-a", "ycsb-b", "ycsb-c");
+            List.of("configuration", "locks", "fleet", "kubernetes", "kubernetes-nodes", "ycsb-a", "ycsb-b", "ycsb-c");
 
     /** A Kubernetes node renews its lease every ten seconds. */
-    public static final int NODES_PER_RATE = 10;
+    private static final int NODES_PER_RATE = 10;
 
     /** The generator holds a revision for each. */
     private static final int CAS_KEYS_MAX = 10_000_000;
@@ -30,6 +31,20 @@ public final class WorkloadFile {
     private static final int KEY_SIZE_MAX = 1 << 16;
     private static final int COMPANIONS_MAX = 1_000_000;
     private static final int WATCH_CONNECTIONS_MAX = 256;
+    private static final int FLEET_WATCHES_MAX = 1000;
+
+    /** The settings that a fleet decides, or has no use for. */
+    private static final List<String> NOT_IN_A_FLEET = List.of(
+            "operations",
+            "keys.count",
+            "keys.distribution",
+            "rate",
+            "nodes",
+            "timeout",
+            "watchers",
+            "leases",
+            "relist");
+
     private static final List<String> NAMES = Stream.concat(
                     Stream.of(Operation.values()).map(each -> "operations." + each.label()),
                     Stream.of(
@@ -43,6 +58,7 @@ public final class WorkloadFile {
                             "clients",
                             "duration",
                             "warm-up",
+                            "timeout",
                             "serializable",
                             "list-limit",
                             "watchers.prefix",
@@ -54,6 +70,12 @@ public final class WorkloadFile {
                             "nodes",
                             "leases.count",
                             "leases.ttl",
+                            "fleet.clients",
+                            "fleet.ttl",
+                            "fleet.watches",
+                            "fleet.write-every",
+                            "fleet.change-every",
+                            "fleet.reconnect",
                             "thresholds"))
             .toList();
 
@@ -100,6 +122,17 @@ public final class WorkloadFile {
         }
     }
 
+    /** The same for a setting of the fleet, whose flag has another name. */
+    public void overrideFleet(String name, String flag, String value) {
+        if (value != null) {
+            Setting given = new Setting(flag, value);
+            if (!hasFleet()) {
+                throw given.mistake("needs a workload with a fleet, such as the example 'fleet'");
+            }
+            settings.put("fleet." + name, given);
+        }
+    }
+
     /** Takes these instead of the file's, unless there are none. */
     public void overrideThresholds(List<Setting> given) {
         if (!given.isEmpty()) {
@@ -117,6 +150,7 @@ public final class WorkloadFile {
     }
 
     public Workload workload() {
+        Workload.Fleet fleet = hasFleet() ? fleet() : null;
         Mix mix = mix();
         var watchers = new Workload.Watchers(
                 count("watchers.prefix", 0, 0, COMPANIONS_MAX),
@@ -125,14 +159,16 @@ public final class WorkloadFile {
                 setting("watchers.previous", "false").isTrue() ? Watcher.Kind.WITH_PREVIOUS : Watcher.Kind.CHANGES);
         int leasesMin = mix.has(Operation.LOCK) ? 1 : 0;
         var leases = new Workload.Leases(
-                count("leases.count", leasesMin, leasesMin, COMPANIONS_MAX),
-                setting("leases.ttl", "10s").duration(Duration.ofSeconds(1)).toSeconds());
+                count("leases.count", leasesMin, leasesMin, COMPANIONS_MAX), seconds("leases.ttl", "10s"));
         List<String> lanes = new ArrayList<>(mix.lanes());
         if (watchers.count() > 0) {
             lanes.add(Workload.WATCH_LANE);
         }
         if (leases.count() > 0) {
             lanes.add(Workload.KEEP_ALIVE_LANE);
+        }
+        if (fleet != null) {
+            lanes.addAll(Workload.Fleet.LANES);
         }
         var relists = Workload.Relists.NONE;
         if (settings.containsKey("relist")) {
@@ -151,12 +187,34 @@ public final class WorkloadFile {
                 watchers,
                 leases,
                 relists,
+                fleet,
                 thresholds.stream()
                         .map(each -> each.parse(text -> Threshold.parse(text, lanes)))
                         .toList());
     }
 
+    private Workload.Fleet fleet() {
+        for (String name : NOT_IN_A_FLEET) {
+            if (settings.containsKey(name)) {
+                throw settings.get(name).mistake("does not apply to a fleet");
+            }
+        }
+        return new Workload.Fleet(
+                population(),
+                seconds("fleet.ttl", "30s"),
+                count("fleet.watches", 1, 1, FLEET_WATCHES_MAX),
+                Duration.ofSeconds(seconds("fleet.change-every", "10s")),
+                setting("fleet.reconnect", "false").isTrue());
+    }
+
+    private long seconds(String name, String otherwise) {
+        return setting(name, otherwise).duration(Duration.ofSeconds(1)).toSeconds();
+    }
+
     private Mix mix() {
+        if (hasFleet()) {
+            return Mix.of(Operation.PUT);
+        }
         Map<Operation, Double> weights = new EnumMap<>(Operation.class);
         for (Operation operation : Operation.values()) {
             weights.put(
@@ -174,10 +232,11 @@ public final class WorkloadFile {
         // A watched value carries the time at which it was sent.
         int size = setting("values.size", "256")
                 .length(watchers.count() > 0 ? Long.BYTES : sizeMin, Workload.VALUE_SIZE_MAX);
-        String distribution = setting("keys.distribution", "uniform").choice(List.of("uniform", "zipf", "sequential"));
+        String distribution = setting("keys.distribution", hasFleet() ? "sequential" : "uniform")
+                .choice(List.of("uniform", "zipf", "sequential"));
         return new Workload.Data(
-                hasNodes()
-                        ? nodes()
+                hasPopulation()
+                        ? population()
                         : setting("keys.count", "1000")
                                 .count(1, mix().has(Operation.CAS) ? CAS_KEYS_MAX : Workload.KEYS_MAX),
                 setting("keys.size", "32").length(1, KEY_SIZE_MAX),
@@ -188,26 +247,50 @@ public final class WorkloadFile {
 
     private Workload.Pace pace() {
         int rate = rate();
+        Duration timeout = settings.containsKey("timeout")
+                ? settings.get("timeout").duration(Duration.ofMillis(1))
+                : Duration.ZERO;
+        if (timeout.compareTo(Duration.ofNanos(Phase.TIMEOUT_NS)) > 0) {
+            throw settings.get("timeout").mistake("must be at most 10s");
+        }
+        // Callers that time out, like the clients of a fleet, do not wait for each other.
+        long callers = hasFleet() ? population() : (long) (rate * (timeout.toMillis() / 1e3 + 1));
+        long slots = Math.max(Workload.OPEN_LOOP_CLIENTS_DEFAULT, hasFleet() || !timeout.isZero() ? callers : 0);
         return new Workload.Pace(
                 rate,
-                count("clients", rate > 0 ? Workload.OPEN_LOOP_CLIENTS_DEFAULT : 1, 1, Workload.CLIENTS_MAX),
+                count("clients", rate > 0 ? (int) Math.min(Workload.CLIENTS_MAX, slots) : 1, 1, Workload.CLIENTS_MAX),
                 1,
                 0,
                 setting("duration", "30s").duration(Duration.ofMillis(1)),
-                settings.containsKey("warm-up") ? settings.get("warm-up").duration(Duration.ZERO) : null);
+                settings.containsKey("warm-up") ? settings.get("warm-up").duration(Duration.ZERO) : null,
+                timeout);
     }
 
-    /** Whether a number of nodes gives both the keys and the rate. */
-    public boolean hasNodes() {
-        return settings.containsKey("nodes");
+    public boolean hasFleet() {
+        return settings.containsKey("fleet");
     }
 
-    /** Sets the rate, through the number of nodes if there is one. */
+    /** Whether a number of nodes, or of a fleet's clients, gives both the keys and the rate. */
+    public boolean hasPopulation() {
+        return hasFleet() || settings.containsKey("nodes");
+    }
+
+    /** Sets the rate, through the population if there is one. */
     public void scaleTo(long rate) {
-        override(hasNodes() ? "nodes" : "rate", String.valueOf(hasNodes() ? rate * NODES_PER_RATE : rate));
+        override(
+                hasFleet() ? "fleet.clients" : hasPopulation() ? "nodes" : "rate",
+                String.valueOf(hasPopulation() ? rate * populationPerRate() : rate));
     }
 
-    private int nodes() {
+    /** How many nodes or clients make one operation a second. */
+    public long populationPerRate() {
+        return hasFleet() ? seconds("fleet.write-every", "10s") : NODES_PER_RATE;
+    }
+
+    private int population() {
+        if (hasFleet()) {
+            return count("fleet.clients", 1000, 1, COMPANIONS_MAX);
+        }
         for (String derived : List.of("keys.count", "rate")) {
             if (settings.containsKey(derived)) {
                 throw settings.get(derived).mistake("follows from the number of nodes, so set only one of the two");
@@ -217,7 +300,9 @@ public final class WorkloadFile {
     }
 
     private int rate() {
-        return hasNodes() ? nodes() / NODES_PER_RATE : count("rate", 0, 0, Workload.RATE_MAX);
+        return hasPopulation()
+                ? (int) Math.max(1, population() / populationPerRate())
+                : count("rate", 0, 0, Workload.RATE_MAX);
     }
 
     private int count(String name, int otherwise, int min, int max) {

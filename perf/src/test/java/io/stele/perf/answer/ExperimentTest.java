@@ -2,21 +2,26 @@ package io.stele.perf.answer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.perf.load.Access;
 import io.stele.perf.load.FakeStore;
+import io.stele.perf.load.Overload;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Sample;
 import io.stele.perf.load.SimClock;
+import io.stele.perf.report.Figures;
 import io.stele.perf.report.Verdict;
 import io.stele.perf.workload.Workload;
 import io.stele.perf.workload.WorkloadFile;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +56,53 @@ class ExperimentTest implements ProgressDisplay {
             assertEquals(4, store.leases().size());
             return experiment.measure(10, Instant.ofEpochMilli(SimClock.EPOCH_MS + ms), PhaseListener.NONE);
         }
+    }
+
+    /** Measures a workload at its own rate. */
+    static PhaseResult measure(FakeStore store, SimClock clock, String prefix, String text, Runnable prepared)
+            throws InterruptedException {
+        Site site = new Site(
+                (name, endpoints, access, connections, threads) -> store, "", List.of("m2"), Access.PLAINTEXT, 0, 1);
+        Workload workload = new WorkloadFile("w", text.getBytes(UTF_8)).workload();
+        try (Experiment experiment = new Experiment(
+                site, workload, new Experiment.Placement(prefix, false, true, 1, 1), clock, new ExperimentTest())) {
+            experiment.prepare();
+            prepared.run();
+            return experiment.measure(workload.pace().rate(), null, PhaseListener.NONE);
+        }
+    }
+
+    /** On a server that takes 100 requests a second, once the blocking calls of the preparation are over. */
+    private PhaseResult measureSlow(String text) throws InterruptedException {
+        AtomicReference<Executor> server = new AtomicReference<>(Runnable::run);
+        FakeStore slow = new FakeStore(reply -> server.get().execute(reply));
+        return measure(slow, clock, "p/", text, () -> server.set(clock.server(10 * SimClock.MS, () -> 0)));
+    }
+
+    /** The server's queue grows by 2 s in each second, and ends 10 s after the load. */
+    @Test
+    void shouldReportTheUsefulRateAndTheRecoveryAboveCapacity() throws InterruptedException {
+
+        String text = "operations: {put: 1}\nduration: 5s\nwarm-up: 0s\ntimeout: 2s\nclients: 9999\nrate: ";
+
+        Overload overload = measureSlow(text + 300).overload();
+        assertEquals(300, (double) overload.useful(), 3);
+        assertEquals(10, overload.recoveryNs() / 1e9, 0.2);
+        assertTrue(overload.hasRecovered());
+        assertNull(measureSlow(text + 50).overload());
+    }
+
+    @Test
+    void shouldCountEveryConflictAndNameThemAsTheCause() throws InterruptedException {
+
+        PhaseResult result =
+                measureSlow("operations: {cas: 1}\nkeys: {count: 1}\nrate: 200\nduration: 1s\nwarm-up: 0s");
+
+        String headline = VerdictRule.of(result, List.of()).headline();
+        assertTrue(
+                headline.startsWith("the run's own updates had "
+                        + Figures.count(result.counts().conflicts())),
+                headline);
     }
 
     @Test

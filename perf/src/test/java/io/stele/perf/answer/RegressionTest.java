@@ -58,7 +58,7 @@ class RegressionTest {
                 double ms = Math.max(0, pauseMs - dueMs) + medianMs * Math.exp(0.6 * random.nextGaussian());
                 times.recordValue((long) (ms * 1e6));
             }
-            var counts = new PhaseResult.Counts(3000, 3000, 0, 0, 0);
+            var counts = new PhaseResult.Counts(3000, 3000, 0, 0, 0, 0);
             slices.add(new PhaseResult(
                     0,
                     3,
@@ -175,6 +175,26 @@ class RegressionTest {
                         .toList());
     }
 
+    @ParameterizedTest
+    @CsvSource({"watch", "keep-alive", "relist"})
+    void shouldTakeThePartsOfALaneBesideTheOperations(String lane) throws IOException {
+        List<PhaseResult> slices = slices(1, 0.3, 0, 0).stream()
+                .map(slice -> slice.withBeside(lane, slice.all()))
+                .toList();
+        saved(slices).get(0).run().write(directory);
+        try (IntervalLog log = new IntervalLog(directory, "", 0)) {
+            slices.forEach(slice -> log.onBeside(lane, slice.all()));
+        }
+
+        assertEquals(
+                slices.stream()
+                        .map(slice -> (double) slice.all().getValueAtPercentile(99))
+                        .toList(),
+                Sections.read(directory).parts().stream()
+                        .map(part -> part.get(lane + " p99"))
+                        .toList());
+    }
+
     private List<Sections> run(long delayMs, long rate, long seconds, long failEvery) {
         FakeStore store = new FakeStore(clock.server(0, () -> delayMs * SimClock.MS));
         store.failEvery(failEvery);
@@ -200,7 +220,7 @@ class RegressionTest {
         Histogram lags = Histograms.empty();
         lags.recordValueWithCount(lagMs * SimClock.MS, 100);
         return slices(1, 0, 0, 0).stream()
-                .map(round -> round.withBeside("watch", lags, Map.of()))
+                .map(round -> round.withBeside("watch", lags))
                 .toList();
     }
 
@@ -221,8 +241,6 @@ class RegressionTest {
                                 .map(Sections::of)
                                 .toList());
         assertEquals(expected, saved.status());
-        assertEquals(
-                expected == Status.PASS ? expected : Status.INVALID,
-                regression.ofRuns(saved(before), saved(after)).status());
+        assertEquals(expected, regression.ofRuns(saved(before), saved(after)).status());
     }
 }

@@ -171,7 +171,7 @@ class VerdictRuleTest {
 
     @Test
     void shouldNotJudgeAThresholdWithoutSamples() {
-        PhaseResult result = run(clock, delayed(() -> MS), 8, 100, 1).withBeside("watch", Histograms.empty(), Map.of());
+        PhaseResult result = run(clock, delayed(() -> MS), 8, 100, 1).withBeside("watch", Histograms.empty());
         Verdict verdict = VerdictRule.of(result, List.of(Threshold.parse("watch p99 < 1s", List.of("watch"))));
         assertEquals(Status.INVALID, verdict.status());
         assertVerdict(Status.FAIL, "just over 1.00 ms", result, "p99 <= 999.9us");

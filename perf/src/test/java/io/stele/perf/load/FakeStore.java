@@ -45,6 +45,7 @@ public final class FakeStore implements Target, Store {
     private long quota = 1L << 50;
     private int openClients;
     private int compactions;
+    private FleetDialer dialer;
 
     public FakeStore(Replies replies) {
         this(replies == Replies.WITHIN_THE_CALL ? (Executor) Runnable::run : Executors.newSingleThreadExecutor());
@@ -105,6 +106,15 @@ public final class FakeStore implements Target, Store {
     @Override
     public int connections() {
         return 8;
+    }
+
+    void serve(FleetDialer members) {
+        dialer = members;
+    }
+
+    @Override
+    public FleetDialer fleet() {
+        return dialer;
     }
 
     @Override
@@ -303,8 +313,12 @@ public final class FakeStore implements Target, Store {
             if (holds) {
                 write(key.clone(), value);
             }
-            current.accept(modRevisions.get(Bytes.of(key)));
-            answer(completion, holds ? 1 : 0, 0);
+            long found = modRevisions.get(Bytes.of(key));
+            LongConsumer reply = written -> {
+                current.accept(found);
+                completion.onSuccess(written, 0);
+            };
+            answer(Completion.of(reply, completion::onFailure), holds ? 1 : 0, 0);
         }
 
         @Override

@@ -60,7 +60,7 @@ class ReportTest {
                 Map.of(),
                 timeline,
                 errors,
-                new PhaseResult.Counts(1000, 1000, 256_000, 0, 0),
+                new PhaseResult.Counts(1000, 1000, 256_000, 0, 0, 0),
                 List.of());
         var subject =
                 new Summary.Subject("put", server, List.of(), "some load", Map.of("clients", "1", "in-flight", "1"));
@@ -199,7 +199,7 @@ class ReportTest {
                 Map.of(),
                 List.of(),
                 Map.of("refused", 9L),
-                new PhaseResult.Counts(0, 0, 0, 0, 5),
+                new PhaseResult.Counts(0, 0, 0, 0, 5, 0),
                 List.of());
         Summary summary = Summary.of(
                 new Summary.Subject("put", "stele 1", List.of(), "", Map.of()),
@@ -240,7 +240,7 @@ class ReportTest {
                 Map.of(),
                 List.of(),
                 Map.of(),
-                new PhaseResult.Counts(0, 0, 0, 0, 0),
+                new PhaseResult.Counts(0, 0, 0, 0, 0, 0),
                 List.of());
         var subject = new Summary.Subject("put", "stele 1", List.of(), "", Map.of("clients", "9", "in-flight", "1"));
         Summary b = Summary.of(subject, a.machine(), nothing, VERDICT, List.of(), null);

@@ -45,6 +45,22 @@ class WorkloadFileTest {
     }
 
     @Test
+    void shouldDeriveTheKeysAndTheRateFromTheFleet() throws IOException {
+        WorkloadFile file = WorkloadFile.read("fleet");
+        assertEquals(100, file.workload().pace().rate());
+
+        file.scaleTo(500);
+        assertEquals(5000, file.workload().fleet().clients());
+        assertEquals(5000, file.workload().data().keys());
+
+        file.override("rate", "1");
+        assertThrows(IllegalArgumentException.class, file::workload);
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> WorkloadFile.read("locks").overrideFleet("clients", "--fleet", "9"));
+    }
+
+    @Test
     void shouldReadUnitsAsPeopleWriteThem() {
         Workload workload = parse(
                 "operations: {GET: 75 %, put: 25%}\nrate: 10_000/s\nvalues: {size: 2 KiB}\nthresholds: P99.9<=1.5 ms"
@@ -77,6 +93,7 @@ class WorkloadFileTest {
             keys: {distribution: normal}     | uniform, zipf
             values: {size: 9, size-max: 8}   | between 9 and
             duration: 0                      | at least
+            timeout: 11s                     | at most 10s
             thresholds: [p99 < 20]           | not a threshold
             thresholds: [watch p99 < 1s]     | measures no 'watch'
             """)
