@@ -291,7 +291,7 @@ final class ClusterOptions {
 
     /** The model does not know the sessions' owners, so the table never fills in a run with authentication. */
     int sessionCapacity() {
-        long drawn = Prng.logUniform(prng.stream(Decision.OPTIONS, 97, 0), 2, 4L * once.sessionsMax);
+        long drawn = Prng.logUniform(prng.stream(Decision.OPTIONS, 97, 0), 2, 100);
         return has(Feature.AUTH) ? Integer.MAX_VALUE : (int) drawn;
     }
 

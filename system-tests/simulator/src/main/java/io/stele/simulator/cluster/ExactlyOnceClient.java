@@ -125,11 +125,11 @@ final class ExactlyOnceClient {
 
     private void onAnswered(Call call) {
         String error = call.error();
+        if (call.logIndex != 0 && ApiError.TOO_MANY_REQUESTS.text().equals(error)) {
+            world.coverage.note(Sometimes.SESSION_REFUSED);
+        }
         if (call == opening) {
             sessionId = error == null ? CanonicalReply.openedSession(call.frames.get(0)) : sessionId;
-            if (call.logIndex != 0 && ApiError.TOO_MANY_REQUESTS.text().equals(error)) {
-                world.coverage.note(Sometimes.SESSION_REFUSED);
-            }
         } else if (call == closing) {
             if (error == null || error.equals(ApiError.SESSION_NOT_FOUND.text())) {
                 world.coverage.note(Sometimes.SESSION_CLOSED);
