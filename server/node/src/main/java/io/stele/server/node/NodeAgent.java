@@ -455,6 +455,11 @@ public final class NodeAgent implements Agent {
         return pipeline.parkedReadCount();
     }
 
+    /** Batches of old events that were read for the watches of several connections at once; for tests. */
+    public long sharedWatchStepCount() {
+        return pipeline.sharedWatchStepCount();
+    }
+
     /** Leadership transfers for a fault of this member; for tests. */
     public long transferCount() {
         return transfer.transferCount();

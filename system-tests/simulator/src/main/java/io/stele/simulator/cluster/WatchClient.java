@@ -84,6 +84,7 @@ final class WatchClient implements ConnectedClient {
     private final Map<Long, Watch> byId = new LinkedHashMap<>();
     private SimMember member;
     private int installCount;
+    private long sharedStepCount;
     private SimClient connection;
     private long requestCount;
     private long watchCount;
@@ -159,8 +160,7 @@ final class WatchClient implements ConnectedClient {
             if (world.options.workload.hasIndexes && random.nextBoolean()) {
                 spec = spec.withSelector(random);
             }
-            String name = "watch " + number + "." + ++watchCount;
-            watches.add(new Watch(spec, new WatchCheck(name, spec, history, world.coverage)));
+            add(spec);
         }
         if (happens(options.progressRequestOneIn)) {
             requestProgress();
@@ -170,13 +170,36 @@ final class WatchClient implements ConnectedClient {
             log("cancels " + watch.check);
             send(writer.cancelWatch(watch.watchId).take(nextRequest(Kind.CANCEL, watch, List.of(watch.watchId))));
         }
-        if (happens(options.leaveOneIn)) {
+        if (happens(options.gatherOneIn)) {
+            SimMember target = member;
+            world.watchers.forEach(client -> client.gatherAt(target));
+        } else if (happens(options.leaveOneIn)) {
             leave("leaves " + member);
         } else if (happens(options.readPauseOneIn)) {
             notReadingUntilNs = nowNs + ClusterOptions.around(random, options.readPauseNs);
             world.coverage.note(Sometimes.WATCH_READER_STOPPED);
             log("stops reading");
         }
+    }
+
+    /** Resumes its watches at the same moment as the other clients, and replaces one by a watch of old events. */
+    private void gatherAt(SimMember target) {
+        if (connection != null) {
+            leave("moves to " + target + " with the other watchers");
+        }
+        if (watches.size() >= options.watchesMax) {
+            forget(watches.get(0));
+        }
+        long oldest = Math.max(1, world.answers.model().compactRevision());
+        long start = random.nextLong(oldest, world.answers.model().revision() + 1);
+        add(WatchSpec.of(new byte[0], new byte[1], start, random.nextBoolean())); // all keys
+        connect(target);
+        openAll();
+    }
+
+    private void add(WatchSpec spec) {
+        String name = "watch " + number + "." + ++watchCount;
+        watches.add(new Watch(spec, new WatchCheck(name, spec, history, world.coverage)));
     }
 
     private Watch any() {
@@ -220,6 +243,7 @@ final class WatchClient implements ConnectedClient {
     private void connect(SimMember newMember) {
         member = newMember;
         installCount = member.tracked.installCount();
+        sharedStepCount = member.node().nodeAgent().sharedWatchStepCount();
         connection = member.connect();
         member.connectedClients.add(this);
     }
@@ -274,6 +298,10 @@ final class WatchClient implements ConnectedClient {
     @Override
     public void onFrame(byte[] frame) {
         world.trace.fold(frame);
+        if (member.node().nodeAgent().sharedWatchStepCount() > sharedStepCount) {
+            sharedStepCount = member.node().nodeAgent().sharedWatchStepCount();
+            world.coverage.note(Sometimes.WATCH_HISTORY_SHARED);
+        }
         MessageSequence m = Messages.of(frame);
         m.next();
         switch (m.templateId()) {

@@ -22,6 +22,9 @@ public final class WatchOptions {
     public final int cancelOneIn;
     public final long readPauseNs;
 
+    /** At one in this many actions, all clients move to one member at once, with a watch of old events; 0 for never. */
+    public final int gatherOneIn;
+
     public WatchOptions(SplittableRandom random) {
         clientCount = 1 + random.nextInt(4);
         watchesMax = (int) Prng.logUniform(random, 1, 12);
@@ -31,6 +34,7 @@ public final class WatchOptions {
         progressRequestOneIn = random.nextBoolean() ? 0 : 2 + random.nextInt(10);
         cancelOneIn = random.nextBoolean() ? 0 : 5 + random.nextInt(40);
         readPauseNs = Prng.logUniform(random, 100 * MS_NS, 8_000 * MS_NS);
+        gatherOneIn = random.nextBoolean() ? 0 : 20 + random.nextInt(200);
     }
 
     @Override

@@ -502,6 +502,10 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return handlers.openScanCount();
     }
 
+    public long sharedWatchStepCount() {
+        return watches.hub().sharedStepCount();
+    }
+
     public int parkedReadCount() {
         return handlers.parkedReadCount();
     }

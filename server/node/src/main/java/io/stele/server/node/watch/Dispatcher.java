@@ -4,6 +4,7 @@ import io.stele.machine.MachineView;
 import io.stele.machine.kv.HistoryReader;
 import io.stele.transport.client.SharedPool;
 import java.util.ArrayList;
+import java.util.function.IntSupplier;
 
 /**
  * Delivers events to watchers: reads a batch at a group's position, matches each event, and sends each connection its
@@ -13,6 +14,14 @@ import java.util.ArrayList;
 final class Dispatcher implements MatchHandler {
     /** Matches after which a step ends; bounds its time, and the memory of all sessions' match lists. */
     private static final int MATCHES_MAX = 16 * 1024;
+
+    /**
+     * A step for many connections may go on to this many matches for each, which cost about as much as its send. Else
+     * each of thousands of connections would get a frame for every event.
+     */
+    private static final int MATCHES_PER_SESSION = 32;
+
+    private static final int FAN_OUT_MATCHES_MAX = 256 * 1024;
 
     /** Parsing this many bytes for selector watches counts as one match. */
     private static final int PARSED_BYTES_PER_MATCH = 64;
@@ -27,18 +36,18 @@ final class Dispatcher implements MatchHandler {
     private final WatchOutput output;
     private final FrameWriter writer;
     private final WatchCatchUp catchUp;
+    private final IntSupplier unsyncedSessionCount;
     private final EventBatch batch;
     private final ColdEvents cold;
     private final int sharedReceiversMin;
     private final SelectorMatch selectors = new SelectorMatch();
     private final ArrayList<WatchSession> touched = new ArrayList<>();
-    private final ArrayList<Watcher> leftBehind = new ArrayList<>();
     private byte[] key = new byte[KEY_FIRST_LENGTH];
     private long nowNs;
     private int matchCount;
     private long parsedBytes;
     private int servedCount;
-    private boolean isRefused;
+    private boolean hasSent;
 
     private int event;
     private long main;
@@ -51,7 +60,8 @@ final class Dispatcher implements MatchHandler {
             WatchLimits limits,
             WatchOutput output,
             SharedPool pool,
-            WatchCatchUp catchUp) {
+            WatchCatchUp catchUp,
+            IntSupplier unsyncedSessionCount) {
         this.log = log;
         this.slices = slices;
         batch = new EventBatch(limits.batchEvents, limits.batchBytes);
@@ -59,6 +69,7 @@ final class Dispatcher implements MatchHandler {
         sharedReceiversMin = limits.sharedReceiversMin;
         this.output = output;
         this.catchUp = catchUp;
+        this.unsyncedSessionCount = unsyncedSessionCount;
         writer = new FrameWriter(output, pool, limits.frameBytes);
     }
 
@@ -81,10 +92,11 @@ final class Dispatcher implements MatchHandler {
         assert group.isBefore(untilMain, untilSub);
         nowNs = cycleNs;
         parsedBytes = 0;
+        hasSent = false;
         if (log.has(group.main)) {
             log.fill(batch, group.main, group.sub, untilMain, untilSub);
         } else if (cold.isCold() && !slices.has(group.main, group.sub) && !cold.isSliceCached(group)) {
-            return awaitDisk();
+            return 0;
         } else {
             slices.at(group.main, group.sub).fill(batch, group.main, group.sub, untilMain, untilSub);
         }
@@ -92,36 +104,29 @@ final class Dispatcher implements MatchHandler {
             throw new IllegalStateException("no event at " + group.main + "." + group.sub);
         }
         if (cold.isCold() && !cold.arePreviousCached(group, batch)) {
-            return awaitDisk();
+            return 0;
         }
         int count = 0;
         long matchBytes;
         try {
-            while (count < batch.count() && matchCount < MATCHES_MAX) {
+            while (count < batch.count() && matchCount < matchesMax()) {
                 match(group, count++);
             }
             matchBytes = (long) BYTES_PER_MATCH * matchCount;
             flush(group, count);
         } finally {
             forgetMatches();
-            // Only now: a group must not gain watchers or move back in the middle of a step.
-            for (int i = 0; i < leftBehind.size(); i++) {
-                catchUp.join(leftBehind.get(i));
-            }
-            leftBehind.clear();
         }
         return (int) Math.min(Integer.MAX_VALUE / 2, Math.max(batch.bytes() + parsedBytes, matchBytes));
     }
 
-    /** A reader thread wakes the node. */
-    private int awaitDisk() {
-        isRefused = true;
-        return 0;
+    private int matchesMax() {
+        return Math.max(MATCHES_MAX, Math.min(MATCHES_PER_SESSION * touched.size(), FAN_OUT_MATCHES_MAX));
     }
 
-    /** Whether the last step had something to send, and all of it was refused or waits for the disk. */
-    boolean isRefused() {
-        return isRefused;
+    /** Whether the last step has sent a frame. */
+    boolean hasSent() {
+        return hasSent;
     }
 
     /** Connections that were sent events since the last call; one that was served in two steps counts twice. */
@@ -161,6 +166,7 @@ final class Dispatcher implements MatchHandler {
     @Override
     public void onMatch(WatcherList watchers) {
         int count = watchers.count();
+        matchCount += count; // those that do not want the event take time too
         for (int i = 0; i < count; i++) {
             Watcher watcher = watchers.get(i);
             if (Position.isBefore(main, sub, watcher.startMain, watcher.startSub)) {
@@ -180,15 +186,13 @@ final class Dispatcher implements MatchHandler {
                 touched.add(session);
             }
             matches.add(event, watcher, (byte) flags);
-            matchCount++;
         }
     }
 
     /** Writes the matched events, and moves the group past them. */
     private void flush(WatcherGroup group, int endEvent) {
         servedCount += touched.size();
-        isRefused = !touched.isEmpty();
-        writer.hasManyReceivers(touched.size() + catchUp.sessionCount() >= sharedReceiversMin);
+        writer.hasManyReceivers(touched.size() + unsyncedSessionCount.getAsInt() >= sharedReceiversMin);
         for (int i = 0; i < touched.size(); i++) {
             WatchSession session = touched.get(i);
             boolean hasCapacity = output.hasCapacity(session.connectionId);
@@ -208,7 +212,7 @@ final class Dispatcher implements MatchHandler {
             return hasCapacity;
         }
         int unsent = hasCapacity ? writer.write(group, session, previous, batch, endEvent, nowNs) : 0;
-        isRefused &= unsent == 0;
+        hasSent |= unsent != 0;
         if (unsent != FrameWriter.ALL_SENT) {
             for (int i = unsent; i < matches.count(); i++) {
                 markUnsynced(group, matches.watcher(i), matches.event(i));
@@ -225,7 +229,7 @@ final class Dispatcher implements MatchHandler {
         group.remove(watcher);
         watcher.startMain = batch.main(firstUnsent);
         watcher.startSub = batch.sub(firstUnsent);
-        leftBehind.add(watcher);
+        catchUp.stall(watcher);
     }
 
     /** Tells watchers with an open revision that it is complete. Those on a full connection are told later. */

@@ -12,13 +12,14 @@ import io.stele.transport.codec.WatchCancelCause;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.MutableInteger;
 
 /**
  * All watches of a node.
  *
  * <pre>
  *   apply --> EventLog (ring, newest events)   <-- live group --> frames for synced watchers
- *             HistorySlices <-- page store     <-- a connection's own groups --> frames for unsynced watchers
+ *             HistorySlices <-- page store     <-- catch-up groups --> frames for unsynced watchers
  * </pre>
  *
  * <p>It gives etcd's watch guarantees. Ordered, unique, reliable: a watcher group only moves forward, from each event
@@ -48,7 +49,7 @@ public final class WatchHub {
 
     private final WatchLimits limits;
     private final WatchOutput output;
-    private final long seed;
+    private final MutableInteger unsyncedSessionCount = new MutableInteger();
     private final EventLog log;
     private final HistorySlices slices;
     private final SharedPool pool;
@@ -78,13 +79,12 @@ public final class WatchHub {
     public WatchHub(MachineView machine, WatchLimits limits, WatchOutput output, long seed) {
         this.limits = limits;
         this.output = output;
-        this.seed = seed;
         log = new EventLog(limits.logBytes, limits.logRevisionsMax);
         slices = new HistorySlices(limits);
-        live = new WatcherGroup(null, machine.revision() + 1, 0, seed);
-        catchUp = new WatchCatchUp(live, this::leaveCompacted);
+        live = new WatcherGroup(true, machine.revision() + 1, 0, seed);
+        catchUp = new WatchCatchUp(live, this::leaveCompacted, seed);
         pool = output.sharedPool();
-        dispatcher = new Dispatcher(log, slices, limits, output, pool, catchUp);
+        dispatcher = new Dispatcher(log, slices, limits, output, pool, catchUp, this::sessionsBehind);
         replies = new WatchReplies(output);
         machine(machine);
     }
@@ -128,7 +128,12 @@ public final class WatchHub {
 
     /** Connections that have unsynced watchers. */
     public int sessionsBehind() {
-        return catchUp.sessionCount();
+        return unsyncedSessionCount.get();
+    }
+
+    /** The batches of old events that were read for several connections at once; for tests. */
+    public long sharedStepCount() {
+        return catchUp.sharedStepCount();
     }
 
     // ---- requests
@@ -164,7 +169,7 @@ public final class WatchHub {
             return;
         }
         if (session == null) {
-            session = new WatchSession(connectionId, seed);
+            session = new WatchSession(connectionId, unsyncedSessionCount);
             sessions.put(connectionId, session);
         }
         long watchId = wantedId == 0 ? session.freeId() : wantedId;
@@ -258,28 +263,16 @@ public final class WatchHub {
         long delivered = Math.min(live.main - 1, machine.revision());
         boolean isSynced = delivered == machine.revision();
         if (session != null) {
-            for (int i = 0; i < session.groups.size(); i++) {
-                WatcherGroup group = session.groups.get(i);
-                delivered = Math.min(delivered, beforeOpen(group, session, group.main - 1));
+            if (session.hasUnsynced() || !live.open.isEmpty()) {
+                for (Watcher watcher : session.all()) {
+                    delivered = Math.min(delivered, deliveredTo(watcher));
+                }
             }
-            delivered = beforeOpen(live, session, delivered);
             isSynced &= delivered == machine.revision()
-                    && session.groups.isEmpty()
+                    && !session.hasUnsynced()
                     && !session.startsAfter(machine.revision() + 1);
         }
         replies.progress(connectionId, correlationId, delivered, WatchReplies.NO_WATCH, isSynced);
-    }
-
-    /** Lowers the progress revision below any revision that is still open for one of the session's watchers. */
-    private static long beforeOpen(WatcherGroup group, WatchSession session, long delivered) {
-        long before = delivered;
-        for (int i = 0; i < group.open.size(); i++) {
-            Watcher watcher = group.open.get(i);
-            if (watcher.session == session && watcher.openRevision != 0) {
-                before = Math.min(before, watcher.openRevision - 1);
-            }
-        }
-        return before;
     }
 
     /** Reports the progress of some watches of a connection. */
@@ -393,7 +386,7 @@ public final class WatchHub {
     public int deliver(long nowNs) {
         endUnauthorized();
         endUnindexed();
-        if (catchUp.sessionCount() == 0) {
+        if (sessionsBehind() == 0) {
             pool.clear(); // every connection has been given its events
         }
         long end = machine.revision() + 1;
@@ -481,7 +474,7 @@ public final class WatchHub {
         if (group.hasSelectors() && group.main <= machine.historyBegin()) {
             endSelectorsWithoutHistory(group);
         }
-        long compactRevision = isLive(group) ? machine.historyBegin() : machine.compactRevision();
+        long compactRevision = group.isLive() ? machine.historyBegin() : machine.compactRevision();
         if (group.main > compactRevision || log.has(group.main)) {
             return;
         }
@@ -494,11 +487,6 @@ public final class WatchHub {
         if (next > compactRevision) {
             group.moveTo(next, 0);
         }
-    }
-
-    @SuppressWarnings("ReferenceEquality")
-    private boolean isLive(WatcherGroup group) {
-        return group == live;
     }
 
     /** The event log may still have their next events, but the versions that those replaced are gone. */

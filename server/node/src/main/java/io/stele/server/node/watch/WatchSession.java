@@ -3,15 +3,10 @@ package io.stele.server.node.watch;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.MutableInteger;
 
 /** The watches of one connection. */
 final class WatchSession {
-    /** The maximum number of groups, and so of separate history positions, for one connection. */
-    static final int GROUPS_MAX = 8;
-
-    /** A watcher may join a group that is at most this many revisions behind it. */
-    private static final int WAIT_REVISIONS_MAX = 1024;
-
     final long connectionId;
 
     /** The matches of the current batch: this list without previous values, the next with them. */
@@ -19,10 +14,11 @@ final class WatchSession {
 
     final MatchList withPrevious = new MatchList();
 
-    final ArrayList<WatcherGroup> groups = new ArrayList<>();
+    /** Its groups that wait for capacity, and its place in {@link StalledSessions}. Null unless it is there. */
+    GroupSet stalled;
 
-    /** Whether the hub's round of sessions that catch up includes it. */
-    boolean isCatchingUp;
+    int stalledSlot;
+    long releasedInAttempt;
 
     /** Why its last frame was not sent: shared events were refused, or there was no memory for them. */
     boolean awaitsPacing;
@@ -33,12 +29,14 @@ final class WatchSession {
     private long startRevisionMax;
 
     private final Long2ObjectHashMap<Watcher> watchers = new Long2ObjectHashMap<>();
-    private final long seed;
+    private final MutableInteger unsyncedSessionCount;
+    private int unsyncedCount;
     private long nextId;
 
-    WatchSession(long connectionId, long seed) {
+    /** {@code unsyncedSessionCount} counts the hub's sessions that have unsynced watchers. */
+    WatchSession(long connectionId, MutableInteger unsyncedSessionCount) {
         this.connectionId = connectionId;
-        this.seed = seed;
+        this.unsyncedSessionCount = unsyncedSessionCount;
     }
 
     Watcher find(long watchId) {
@@ -82,47 +80,13 @@ final class WatchSession {
         return nextId++;
     }
 
-    /** Assigns an unsynced watcher to a group. */
-    void join(Watcher watcher) {
-        WatcherGroup nearest = null;
-        WatcherGroup furthestBack = null;
-        for (int i = 0; i < groups.size(); i++) {
-            WatcherGroup group = groups.get(i);
-            boolean isReachedByGroup = !Position.isBefore(watcher.startMain, watcher.startSub, group.main, group.sub);
-            if (isReachedByGroup && (nearest == null || nearest.isBefore(group.main, group.sub))) {
-                nearest = group;
-            }
-            if (furthestBack == null || group.isBefore(furthestBack.main, furthestBack.sub)) {
-                furthestBack = group;
-            }
-        }
-        choose(watcher, nearest, furthestBack).add(watcher);
+    boolean hasUnsynced() {
+        return unsyncedCount > 0;
     }
 
-    private WatcherGroup choose(Watcher watcher, WatcherGroup nearest, WatcherGroup furthestBack) {
-        boolean isFull = groups.size() >= GROUPS_MAX;
-        if (nearest != null && (isFull || watcher.startMain - nearest.main <= WAIT_REVISIONS_MAX)) {
-            return nearest;
-        }
-        if (isFull) {
-            furthestBack.goBackTo(watcher.startMain, watcher.startSub);
-            return furthestBack;
-        }
-        WatcherGroup group = new WatcherGroup(this, watcher.startMain, watcher.startSub, seed);
-        groups.add(group);
-        return group;
-    }
-
-    /** The group after this one, with the fewest events between; null if there is none. */
-    WatcherGroup next(WatcherGroup before) {
-        WatcherGroup next = null;
-        for (int i = 0; i < groups.size(); i++) {
-            WatcherGroup group = groups.get(i);
-            boolean isAfter = group != before && before.isBefore(group.main, group.sub);
-            if (isAfter && (next == null || group.isBefore(next.main, next.sub))) {
-                next = group;
-            }
-        }
-        return next;
+    /** Counts watchers that have joined a group other than the live one, or with a negative number have left it. */
+    void addUnsynced(int count) {
+        unsyncedSessionCount.addAndGet(Integer.signum(unsyncedCount + count) - Integer.signum(unsyncedCount));
+        unsyncedCount += count;
     }
 }

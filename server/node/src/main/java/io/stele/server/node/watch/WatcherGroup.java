@@ -4,14 +4,18 @@ import io.stele.storage.page.io.Fetch;
 import java.util.ArrayList;
 
 /**
- * A group of watchers with a shared cursor into the events. The live group holds all synced watchers. A connection with
- * unsynced watchers has groups of its own, which read older events at their own speed until they reach the live group.
+ * A group of watchers with a shared cursor into the events. The live group holds all synced watchers. The groups of
+ * unsynced watchers read older events until they reach the live group. No group moves back.
  *
  * <p>Each event is looked up in the group's watcher index, so its cost depends only on the watchers that match.
  */
 final class WatcherGroup {
-    /** The session that owns this group; null for the live one. */
-    final WatchSession session;
+    private final boolean isLive;
+
+    /** The set that has it under its current position; null if none does. */
+    GroupSet set;
+
+    private WatchSession onlySession;
 
     /** The next event to read. */
     long main;
@@ -20,9 +24,6 @@ final class WatcherGroup {
 
     /** Watchers that have received only part of a revision. May still list some that have left the group. */
     final ArrayList<Watcher> open = new ArrayList<>();
-
-    /** Whether the group has advanced beyond the start positions stored in its watchers. */
-    private boolean hasMoved;
 
     private int selectorCount;
 
@@ -34,8 +35,8 @@ final class WatcherGroup {
     private final WatcherIndex index;
     private final ArrayList<Watcher> members = new ArrayList<>();
 
-    WatcherGroup(WatchSession session, long main, int sub, long seed) {
-        this.session = session;
+    WatcherGroup(boolean isLive, long main, int sub, long seed) {
+        this.isLive = isLive;
         this.main = main;
         this.sub = sub;
         index = new WatcherIndex(seed);
@@ -43,6 +44,8 @@ final class WatcherGroup {
 
     void add(Watcher watcher) {
         index.add(watcher);
+        onlySession = members.isEmpty() || onlySession == watcher.session ? watcher.session : null;
+        watcher.session.addUnsynced(isLive ? 0 : 1);
         selectorCount += watcher.selection == null ? 0 : 1;
         watcher.group = this;
         watcher.memberSlot = members.size();
@@ -55,6 +58,7 @@ final class WatcherGroup {
     void remove(Watcher watcher) {
         assert watcher.group == this && members.get(watcher.memberSlot) == watcher;
         index.remove(watcher);
+        watcher.session.addUnsynced(isLive ? 0 : -1);
         selectorCount -= watcher.selection == null ? 0 : 1;
         watcher.group = null;
         Watcher last = members.remove(members.size() - 1);
@@ -62,6 +66,25 @@ final class WatcherGroup {
             members.set(watcher.memberSlot, last);
             last.memberSlot = watcher.memberSlot;
         }
+        if (members.isEmpty()) {
+            onlySession = null;
+            if (set != null) {
+                set.remove(this);
+            }
+        }
+    }
+
+    boolean isLive() {
+        return isLive;
+    }
+
+    /** The session of all its watchers; null if it has had those of several. */
+    WatchSession onlySession() {
+        return onlySession;
+    }
+
+    Position position() {
+        return new Position(main, sub);
     }
 
     int count() {
@@ -91,7 +114,6 @@ final class WatcherGroup {
     void moveTo(long newMain, int newSub) {
         main = newMain;
         sub = newSub;
-        hasMoved = true;
     }
 
     /** Moves at most {@code atMost} watchers to another group at the same position; returns how many. */
@@ -100,27 +122,9 @@ final class WatcherGroup {
         int count = Math.min(atMost, members.size());
         for (int i = 0; i < count; i++) {
             Watcher watcher = members.get(members.size() - 1);
-            note(watcher);
             remove(watcher);
             other.add(watcher);
         }
         return count;
-    }
-
-    /** Rewinds the group for a new watcher. Its members first record their positions, so they get no duplicates. */
-    void goBackTo(long newMain, int newSub) {
-        for (int i = 0; hasMoved && i < members.size(); i++) {
-            note(members.get(i));
-        }
-        moveTo(newMain, newSub);
-        hasMoved = false; // every watcher's start position is current
-    }
-
-    /** Stores the group's position in the watcher, unless the watcher starts later. */
-    private void note(Watcher watcher) {
-        if (Position.isBefore(watcher.startMain, watcher.startSub, main, sub)) {
-            watcher.startMain = main;
-            watcher.startSub = sub;
-        }
     }
 }

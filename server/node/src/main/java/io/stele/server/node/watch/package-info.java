@@ -14,6 +14,7 @@
  *       more. TLS encrypts them only as fast as the client reads.
  *   <li>A connection that is paced or has over 128 KiB unsent is skipped. Its watchers become unsynced at their first
  *       missing event. If that history is compacted and has left the ring, the watch ends with the compact revision.
+ *   <li>Unsynced watchers of all connections share their passes over the history: see {@code WatchCatchUp}.
  *   <li>Compaction keeps every change of the compact revision itself, because a watch may start there.
  *   <li>A revision of any size is streamed in fragments, which the client reassembles.
  *   <li>A progress response reports the cursors' position and never waits. It also says whether all watchers were
