@@ -30,7 +30,7 @@ final class FleetClient {
 
     private static final int WRITE_ATTEMPTS_MAX = 3;
 
-    private record Write(byte[] key, byte[] value, long lease, Completion completion, int attempt) {}
+    private record Write(Bytes key, Bytes value, long lease, Completion completion, int attempt) {}
 
     private final Fleet fleet;
     private final int number;
@@ -207,7 +207,7 @@ final class FleetClient {
 
     /** Any thread may call it. */
     void put(byte[] key, byte[] value, long lease, Completion completion) {
-        send(new Write(key, value, lease, completion, 1));
+        send(new Write(Bytes.of(key), Bytes.of(value), lease, completion, 1));
     }
 
     private void send(Write write) {
@@ -216,13 +216,14 @@ final class FleetClient {
             fleet.post(() -> sendWhenPresent(write));
             return;
         }
-        var unused = used.put(write.key, write.value, write.lease).whenComplete((put, failure) -> {
-            if (failure == null) {
-                write.completion.onSuccess(1, write.value.length);
-            } else {
-                fleet.post(() -> onWriteFailed(used, write, Reason.of(failure)));
-            }
-        });
+        var unused = used.put(write.key.toArray(), write.value.toArray(), write.lease)
+                .whenComplete((put, failure) -> {
+                    if (failure == null) {
+                        write.completion.onSuccess(1, write.value.length());
+                    } else {
+                        fleet.post(() -> onWriteFailed(used, write, Reason.of(failure)));
+                    }
+                });
     }
 
     private void sendWhenPresent(Write write) {
@@ -259,7 +260,7 @@ final class FleetClient {
         stay++;
         isRenewing = false;
         if (closes) {
-            close();
+            closed = close();
             endpoint += direction;
         }
         long backoffNs = fleet.random(

@@ -106,6 +106,8 @@ final class Ledger {
                 List.copyOf(timeline),
                 errors.reasons(),
                 counts,
-                List.of());
+                List.of(),
+                null,
+                null);
     }
 }

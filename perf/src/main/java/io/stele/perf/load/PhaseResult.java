@@ -63,21 +63,6 @@ public record PhaseResult(
         }
     }
 
-    /** The result of the operations alone. */
-    public PhaseResult(
-            long startedAtMs,
-            double seconds,
-            long offered,
-            Map<String, Histogram> lanes,
-            Histogram service,
-            Map<String, Histogram> beside,
-            List<Sample> timeline,
-            Map<String, Long> errors,
-            Counts counts,
-            List<String> invalid) {
-        this(startedAtMs, seconds, offered, lanes, service, beside, timeline, errors, counts, invalid, null, null);
-    }
-
     /** The result of a phase that could not begin. */
     public static PhaseResult none(Phase phase, long atMs) {
         Map<String, Histogram> lanes = new LinkedHashMap<>();
@@ -92,7 +77,9 @@ public record PhaseResult(
                 List.of(),
                 Map.of(),
                 new Counts(0, 0, 0, 0, 0, 0),
-                List.of());
+                List.of(),
+                null,
+                null);
     }
 
     /** The operations that succeeded in less than a time of at most {@link Phase#TIMEOUT_NS} after they were due. */

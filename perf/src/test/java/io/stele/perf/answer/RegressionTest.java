@@ -69,7 +69,9 @@ class RegressionTest {
                     List.of(Sample.of(3, 1000, times, 0)),
                     Map.of(),
                     counts,
-                    List.of()));
+                    List.of(),
+                    null,
+                    null));
         }
         Collections.shuffle(slices, random);
         return slices;

@@ -61,7 +61,9 @@ class ReportTest {
                 timeline,
                 errors,
                 new PhaseResult.Counts(1000, 1000, 256_000, 0, 0, 0),
-                List.of());
+                List.of(),
+                null,
+                null);
         var subject =
                 new Summary.Subject("put", server, List.of(), "some load", Map.of("clients", "1", "in-flight", "1"));
         return Summary.of(
@@ -200,7 +202,9 @@ class ReportTest {
                 List.of(),
                 Map.of("refused", 9L),
                 new PhaseResult.Counts(0, 0, 0, 0, 5, 0),
-                List.of());
+                List.of(),
+                null,
+                null);
         Summary summary = Summary.of(
                 new Summary.Subject("put", "stele 1", List.of(), "", Map.of()),
                 Map.of(),
@@ -241,7 +245,9 @@ class ReportTest {
                 List.of(),
                 Map.of(),
                 new PhaseResult.Counts(0, 0, 0, 0, 0, 0),
-                List.of());
+                List.of(),
+                null,
+                null);
         var subject = new Summary.Subject("put", "stele 1", List.of(), "", Map.of("clients", "9", "in-flight", "1"));
         Summary b = Summary.of(subject, a.machine(), nothing, VERDICT, List.of(), null);
         String text = new Comparison(List.of(a), List.of(b)).text();
