@@ -23,9 +23,8 @@ stele_root=${stele_root%/*/*}
 stele_root=${stele_root:-/}
 
 # shellcheck disable=SC2034 # bin/stele and bin/stelectl use it
-# For the server and stelectl. Their heaps are small, and the other collectors need more threads, memory and start-up
-# time. The JVM's counters would be a mapped file in /tmp, and a write to it can stall a collection for a busy disk.
-stele_small_jvm=(-XX:+UseSerialGC -XX:-UsePerfData)
+# The JVM's counters would be a mapped file in /tmp, and a write to it can stall a collection for a busy disk.
+stele_no_counters=(-XX:-UsePerfData)
 
 stele_die() {
     echo "${0##*/}: $1" >&2

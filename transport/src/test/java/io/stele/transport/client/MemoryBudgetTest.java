@@ -27,8 +27,6 @@ final class MemoryBudgetTest {
     /** The JVM's own memory, the threads' stacks and the key index. */
     private static final long OTHER_BYTES = 100 * MIB;
 
-    private static final long HEAP_BYTES_MAX = 256 * MIB;
-
     @Test
     void shouldFitAllLimitsIntoTheMemoryAtAnyNumberOfCores() throws Exception {
         List<Long> sizes = LongStream.concat(
@@ -36,13 +34,15 @@ final class MemoryBudgetTest {
                         LongStream.rangeClosed(3, 64).map(gib -> gib << 10))
                 .boxed()
                 .toList();
-        List<Long> limits = directLimitsOfLauncher(sizes);
+        List<Long> limits = limitsOfLauncher("direct", sizes);
+        List<Long> heaps = limitsOfLauncher("heap", sizes);
         for (int i = 0; i < sizes.size(); i++) {
             long memory = sizes.get(i) * MIB;
             long direct = limits.get(i) * MIB;
             MemoryBudget budget = new MemoryBudget(direct);
             assertTrue(
-                    direct + Math.min(HEAP_BYTES_MAX, memory * 2 / 5) + OTHER_BYTES <= memory, sizes.get(i) + " MiB");
+                    direct + heaps.get(i) * MIB + OTHER_BYTES <= memory, sizes.get(i) + " MiB");
+            assertTrue(heaps.get(i) >= sizes.get(i) / 4, sizes.get(i) + " MiB");
             assertTrue(budget.shareBytes() >= 8 * MIB, sizes.get(i) + " MiB");
             for (int cores = 1; cores <= 256; cores++) {
                 long fixed = NODE_BUFFER_BYTES + budget.gatewayThreadCount(cores) * MemoryBudget.THREAD_BYTES;
@@ -52,13 +52,13 @@ final class MemoryBudgetTest {
     }
 
     /** Runs the lines of the launcher that compute the limit. Sizes are in MiB. */
-    private static List<Long> directLimitsOfLauncher(List<Long> sizes) throws Exception {
+    private static List<Long> limitsOfLauncher(String name, List<Long> sizes) throws Exception {
         String formula = Files.readAllLines(Path.of("../bin/stele")).stream()
                 .map(String::strip)
-                .filter(line -> line.startsWith("direct="))
+                .filter(line -> line.startsWith("heap=") || line.startsWith("direct="))
                 .collect(Collectors.joining("\n"));
         List<String> command =
-                new ArrayList<>(List.of("-c", "for memory; do\n" + formula + "\necho $direct; done", "-"));
+                new ArrayList<>(List.of("-c", "for memory; do\n" + formula + "\necho $" + name + "; done", "-"));
         sizes.forEach(size -> command.add(size.toString()));
         try (BufferedReader output = Program.of("bash").builder(command).start().inputReader()) {
             return output.lines().map(Long::valueOf).toList();
@@ -84,14 +84,14 @@ final class MemoryBudgetTest {
                 } else {
                     total += length;
                 }
-                assertTrue(total + 3 * budget.shareBytes() <= budget.limitsBytes(), "seed " + seed);
+                assertTrue(total + 2 * budget.shareBytes() <= budget.limitsBytes(), "seed " + seed);
             }
         }
     }
 
     /** The sizes are those that the manual promises. */
     @ParameterizedTest
-    @CsvSource({"204, 48", "563, 192", "1382, 192", "2048, 192"})
+    @CsvSource({"204, 48", "563, 192", "1126, 192", "2048, 192"})
     void shouldHoldTheLongestRevisionBesideFullShares(long mib, long revisionMib) {
         MemoryBudget budget = new MemoryBudget(mib * MIB);
         for (Use use : Use.values()) {

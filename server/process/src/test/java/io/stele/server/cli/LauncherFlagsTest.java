@@ -72,8 +72,9 @@ final class LauncherFlagsTest {
         Map<String, String> settings = settingsOf(launch("stele"));
         long heap = Long.parseLong(settings.get("MaxHeapSize"));
         long direct = Long.parseLong(settings.get("MaxDirectMemorySize"));
-        assertTrue(heap <= 256 * MIB, "heap " + heap);
-        assertTrue(direct > 0 && heap + direct < Long.parseLong(settings.get("MaxRAM")), "direct memory " + direct);
+        long memory = Long.parseLong(settings.get("MaxRAM"));
+        assertTrue(heap >= Math.min(memory / 4, 30_720 * MIB) - 4 * MIB && heap < memory / 2, "heap " + heap);
+        assertTrue(direct > 0 && heap + direct < memory, "direct memory " + direct);
         assertEquals("true", settings.get("ExitOnOutOfMemoryError"));
     }
 
@@ -84,6 +85,14 @@ final class LauncherFlagsTest {
         Map<String, String> settings = settingsOf(launch("stele"));
         assertEquals(512 * MIB, Long.parseLong(settings.get("MaxHeapSize")));
         assertEquals(77 * MIB, Long.parseLong(settings.get("MaxDirectMemorySize")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UseSerialGC", "UseParallelGC"})
+    void shouldLetTheUserChooseTheCollector(String collector) throws Exception {
+        installJars();
+        variables.put("STELE_JAVA_OPTS", "-XX:+" + collector);
+        assertEquals("true", settingsOf(launch("stele")).get(collector));
     }
 
     @Test

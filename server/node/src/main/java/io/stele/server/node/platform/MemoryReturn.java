@@ -1,12 +1,14 @@
 package io.stele.server.node.platform;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Returns to the system the memory that a burst of work has left behind. Neither the JVM nor the C library does so by
- * itself: the heap shrinks, and unreachable direct buffers are freed, only in a full garbage collection, which a quiet
- * process never needs.
+ * itself: the heap shrinks, and unreachable direct buffers are freed, only in a collection of the whole heap, which a
+ * quiet process never needs.
  *
  * <p>A collection pauses the member. So it happens only after a quiet interval, and only if the process has grown
  * since the last one: a member under a steady load is not paused again. The start counts as the first burst.
@@ -21,7 +23,7 @@ public final class MemoryReturn {
      */
     static final int QUIET_SHARE = 3;
 
-    /** Collecting more than the default heap limit could take as long as an election timeout. */
+    /** A full collection of more than this could take as long as an election timeout. */
     private static final long COLLECTED_BYTES_MAX = 256L << 20;
 
     /** The process, or a test's model of it. */
@@ -53,10 +55,15 @@ public final class MemoryReturn {
     /** Collects the garbage and returns the free memory at once. */
     public static void now() {
         Runtime runtime = Runtime.getRuntime();
-        if (runtime.totalMemory() - runtime.freeMemory() <= COLLECTED_BYTES_MAX) {
+        if (runtime.totalMemory() - runtime.freeMemory() <= COLLECTED_BYTES_MAX || collectsConcurrently()) {
             System.gc();
         }
         LinuxMemory.INSTANCE.trim();
+    }
+
+    private static boolean collectsConcurrently() {
+        List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
+        return flags.contains("-XX:+UseG1GC") && flags.contains("-XX:+ExplicitGCInvokesConcurrent");
     }
 
     /** Call it every few seconds or more often, on a thread that may block. */
