@@ -11,7 +11,6 @@ import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.RevisionBudget;
 import io.stele.gateway.port.GatewayThreads;
-import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialBudget;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadBudget;
@@ -30,6 +29,7 @@ import io.stele.gateway.service.RequireLeaderMonitor;
 import io.stele.gateway.service.WatchService;
 import io.stele.gateway.v2.VersionTwo;
 import io.stele.transport.LimitLog;
+import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.client.PortUse;
@@ -41,9 +41,6 @@ import java.util.function.Consumer;
 final class Gateway implements AutoCloseable {
     /** Accepted beyond the request limit, so that a slightly longer request gets etcd's own error. */
     private static final int MESSAGE_SLACK_BYTES = 512 * 1024;
-
-    /** Open calls and their headers may take the heap limit divided by this. */
-    private static final int HEADER_HEAP_SHARE = 4;
 
     private static final long CLOSE_TIMEOUT_MS = 500;
 
@@ -77,15 +74,7 @@ final class Gateway implements AutoCloseable {
             // Base64 in JSON takes four bytes for every three.
             int lengthMax = context.requestBytesMax() / 3 * 4 + MESSAGE_SLACK_BYTES;
             MemoryAccount account = context.link().memory().account(MemoryBudget.Use.PARTIAL_REQUESTS);
-            return new PartialBudget(
-                    account, account.shareBytes(), threads.executorCount(), lengthMax, limits, System::nanoTime);
-        }
-    };
-
-    private final FastThreadLocal<HeaderBudget> headers = new FastThreadLocal<>() {
-        @Override
-        protected HeaderBudget initialValue() {
-            return new HeaderBudget(Runtime.getRuntime().maxMemory() / HEADER_HEAP_SHARE / threads.executorCount());
+            return new PartialBudget(account, lengthMax, limits, System::nanoTime);
         }
     };
 
@@ -118,7 +107,7 @@ final class Gateway implements AutoCloseable {
         List<HttpSite> more = context.settings().enableV2()
                 ? List.of(new VersionTwo(calls::get, context.memberName(), context.serverVersion()))
                 : List.of();
-        http = new HttpServer(methods, calls::get, headers::get, context, more);
+        http = new HttpServer(methods, calls::get, context, more);
         grpc = new GrpcServer(
                 methods, context.settings(), context.requestBytesMax() + MESSAGE_SLACK_BYTES, threads.next());
         threads.forEach(thread -> thread.execute(calls::get));
@@ -131,7 +120,7 @@ final class Gateway implements AutoCloseable {
         GrpcServer.Budgets budgets = new GrpcServer.Budgets(
                 requests,
                 unread.open(channel),
-                headers.get().of(channel),
+                ClientBudget.holderOf(channel),
                 calls.get().gate(requests));
         Consumer<Channel> handlers = stream -> http.serveStream(
                 stream, partial.get().open(stream), requests, budgets.unread(), budgets.gate(), use == PortUse.METRICS);

@@ -28,12 +28,12 @@
  *       slow reader. With a full account, slow readers other than the oldest are disconnected, so that one finishes.
  *   <li>Shared watch events and their encodings ({@code SharedPool}): One share. Long events wait. A stream that holds
  *       some and takes no response meanwhile is disconnected.
- *   <li>Partly received requests ({@code PartialBudget}): One share. Over HTTP/1.1 only the oldest few are read;
- *       requests that arrive whole are not delayed. A connection that sends under 16 KB in 30 s is closed, as is one
- *       that grows past two shares. Unauthenticated connections may hold half a share; then the oldest is closed.
- *   <li>Open gRPC calls, the requests of paused streams, the decoded size of requests that a call keeps, and gRPC and
- *       HTTP headers with their tokens ({@code HeaderBudget}): A quarter of the heap: about 25,000 calls by default.
- *       The connection that holds the most is closed, unauthenticated ones first.
+ *   <li>Partly received requests ({@code PartialBudget}): One share and half of the reserve, and at least five shares.
+ *       From a quarter of that, only the oldest few connections are read; requests that arrive whole are not delayed.
+ *       Then the largest holder's requests are refused. A connection that sends under 16 KB in 30 s is closed, and so
+ *       is the oldest unauthenticated one if those hold half a share.
+ *   <li>Open calls and watch streams, the requests of paused streams, the decoded size of requests that a call keeps,
+ *       and HTTP headers with their tokens: The link's {@code ClientBudget}. The largest holder's new call is refused.
  *   <li>Requests waiting for the node, with their tokens: One share and half of the reserve. Refused. The node stops
  *       admitting at 64 MB of uncommitted proposals.
  *   <li>Unanswered requests on a stream: 1,000. The stream is not read.

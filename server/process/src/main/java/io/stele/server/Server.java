@@ -68,9 +68,6 @@ public final class Server implements AutoCloseable {
     /** A separate WAL volume is low below this many space reserves; the space guard needs at most three. */
     private static final int WAL_LOW_RESERVES = 3;
 
-    /** Watches may use a third of the heap; further ones are rejected before they harm other clients. */
-    private static final int WATCH_HEAP_SHARE = 3;
-
     /** How long events are batched, per connection that receives some. A send takes about a tenth of this. */
     private static final long WATCH_REST_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
@@ -315,7 +312,6 @@ public final class Server implements AutoCloseable {
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)
                     .watchLimits(new WatchLimits()
                             .restNs(WATCH_REST_NS, WATCH_REST_NS_MAX)
-                            .heapBytesMax(Runtime.getRuntime().maxMemory() / WATCH_HEAP_SHARE)
                             .progressIntervalNs(TimeUnit.MILLISECONDS.toNanos(config.watchProgressNotifyMs())))
                     .spaceListener(Launch::onSpaceChanged)
                     .backup(backupContext())

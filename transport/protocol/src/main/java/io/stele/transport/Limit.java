@@ -14,8 +14,8 @@ public enum Limit {
     LEASES("leases", "the cluster has 4,000,000 leases"),
     SESSIONS("sessions", "the table of deduplication sessions has no place for another one of this user"),
     TOKENS("tokens", "the table of simple tokens has no place for another one of this user"),
-    WATCHES("watches", "the member or the connection has its maximum of watches"),
-    WATCH_STREAMS("watch-streams", "the member has its maximum of gRPC and JSON watch streams"),
+    WATCHES("watches", "the connection, the user or the address has its maximum of watches"),
+    CLIENTS("clients", "the client holds too much of what --max-client-bytes leaves for calls and watches"),
     WATCH_REVISION("watch-revision", "the events of one revision are too long for a gRPC or JSON watch"),
     LONG_RESPONSES("long-responses", "the long responses in progress take 64 MiB of heap"),
     SORTED_KEYS("sorted-keys", "the sorted ranges and lease lists in progress have too many rows"),
@@ -27,14 +27,14 @@ public enum Limit {
     PENDING_WRITES("pending-writes", "too many writes wait for a leader or for their commit"),
     GATEWAY_QUEUE("gateway-queue", "too many bytes of gRPC and JSON requests wait for the node"),
     PENDING_READS("pending-reads", "too many reads wait for a leader or for a read index"),
-    UNCHECKED_REQUESTS("unchecked-requests", "32 MiB of requests wait for a check of their credentials"),
+    UNCHECKED_REQUESTS("unchecked-requests", "too many requests wait for a check of their credentials"),
     LEADER_TRANSFERS("leader-transfers", "another leadership transfer is in progress"),
     DEFERRED_READS("deferred-reads", "32 MiB of reads wait for their turn"),
     COLD_READS("cold-reads", "too many reads wait for the disk"),
     KEEP_ALIVES("keep-alives", "too many keep-alives wait for the leader"),
     USER_RATE("user-rate", "a user is over a rate of --user-limits-file"),
     USER_QUEUE("user-queue", "16,384 requests of one user wait for their turn"),
-    LOGINS("logins", "too many logins or new passwords wait to be hashed");
+    LOGINS("logins", "too many logins wait for their password check");
 
     private final String label;
     private final String description;

@@ -14,6 +14,7 @@ public final class AcceptedSocket {
     final ConnectionLimit.Share share;
     final Channel channel;
     final InetAddress host;
+    final ClientBudget.Holder holder;
     /** As in {@link Caller#address}. */
     final String address;
 
@@ -22,11 +23,12 @@ public final class AcceptedSocket {
 
     volatile boolean isUnauthenticated;
 
-    AcceptedSocket(ConnectionLimit.Share share, Channel channel) {
+    AcceptedSocket(ConnectionLimit.Share share, Channel channel, ClientBudget budget) {
         this.share = share;
         this.channel = channel;
         host = AddressCounts.key(channel.remoteAddress());
         address = ChannelCaller.address(channel.remoteAddress());
+        holder = budget.open(host);
         channel.attr(KEY).set(this);
     }
 

@@ -49,6 +49,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         CLOSED
     }
 
+    /** The connection's part in {@link PartialFrames#turns}. */
+    private enum Turn {
+        NONE,
+        AWAITED,
+        GRANTED
+    }
+
     /** How long the client may take to close after a Goodbye. Closing at once could lose the Goodbye. */
     private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -94,6 +101,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     private int clientFrameLengthMax;
     private ByteBuf collected;
+    private Turn turn = Turn.NONE;
     private long requestCount;
     private boolean isPaused;
     private boolean isRegistered;
@@ -124,6 +132,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     @Override
     public void id(long value) {
         id = value;
+    }
+
+    @Override
+    public ClientBudget.Holder holder() {
+        return ClientBudget.holderOf(channel);
     }
 
     @Override
@@ -166,7 +179,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         releaseCollected();
         loop.remove(this);
         unregister();
-        useToken("");
     }
 
     /** Removes the connection from the table and notifies the node. */
@@ -193,6 +205,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         } else if (collect(received)) {
             decodeCollected();
         }
+        awaitTurn();
     }
 
     @Override
@@ -210,6 +223,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         decode(bytes);
         if (bytes.readerIndex() != start) {
             frameStartedNs = lastReadNs;
+            endTurn();
         }
         if (bytes.isReadable()) {
             collected = bytes;
@@ -493,8 +507,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     private boolean useToken(String token) {
-        if (!link.limit(point).replaceToken(caller.token(), token)) {
-            goodbye(GoodbyeReason.OVERLOADED, "the memory limit for long authentication tokens is reached");
+        int growth = token.length() - caller.token().length();
+        if (growth < 0) {
+            holder().release(-growth);
+        } else if (!holder().tryHold(growth)) {
+            goodbye(GoodbyeReason.OVERLOADED, "the limit of --max-client-bytes is reached for this address");
             return false;
         }
         caller = caller.withToken(token);
@@ -556,7 +573,45 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         goodbye(GoodbyeReason.OVERLOADED, "the memory limit for partly received requests is reached");
     }
 
+    /** While memory is short, stops reading a long frame until other connections have finished theirs. */
+    private void awaitTurn() {
+        if (collected == null
+                || turn != Turn.NONE
+                || isPaused
+                || state != State.OPEN
+                || collected.readableBytes() < LENGTH_LENGTH
+                || collected.getIntLE(collected.readerIndex()) <= Clearance.UNCHECKED_LENGTH_MAX
+                || !loop.partialFrames.needsTurns()) {
+            return;
+        }
+        turn = loop.partialFrames.turns.acquire(this, AcceptedSocket.of(channel).host) ? Turn.GRANTED : Turn.AWAITED;
+        if (turn == Turn.AWAITED) {
+            pause();
+        }
+    }
+
+    private void endTurn() {
+        if (turn != Turn.NONE) {
+            turn = Turn.NONE;
+            ClientConnection next = loop.partialFrames.turns.release(this, AcceptedSocket.of(channel).host);
+            if (next != null) {
+                next.channel.eventLoop().execute(next::onTurn);
+            }
+            if (isPaused) { // the frame was complete with what had been read before the pause
+                channel.eventLoop().execute(this::resume);
+            }
+        }
+    }
+
+    private void onTurn() {
+        if (turn == Turn.AWAITED) {
+            turn = Turn.GRANTED;
+            resume();
+        }
+    }
+
     private void releaseCollected() {
+        endTurn();
         if (collected != null) {
             loop.partialFrames.release(collected.capacity(), isCollectedUnauthenticated);
             collected.release();
@@ -575,7 +630,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void resume() {
-        if (!isPaused || state == State.CLOSED) {
+        if (!isPaused || state == State.CLOSED || turn == Turn.AWAITED) {
             return;
         }
         isPaused = false;

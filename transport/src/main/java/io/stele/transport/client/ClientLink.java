@@ -86,6 +86,15 @@ public interface ClientLink extends AutoCloseable {
         return new MemoryBudget(MemoryBudget.FULL_BYTES);
     }
 
+    /**
+     * The account for what the node keeps for this connection.
+     *
+     * @since 0.9.0
+     */
+    default ClientBudget.Holder holder(long connectionId) {
+        return ClientBudget.UNCHARGED;
+    }
+
     /** While true, a client must authenticate before the link buffers a long request from it. */
     default void requireAuthentication(boolean value) {}
 

@@ -17,10 +17,14 @@ import org.agrona.CloseHelper;
 public final class ClientLinkContext {
     public static final int CONNECTIONS_MAX_DEFAULT = 10_000;
 
-    private static final int FRAME_SLACK_BYTES = 512 * 1024 - 64;
-    /** The lowest default limit of connections per address. */
-    private static final int CONNECTIONS_PER_ADDRESS_LEAST = 100;
+    /**
+     * The highest {@link #connectionsMax}, with which only descriptors and the heap limit the connections.
+     *
+     * @since 0.9.0
+     */
+    public static final int CONNECTIONS_MAX = ConnectionTable.CAPACITY_MAX;
 
+    private static final int FRAME_SLACK_BYTES = 512 * 1024 - 64;
     /** The peer ports have a limit of their own, so that clients cannot lock members out. */
     static final int PEER_CONNECTIONS_MAX = 128;
 
@@ -56,11 +60,13 @@ public final class ClientLinkContext {
     int connectionsMax = CONNECTIONS_MAX_DEFAULT;
     int socketsMax = Integer.MAX_VALUE;
     int connectionsPerAddressMax;
+    long clientBytesMax = Runtime.getRuntime().maxMemory() / 2;
     int inFlightMax = 1_000;
     int connectionQueueBytesMax = 4 * 1024 * 1024;
     long queueBytesMax = 64L * 1024 * 1024;
     MemoryAccount unsent = new MemoryAccount(queueBytesMax);
     long partialBytesMax = 64L * 1024 * 1024;
+    MemoryAccount partial = new MemoryAccount(Long.MAX_VALUE);
     long handshakeTimeoutNs = TimeUnit.SECONDS.toNanos(5);
     long tlsTimeoutNs = TimeUnit.SECONDS.toNanos(10);
     long frameTimeoutNs = TimeUnit.SECONDS.toNanos(10);
@@ -174,9 +180,19 @@ public final class ClientLinkContext {
         return this;
     }
 
-    /** The limit per address, or per IPv6 /64 prefix. With 0, half of all connections but at least 100. */
+    /** The limit per address, or per IPv6 /64 prefix. With 0, an address may take what others do not need. */
     public ClientLinkContext connectionsPerAddressMax(int value) {
         connectionsPerAddressMax = value;
+        return this;
+    }
+
+    /**
+     * The size of the {@link ClientBudget}. The default is half of the heap limit.
+     *
+     * @since 0.9.0
+     */
+    public ClientLinkContext clientBytesMax(long value) {
+        clientBytesMax = value;
         return this;
     }
 
@@ -222,13 +238,23 @@ public final class ClientLinkContext {
         return this;
     }
 
+    /**
+     * The account for incomplete requests, which may borrow from the member's reserve.
+     *
+     * @since 0.9.0
+     */
+    public ClientLinkContext partial(MemoryAccount value) {
+        partial = value;
+        return this;
+    }
+
     /** From accept to a complete ClientHello. */
     public ClientLinkContext handshakeTimeoutNs(long value) {
         handshakeTimeoutNs = value;
         return this;
     }
 
-    /** From accept to the end of the TLS handshake. */
+    /** From accept to the first byte, and from the start of the TLS handshake to its end. */
     public ClientLinkContext tlsTimeoutNs(long value) {
         tlsTimeoutNs = value;
         return this;
@@ -269,7 +295,7 @@ public final class ClientLinkContext {
         require(connectionsMax > 0 && connectionsMax <= ConnectionTable.CAPACITY_MAX, "connectionsMax out of range");
         require(connectionsPerAddressMax >= 0, "connectionsPerAddressMax must not be negative");
         if (connectionsPerAddressMax == 0) {
-            connectionsPerAddressMax = Math.max(CONNECTIONS_PER_ADDRESS_LEAST, connectionsMax / 2);
+            connectionsPerAddressMax = Integer.MAX_VALUE;
         }
         require(inFlightMax > 0, "inFlightMax must be positive");
         require(connectionQueueBytesMax > 0 && queueBytesMax > 0 && partialBytesMax > 0, "limits must be positive");

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
  * Counts the connections of a group of listeners. Each listener has a reserve that the others cannot take, and all
- * share the rest. At the limit, an unauthenticated connection is evicted for the new one. Thread-safe.
+ * share the rest. A connection needs a place here and heap in the {@link ClientBudget}, and for both the largest
+ * address is refused first. At a limit, only an unauthenticated connection is evicted for the new one.
+ * Thread-safe.
  */
 final class ConnectionLimit {
     /** Sockets beyond the limit that may stay open while their clients are told why they were refused. */
@@ -23,19 +24,13 @@ final class ConnectionLimit {
     /** The listeners' reserves together are the limit divided by this. */
     private static final int RESERVED_SHARE = 5;
 
-    /** Every connection may hold a token of this length, which covers simple tokens and ordinary JWTs. */
-    private static final int TOKEN_CHARS_FREE = 1024;
-
-    /** The total by which all longer tokens may exceed that. */
-    private static final int TOKEN_CHARS_SHARED = 4 * 1024 * 1024;
-
+    private final ClientBudget budget;
     private final int connectionsMax;
     private final int perAddressMax;
     private final int reserve;
     private final int refusalsMax;
     private final List<Share> shares = new ArrayList<>();
     private final Map<String, AcceptedSocket> unauthenticated = new ConcurrentHashMap<>();
-    private final AtomicInteger tokenChars = new AtomicInteger();
     private int sharedFree;
     private int socketCount;
 
@@ -45,11 +40,17 @@ final class ConnectionLimit {
         /** The unauthenticated connections by address, oldest first. */
         private final Map<InetAddress, Set<AcceptedSocket>> evictable = new HashMap<>();
 
+        private final int connectionBytes;
         private int count;
         private int refusedCount;
+
+        private Share(int connectionBytes) {
+            this.connectionBytes = connectionBytes;
+        }
     }
 
-    ConnectionLimit(int connectionsMax, int perAddressMax, int listenerCount) {
+    ConnectionLimit(int connectionsMax, int perAddressMax, int listenerCount, ClientBudget budget) {
+        this.budget = budget;
         this.connectionsMax = connectionsMax;
         this.perAddressMax = perAddressMax;
         reserve = listenerCount < 2 ? 0 : connectionsMax / RESERVED_SHARE / listenerCount;
@@ -57,8 +58,8 @@ final class ConnectionLimit {
         sharedFree = connectionsMax - reserve * listenerCount;
     }
 
-    synchronized Share addListener() {
-        Share share = new Share();
+    synchronized Share addListener(boolean hasTls) {
+        Share share = new Share(ClientBudget.CONNECTION_BYTES + (hasTls ? ClientBudget.TLS_BYTES : 0));
         shares.add(share);
         return share;
     }
@@ -69,23 +70,33 @@ final class ConnectionLimit {
      * @param onEvicted must close the connection that is evicted for this one
      */
     synchronized AcceptedSocket admit(Share share, Channel channel, Consumer<AcceptedSocket> onEvicted) {
-        AcceptedSocket slot = new AcceptedSocket(share, channel);
+        AcceptedSocket slot = new AcceptedSocket(share, channel, budget);
+        int ownCount = share.addresses.count(slot.host);
         String refusal = null;
         AcceptedSocket evicted = null;
-        if (share.addresses.count(slot.host) >= perAddressMax) {
+        if (ownCount >= perAddressMax) {
             refusal = "the limit of " + perAddressMax + " connections for one address is reached";
             evicted = oldest(share.evictable.get(slot.host));
-        } else if (share.count >= reserve && sharedFree == 0) {
-            refusal = refusal();
-            evicted = oldestOfLargestAddress(share);
+        } else {
+            int freeCount = sharedFree + Math.max(0, reserve - share.count);
+            if (!ClientBudget.mayGrow(ownCount, freeCount)) {
+                refusal = freeCount == 0
+                        ? refusal()
+                        : "the rest of the " + connectionsMax + " connections is kept for other addresses";
+            } else if (!slot.holder.tryHoldLasting(share.connectionBytes)) {
+                refusal = "the limit of --max-client-bytes is reached for this address";
+            }
+            evicted = refusal == null ? null : victim(slot, ownCount);
         }
         if (refusal != null && (evicted == null ? share : evicted.share).refusedCount >= refusalsMax) {
+            slot.holder.close();
             return null;
         }
         socketCount++;
         if (evicted != null) {
             vacate(evicted);
             refuse(evicted, refusal);
+            slot.holder.holdLasting(share.connectionBytes);
             onEvicted.accept(evicted);
         } else if (refusal != null) {
             refuse(slot, refusal);
@@ -125,6 +136,7 @@ final class ConnectionLimit {
 
     synchronized void leave(AcceptedSocket slot) {
         socketCount--;
+        slot.holder.close();
         if (slot.refusal == null) {
             vacate(slot);
             slot.refusal = "the connection is closed";
@@ -152,6 +164,14 @@ final class ConnectionLimit {
         }
     }
 
+    /** An address takes no connection from one that has fewer. */
+    private AcceptedSocket victim(AcceptedSocket slot, int ownCount) {
+        AcceptedSocket other = oldestOfLargestAddress(slot.share);
+        return other != null && other.share.addresses.count(other.host) >= ownCount
+                ? other
+                : oldest(slot.share.evictable.get(slot.host));
+    }
+
     /** One address that floods the listeners loses its own connections, not those of clients that are logging in. */
     private AcceptedSocket oldestOfLargestAddress(Share own) {
         Set<AcceptedSocket> largest = Set.of();
@@ -167,16 +187,6 @@ final class ConnectionLimit {
 
     private static AcceptedSocket oldest(Set<AcceptedSocket> slots) {
         return slots == null || slots.isEmpty() ? null : slots.iterator().next();
-    }
-
-    /** Accounts for a connection's change of token. False: there is no memory for the new one, and the old stays. */
-    boolean replaceToken(String previous, String next) {
-        int growth = Math.max(next.length(), TOKEN_CHARS_FREE) - Math.max(previous.length(), TOKEN_CHARS_FREE);
-        if (tokenChars.addAndGet(growth) > TOKEN_CHARS_SHARED && growth > 0) {
-            tokenChars.addAndGet(-growth);
-            return false;
-        }
-        return true;
     }
 
     String refusal() {

@@ -4,79 +4,94 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Finds a connection by its ID, from any thread.
+ * Finds a connection by its ID, from any thread. It grows with the connections.
  *
  * <pre>
- *   connectionId:  | generation (44 bits) | slot (20 bits) |      never 0, never used twice
+ *   connectionId:  | generation (39 bits) | in-process (1 bit) | slot (24 bits) |      never 0, never used twice
  * </pre>
  *
- * <p>Sockets use the lower slots and in-process connections the upper ones, so an admitted socket always finds a slot,
- * however many streams the gRPC clients have open.
+ * <p>Sockets and in-process connections are counted apart, so an admitted socket always finds a slot, however many
+ * streams the gRPC clients have open.
  */
 final class ConnectionTable {
-    private static final int SLOT_BITS = 20;
+    private static final int SLOT_BITS = 24;
     private static final int SLOT_MASK = (1 << SLOT_BITS) - 1;
+    private static final long LOCAL_BIT = 1L << SLOT_BITS;
+    private static final int FIRST_LENGTH = 64;
+
     static final int CAPACITY_MAX = (1 << (SLOT_BITS - 1)) - ClientLinkContext.PEER_CONNECTIONS_MAX;
 
-    /** One in this many in-process slots is reserved for short-lived connections. */
-    private static final int RESERVE_SHARE = 10;
-
-    private final AtomicReferenceArray<Recipient> slots;
     private final int socketCapacity;
     private final int localCapacity;
-    private final IntArrayList freeForSockets = new IntArrayList();
-    private final IntArrayList freeForLocals = new IntArrayList();
+    private final IntArrayList freeSlots = new IntArrayList();
+    private volatile AtomicReferenceArray<Recipient> slots = new AtomicReferenceArray<>(FIRST_LENGTH);
+    private int socketCount;
+    private int localCount;
     private long generation;
 
     ConnectionTable(int socketCapacity, int localCapacity) {
         this.socketCapacity = socketCapacity;
         this.localCapacity = localCapacity;
-        slots = new AtomicReferenceArray<>(socketCapacity + localCapacity);
-        for (int slot = slots.length() - 1; slot >= 0; slot--) {
-            (slot < socketCapacity ? freeForSockets : freeForLocals).addInt(slot);
-        }
     }
 
     /** Registers the connection and returns its ID, or 0 if no slot of its kind is free. */
     synchronized long add(Recipient connection) {
-        IntArrayList freeSlots = connection instanceof LocalConnection ? freeForLocals : freeForSockets;
-        if (freeSlots.isEmpty()) {
+        boolean isLocal = connection instanceof LocalConnection;
+        if (isLocal ? localCount == localCapacity : socketCount == socketCapacity) {
             return 0;
         }
-        int slot = freeSlots.popInt();
-        long id = ++generation << SLOT_BITS | slot;
+        int slot = freeSlots.isEmpty() ? count() : freeSlots.popInt();
+        if (slot == slots.length()) {
+            grow();
+        }
+        long id = ++generation << (SLOT_BITS + 1) | (isLocal ? LOCAL_BIT : 0) | slot;
+        count(id, 1);
         connection.id(id);
         slots.set(slot, connection);
         return id;
     }
 
-    /** See {@link LocalLink#hasCapacityForLongLived}. */
-    synchronized boolean hasCapacityForLongLived() {
-        return freeForLocals.size() > (localCapacity + RESERVE_SHARE - 1) / RESERVE_SHARE;
+    private void grow() {
+        AtomicReferenceArray<Recipient> larger = new AtomicReferenceArray<>(2 * slots.length());
+        for (int slot = 0; slot < slots.length(); slot++) {
+            larger.setPlain(slot, slots.get(slot));
+        }
+        slots = larger;
+    }
+
+    synchronized boolean hasLocalCapacity() {
+        return localCount < localCapacity;
     }
 
     synchronized void remove(Recipient connection) {
         int slot = slot(connection.id());
         if (slots.get(slot) == connection) {
             slots.set(slot, null);
-            (slot < socketCapacity ? freeForSockets : freeForLocals).addInt(slot);
+            freeSlots.addInt(slot);
+            count(connection.id(), -1);
+        }
+    }
+
+    private void count(long id, int change) {
+        if (isLocal(id)) {
+            localCount += change;
+        } else {
+            socketCount += change;
         }
     }
 
     synchronized int count() {
-        return slots.length() - freeForSockets.size() - freeForLocals.size();
+        return socketCount + localCount;
     }
 
     boolean isLocal(long id) {
-        return slot(id) >= socketCapacity;
+        return (id & LOCAL_BIT) != 0;
     }
 
     Recipient find(long id) {
+        AtomicReferenceArray<Recipient> current = slots;
         int slot = slot(id);
-        if (slot >= slots.length()) {
-            return null;
-        }
-        Recipient connection = slots.get(slot);
+        Recipient connection = slot < current.length() ? current.get(slot) : null;
         return connection != null && connection.id() == id ? connection : null;
     }
 

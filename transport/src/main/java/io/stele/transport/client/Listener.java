@@ -32,7 +32,9 @@ import jdk.net.ExtendedSocketOptions;
 /** One listening socket. It closes excess connections as it accepts them, so they cannot use up file descriptors. */
 @SuppressWarnings("FutureReturnValueIgnored") // the result of a write or a close arrives as an event
 final class Listener extends ChannelInboundHandlerAdapter {
-    static final int BACKLOG = 1024;
+    /** The kernel lowers this to {@code net.core.somaxconn}. */
+    static final int BACKLOG = 65_535;
+
     private static final int KEEPALIVE_IDLE_SECONDS = 30;
     private static final int KEEPALIVE_INTERVAL_SECONDS = 15;
     private static final long ACCEPT_PAUSE_MS = 200;
@@ -43,10 +45,10 @@ final class Listener extends ChannelInboundHandlerAdapter {
     private final ConnectionLimit limit;
     private final ConnectionLimit.Share share;
 
-    private Listener(NettyClientLink link, ConnectionLimit limit) {
+    private Listener(NettyClientLink link, ConnectionLimit limit, boolean hasTls) {
         this.link = link;
         this.limit = limit;
-        share = limit.addListener();
+        share = limit.addListener(hasTls);
     }
 
     /** Listens, or throws {@link UncheckedIOException}. {@code onAccepted} runs on one of {@code children}. */
@@ -62,7 +64,7 @@ final class Listener extends ChannelInboundHandlerAdapter {
                 .group(threads.group(), children)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.RECVBUF_ALLOCATOR, new SocketReadAllocator())
-                .handler(new Listener(link, limit))
+                .handler(new Listener(link, limit, point.security().tls() != null))
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {

@@ -27,13 +27,14 @@ public final class LocalConnection implements Recipient, IoReader.Client {
     private final Egress egress;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     /** Buffers of replies that the handler has yet to get, because delivery is paused or the handler is running. */
-    private final ArrayDeque<ByteBuf> received = new ArrayDeque<>();
+    private final ArrayDeque<ByteBuf> received = new ArrayDeque<>(1);
 
-    private final ArrayDeque<Tail> tails = new ArrayDeque<>();
+    private final ArrayDeque<Tail> tails = new ArrayDeque<>(1);
 
     /** The flow control of each paced reply by correlation ID, until its last frame. The node thread reads it. */
     private final ConcurrentHashMap<Long, ReplyPace> paces = new ConcurrentHashMap<>();
 
+    private volatile ClientBudget.Holder holder = ClientBudget.UNCHARGED;
     private long id;
     private Caller lastCaller = Caller.ANONYMOUS;
     private boolean isPaused;
@@ -49,6 +50,20 @@ public final class LocalConnection implements Recipient, IoReader.Client {
         this.loop = loop;
         this.handler = handler;
         egress = new Egress(this, link.context().localAllocator);
+    }
+
+    /**
+     * Names the client that pays for this connection's watches. Call it before the first send.
+     *
+     * @since 0.9.0
+     */
+    public void chargeTo(ClientBudget.Holder value) {
+        holder = value;
+    }
+
+    @Override
+    public ClientBudget.Holder holder() {
+        return holder;
     }
 
     /** Sends one request frame as {@link Caller#ANONYMOUS}. */

@@ -24,8 +24,8 @@ public final class MemoryBudget {
     /** Set aside for each gateway thread, for the unused part of its buffer pool. */
     public static final long THREAD_BYTES = 4 * MIB;
 
-    /** The native link's partial requests, its replies to idle connections, and shared watch events. */
-    private static final int LINK_SHARES = 3;
+    /** The native link's replies to idle connections, and shared watch events. */
+    private static final int LINK_SHARES = 2;
 
     private static final int SHARE_COUNT = Use.values().length + LINK_SHARES;
     private static final long SHARE_BYTES_MAX = 64 * MIB;
@@ -46,7 +46,9 @@ public final class MemoryBudget {
         WAITING_REQUESTS,
         WATCH_REVISIONS,
         SORTED_ROWS,
-        UNSENT_REPLIES
+        UNSENT_REPLIES,
+        /** Native requests that have partly arrived. */
+        PARTIAL_FRAMES
     }
 
     /** The account of one use: a share of this budget, and access to its reserve. */

@@ -53,6 +53,9 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     /** A connection with more than this unsent does not borrow from the reserve. */
     private static final int BORROWING_QUEUE_BYTES_MAX = 128 * 1024;
 
+    /** The heap for the connections of the peer ports, and of the metrics ports. Clients cannot take it. */
+    private static final long OTHER_PORT_BYTES_MAX = 16 * 1024 * 1024;
+
     private final ClientLinkContext context;
     private final ConnectionTable table;
     private final Ingress ingress;
@@ -108,11 +111,13 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         clientLimit = new ConnectionLimit(
                 Math.min(context.connectionsMax, context.socketsMax),
                 context.connectionsPerAddressMax,
-                context.listenPoints.size() - peerPorts - metricsPorts);
-        peerLimit = new ConnectionLimit(peersMax, peersMax / 2, peerPorts);
-        metricsLimit = new ConnectionLimit(metricsMax, metricsMax, metricsPorts);
+                context.listenPoints.size() - peerPorts - metricsPorts,
+                new ClientBudget(context.clientBytesMax));
+        peerLimit = new ConnectionLimit(peersMax, peersMax / 2, peerPorts, new ClientBudget(OTHER_PORT_BYTES_MAX));
+        metricsLimit =
+                new ConnectionLimit(metricsMax, metricsMax, metricsPorts, new ClientBudget(OTHER_PORT_BYTES_MAX));
         table = new ConnectionTable(context.connectionsMax + peersMax, context.connectionsMax);
-        partialFrames = new PartialFrames(context.partialBytesMax);
+        partialFrames = new PartialFrames(context.partial, context.partialBytesMax, context.frameLengthMax());
         int loopCount = Math.max(1, context.loopCount);
         threads = new NetworkThreads("stele-net", loopCount, context.useEpoll, () -> new SpinStrategy(context.spinNs));
         threads.start(); // Netty would wait forever for a bind on a thread that cannot start
@@ -261,8 +266,10 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     @Override
+    @Deprecated(since = "0.9.0")
+    @SuppressWarnings("InlineMeSuggester") // the table is private
     public boolean hasCapacityForLongLived() {
-        return table.hasCapacityForLongLived();
+        return table.hasLocalCapacity();
     }
 
     private synchronized NetworkLoop loopFor(EventLoop eventLoop) {
@@ -385,6 +392,12 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     @Override
     public boolean isLocal(long connectionId) {
         return table.isLocal(connectionId);
+    }
+
+    @Override
+    public ClientBudget.Holder holder(long connectionId) {
+        Recipient connection = table.find(connectionId);
+        return connection == null ? ClientBudget.UNCHARGED : connection.holder();
     }
 
     @Override

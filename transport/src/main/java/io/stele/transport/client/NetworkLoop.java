@@ -7,7 +7,9 @@ import io.stele.transport.socket.RunFlag;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -63,7 +65,7 @@ final class NetworkLoop implements Runnable {
     private volatile long pacedBytesWritten;
 
     private final ArrayList<ClientConnection> connections = new ArrayList<>();
-    private final ArrayList<LocalConnection> locals = new ArrayList<>();
+    private final Set<LocalConnection> locals = new LinkedHashSet<>();
     private final ArrayList<ClientConnection> touched = new ArrayList<>();
     private final ArrayDeque<Recipient> blocked = new ArrayDeque<>();
     private final LongArrayList disconnected = new LongArrayList();
@@ -88,7 +90,10 @@ final class NetworkLoop implements Runnable {
         this.link = link;
         this.eventLoop = eventLoop;
         this.handshakes = new Handshakes(context);
-        partialFrames = isForeign ? new PartialFrames(context.partialBytesMax) : link.partialFrames();
+        long foreignBytesMax = Math.max(context.memory.shareBytes(), context.frameLengthMax()); // for peers with TLS
+        partialFrames = isForeign
+                ? new PartialFrames(new MemoryAccount(Long.MAX_VALUE), foreignBytesMax, context.frameLengthMax())
+                : link.partialFrames();
         long shortestNs = Math.min(
                 Math.min(context.handshakeTimeoutNs, context.frameTimeoutNs),
                 Math.min(

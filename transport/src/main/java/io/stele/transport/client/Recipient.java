@@ -10,6 +10,9 @@ interface Recipient {
     /** Set once, by {@link ConnectionTable}. */
     void id(long value);
 
+    /** The account of the client behind this connection. Any thread. */
+    ClientBudget.Holder holder();
+
     NetworkLoop loop();
 
     /** The node's end of the connection. */

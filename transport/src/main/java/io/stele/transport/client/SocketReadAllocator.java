@@ -10,8 +10,8 @@ import io.netty.util.concurrent.FastThreadLocalThread;
 import io.stele.transport.socket.ReusedBuffer;
 
 /**
- * Gives the long reads of a thread's connections one {@link ReusedBuffer}, of at most Netty's 64 KiB. With a heap as
- * small as a member's, Netty would allocate, zero and free a buffer for each of them.
+ * Gives the long reads of a thread's connections one {@link ReusedBuffer}, of at most Netty's 64 KiB. With the heap
+ * of a small container, Netty would allocate, zero and free a buffer for each of them.
  */
 final class SocketReadAllocator implements RecvByteBufAllocator {
     private static final int POOLED_CAPACITY_MAX = 16 * 1024;

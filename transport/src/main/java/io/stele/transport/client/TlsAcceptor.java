@@ -24,16 +24,15 @@ import java.util.concurrent.TimeUnit;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the result of a write or a close arrives as an event
 final class TlsAcceptor implements AutoCloseable {
-    private static final int HANDSHAKES_MAX = 256;
-    private static final int HANDSHAKES_PER_ADDRESS_MAX = 32;
+    /** The native memory of an engine and its buffers during the handshake. Together they may take one share. */
+    private static final int HANDSHAKE_BYTES = 64 * 1024;
+
     private static final int THREADS_MAX = 4;
 
     private final NettyClientLink link;
     private final NetworkThreads threads;
-    private final HandshakeSlots<TlsHandshake> clientSlots =
-            new HandshakeSlots<>(HANDSHAKES_MAX, HANDSHAKES_PER_ADDRESS_MAX);
-    private final HandshakeSlots<TlsHandshake> peerSlots =
-            new HandshakeSlots<>(HANDSHAKES_MAX, HANDSHAKES_PER_ADDRESS_MAX);
+    private final Turns<TlsHandshake> clientTurns;
+    private final Turns<TlsHandshake> peerTurns = new Turns<>(ClientLinkContext.PEER_CONNECTIONS_MAX);
     private final Set<TlsHandshake> unfinished = ConcurrentHashMap.newKeySet();
     private final Map<Channel, TlsContext> revocable = new ConcurrentHashMap<>();
     /** For the DNS lookups that check a peer's address against its certificate. */
@@ -42,11 +41,12 @@ final class TlsAcceptor implements AutoCloseable {
             THREADS_MAX,
             1,
             TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(HANDSHAKES_MAX),
+            new ArrayBlockingQueue<>(2 * ClientLinkContext.PEER_CONNECTIONS_MAX),
             new DefaultThreadFactory("stele-tls-dns", true));
 
     TlsAcceptor(NettyClientLink link) {
         this.link = link;
+        clientTurns = new Turns<>((int) Math.max(1, link.memory().shareBytes() / HANDSHAKE_BYTES));
         int count = Math.max(1, Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors() / 4));
         threads = new NetworkThreads("stele-tls", count, link.context().useEpoll, () -> new SpinStrategy(0));
         threads.start();
@@ -62,8 +62,8 @@ final class TlsAcceptor implements AutoCloseable {
         });
     }
 
-    HandshakeSlots<TlsHandshake> slots(ListenPoint point) {
-        return point.isPeerPort() ? peerSlots : clientSlots;
+    Turns<TlsHandshake> turns(ListenPoint point) {
+        return point.isPeerPort() ? peerTurns : clientTurns;
     }
 
     ExecutorService resolver() {

@@ -34,7 +34,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * A connection to a TLS port, from accept until its handshake is complete, on a thread of {@link TlsAcceptor}. A silent
- * connection has no TLS engine. One deadline covers all states.
+ * connection has no TLS engine. The client has a deadline for its first bytes and one for the handshake, and none
+ * while it waits for its turn.
  *
  * <pre>
  *   during the handshake:  socket - TlsHandshake - SslHandler - HeldReads - Outcome
@@ -52,7 +53,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
     private enum State {
         /** Nothing has arrived. */
         SILENT,
-        /** The first bytes wait for a slot. */
+        /** The first bytes wait for their turn. */
         QUEUED,
         /** The TLS handler has the connection. */
         NEGOTIATING,
@@ -85,7 +86,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
     public void handlerAdded(ChannelHandlerContext value) {
         context = value;
         channel.pipeline().addLast(outcome);
-        deadline = context.executor().schedule(this::onTimeout, link.context().tlsTimeoutNs, TimeUnit.NANOSECONDS);
+        startDeadline();
         String refusal = AcceptedSocket.of(channel).refusal;
         if (refusal != null) {
             link.goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, channel, refusal);
@@ -99,7 +100,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
         deadline.cancel(false);
         queued.forEach(ByteBuf::release);
         queued.clear();
-        releaseSlot();
+        endTurn();
 
         acceptor.onFinished(this);
     }
@@ -129,9 +130,10 @@ final class TlsHandshake extends ChannelDuplexHandler {
     private void onFirstBytes(ByteBuf bytes) {
         if (bytes.getByte(bytes.readerIndex()) == FIRST_BYTE) {
             state = State.QUEUED;
+            deadline.cancel(false);
             queued.add(bytes);
             channel.config().setAutoRead(false);
-            if (acceptor.slots(point).acquire(this, address)) {
+            if (acceptor.turns(point).acquire(this, address)) {
                 negotiate();
             }
         } else if (point.security().allowsPlaintext()) {
@@ -151,6 +153,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
             return;
         }
         state = State.NEGOTIATING;
+        startDeadline();
         try {
             TlsContext tls = point.security().tls();
             SslHandler handler = point.isPeerPort()
@@ -248,6 +251,10 @@ final class TlsHandshake extends ChannelDuplexHandler {
                         });
     }
 
+    private void startDeadline() {
+        deadline = context.executor().schedule(this::onTimeout, link.context().tlsTimeoutNs, TimeUnit.NANOSECONDS);
+    }
+
     private void onTimeout() {
         link.goodbye(
                 GoodbyeReason.HANDSHAKE_TIMEOUT,
@@ -256,8 +263,8 @@ final class TlsHandshake extends ChannelDuplexHandler {
         abort();
     }
 
-    private void releaseSlot() {
-        TlsHandshake next = acceptor.slots(point).release(this);
+    private void endTurn() {
+        TlsHandshake next = acceptor.turns(point).release(this, address);
         if (next != null) {
             next.channel.eventLoop().execute(next::negotiate);
         }

@@ -39,7 +39,8 @@ class ClientConnectionTest {
 
     @BeforeEach
     void accept() {
-        new ConnectionLimit(1, 1, 1).admit(new ConnectionLimit.Share(), channel, evicted -> {});
+        ConnectionLimit limit = new ConnectionLimit(1, 1, 1, new ClientBudget(1 << 20));
+        limit.admit(limit.addListener(false), channel, evicted -> {});
     }
 
     @AfterEach

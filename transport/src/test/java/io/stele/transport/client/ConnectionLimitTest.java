@@ -1,7 +1,6 @@
 package io.stele.transport.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class ConnectionLimitTest {
     private final List<AcceptedSocket> evicted = new ArrayList<>();
-    private ConnectionLimit limit = new ConnectionLimit(10, 10, 1);
+    private final ClientBudget budget = new ClientBudget(1 << 24);
+    private ConnectionLimit limit = new ConnectionLimit(10, 10, 1, budget);
     private int port;
 
     private AcceptedSocket admit(ConnectionLimit.Share listener, String host) {
@@ -43,7 +43,7 @@ class ConnectionLimitTest {
 
     @Test
     void shouldBoundOpenSocketsIncludingRefusedOnes() {
-        ConnectionLimit.Share listener = limit.addListener();
+        ConnectionLimit.Share listener = limit.addListener(false);
         AcceptedSocket last = null;
         for (int i = 0; i < 10 + ConnectionLimit.REFUSALS_MAX; i++) {
             last = admitUser(listener, "127.0.0.1");
@@ -57,7 +57,7 @@ class ConnectionLimitTest {
 
     @Test
     void shouldEvictTheOldestUnauthenticatedConnectionOfTheLargestAddress() {
-        ConnectionLimit.Share listener = limit.addListener();
+        ConnectionLimit.Share listener = limit.addListener(false);
         admit(listener, "127.0.0.1");
         admitUser(listener, "127.0.0.2");
         List<AcceptedSocket> idle = new ArrayList<>();
@@ -73,8 +73,8 @@ class ConnectionLimitTest {
 
     @Test
     void shouldEvictWithinAnAddressThatIsAtItsLimit() {
-        limit = new ConnectionLimit(10, 2, 1);
-        ConnectionLimit.Share listener = limit.addListener();
+        limit = new ConnectionLimit(10, 2, 1, budget);
+        ConnectionLimit.Share listener = limit.addListener(false);
         admit(listener, "127.0.0.2");
         admitUser(listener, "127.0.0.1");
         AcceptedSocket idle = admit(listener, "127.0.0.1");
@@ -85,11 +85,11 @@ class ConnectionLimitTest {
 
     @Test
     void shouldKeepAReserveForEachListener() {
-        limit = new ConnectionLimit(100, 100, 2);
-        ConnectionLimit.Share flooded = limit.addListener();
-        ConnectionLimit.Share other = limit.addListener();
+        limit = new ConnectionLimit(100, 100, 2, budget);
+        ConnectionLimit.Share flooded = limit.addListener(false);
+        ConnectionLimit.Share other = limit.addListener(false);
         for (int i = 0; i <= 90; i++) {
-            assertEquals(i < 90, admitUser(flooded, "127.0.0.1").refusal == null);
+            assertEquals(i < 90, admitUser(flooded, "127.0.0." + i).refusal == null);
         }
         for (int i = 0; i <= 10; i++) {
             assertEquals(i < 10, admitUser(other, "127.0.0.1").refusal == null);
@@ -97,12 +97,30 @@ class ConnectionLimitTest {
     }
 
     @Test
-    void shouldBoundLongTokensAndStillTakeOrdinaryOnes() {
-        String large = "t".repeat(3 << 20);
-        assertTrue(limit.replaceToken("", large));
-        assertFalse(limit.replaceToken("", large));
-        assertTrue(limit.replaceToken("", "t".repeat(1000)));
-        assertTrue(limit.replaceToken(large, ""));
-        assertTrue(limit.replaceToken("", large));
+    void shouldLetOneAddressTakeNearlyAllAndKeepTheRestForOthers() {
+        limit = new ConnectionLimit(1600, Integer.MAX_VALUE, 1, budget);
+        ConnectionLimit.Share listener = limit.addListener(false);
+        AcceptedSocket loggingIn = admit(listener, "127.0.0.2");
+        for (int i = 0; i < 1510; i++) {
+            assertEquals(i < 1500, admitUser(listener, "127.0.0.1").refusal == null, "connection " + i);
+        }
+        assertNull(loggingIn.refusal);
+        assertNull(admitUser(listener, "127.0.0.3").refusal);
+        assertEquals(List.of(), evicted);
+    }
+
+    @Test
+    void shouldRefuseConnectionsThatTheHeapCannotHold() {
+        limit = new ConnectionLimit(10_000, 10_000, 1, budget);
+        ConnectionLimit.Share listener = limit.addListener(true);
+        List<AcceptedSocket> sockets = new ArrayList<>();
+        do {
+            sockets.add(admitUser(listener, "127.0.0.1"));
+        } while (sockets.get(sockets.size() - 1).refusal == null);
+        assertTrue(sockets.get(sockets.size() - 1).refusal.contains("--max-client-bytes"));
+        sockets.add(admitUser(listener, "127.0.0.2"));
+        assertNull(sockets.get(sockets.size() - 1).refusal);
+        sockets.forEach(limit::leave);
+        assertEquals(0, budget.bytes());
     }
 }

@@ -1,6 +1,7 @@
 package io.stele.transport.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -371,10 +372,29 @@ class HostileClientTest {
     }
 
     @Test
-    void shouldBoundTheMemoryOfUnfinishedFrames() {
-        context.partialBytesMax(1024 * 1024);
+    void shouldReceiveLongFramesInTurnsWhenTheirMemoryIsShort() {
+        context.partialBytesMax(2 * 1024 * 1024);
         open();
         byte[] frame = SocketPeer.framed(buffer, 0, Requests.put(buffer, 0, 1, "key", new byte[300_000]));
+        List<SocketPeer> peers = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            SocketPeer peer = greetedPeer();
+            peer.write(Arrays.copyOf(frame, frame.length - 1));
+            peers.add(peer);
+        }
+        shouldStillServe();
+        peers.forEach(peer -> peer.write(new byte[] {frame[frame.length - 1]}));
+        peers.forEach(peer -> assertNotNull(peer.receive()));
+        assertEquals(0, link.goodbyeCount(GoodbyeReason.OVERLOADED));
+        peers.forEach(SocketPeer::cut);
+        until(() -> link.connectionCount() == 0 && context.partial.bytes() == 0);
+    }
+
+    @Test
+    void shouldBoundTheMemoryOfUnfinishedFrames() {
+        context.partialBytesMax(64 * 1024);
+        open();
+        byte[] frame = SocketPeer.framed(buffer, 0, Requests.put(buffer, 0, 1, "key", new byte[15_000]));
         List<SocketPeer> peers = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             SocketPeer peer = greetedPeer();

@@ -1,7 +1,6 @@
 package io.stele.transport.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -170,16 +169,6 @@ class LocalConnectionTest {
         peer.cut();
         thread.submit(first::close).get();
         assertNotNull(thread.submit(connecting).get(), "the place is free again");
-    }
-
-    /** Many long-lived watch streams must not lock out short-lived lists. */
-    @Test
-    void shouldReserveSlotsForShortLivedConnections() throws Exception {
-        Callable<LocalConnection> connecting = () -> link.connect(thread, SILENT);
-        assertTrue(link.hasCapacityForLongLived());
-        assertNotNull(thread.submit(connecting).get());
-        assertFalse(link.hasCapacityForLongLived());
-        assertNotNull(thread.submit(connecting).get());
     }
 
     private static int pong(MutableDirectBuffer reply) {

@@ -267,16 +267,34 @@ class TlsListenerTest {
     }
 
     @Test
-    void shouldQueueHandshakesBeyondTheLimits() {
-        HandshakeSlots<String> slots = new HandshakeSlots<>(3, 2);
+    void shouldQueueHandshakesAndLetAddressesTakeTurns() {
+        Turns<String> turns = new Turns<>(4);
         InetAddress busy = InetAddress.getLoopbackAddress();
-        assertTrue(slots.acquire("a", busy) && slots.acquire("b", busy));
-        assertFalse(slots.acquire("c", busy) || slots.acquire("d", busy));
-        assertTrue(slots.acquire("x", null));
-        assertFalse(slots.acquire("y", null));
-        assertEquals("y", slots.release("x"));
-        assertNull(slots.release("c"));
-        assertEquals("d", slots.release("a"));
+        assertTrue(turns.acquire("a", busy) && turns.acquire("b", busy));
+        assertFalse(turns.acquire("c", busy) || turns.acquire("d", busy));
+        assertTrue(turns.acquire("x", null));
+        assertFalse(turns.acquire("y", null));
+        assertEquals("y", turns.release("x", null));
+        assertNull(turns.release("c", busy));
+        assertEquals("d", turns.release("a", busy));
+    }
+
+    /** Each stalled handshake has its whole timeout, so each is closed only after the one before it. */
+    @Test
+    void shouldNotCountTheWaitForATurnAgainstAHandshake() throws IOException {
+        long timeoutNs = TimeUnit.MILLISECONDS.toNanos(50);
+        context.memory = new MemoryBudget(1024 * 1024); // one turn
+        context.tlsTimeoutNs(timeoutNs);
+        listen(TlsProvider.NATIVE, ca.settings(server));
+        long startedNs = System.nanoTime();
+        List<Socket> sockets = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            sockets.add(fixture.socket());
+            sockets.get(i).getOutputStream().write(TlsHandshake.FIRST_BYTE);
+        }
+        fixture.pollUntil(() -> fixture.log.size() == 10);
+        assertTrue(System.nanoTime() - startedNs >= 5 * timeoutNs);
+        CloseHelper.closeAll(sockets);
     }
 
     @Test

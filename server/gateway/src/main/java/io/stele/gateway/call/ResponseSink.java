@@ -1,10 +1,10 @@
 package io.stele.gateway.call;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientBudget;
 
 /**
  * Receives the responses of one call, over any protocol. Use it only on the call's thread. Nothing is sent after
@@ -13,6 +13,9 @@ import io.stele.transport.client.Caller;
 public interface ResponseSink<R> {
     /** The {@link #credit} of a ready client whose window is not known. */
     int ASSUMED_CREDIT = 16 * 1024;
+
+    /** The metadata key of a call that must fail while the member has no leader. */
+    String REQUIRE_LEADER = "hasleader";
 
     /** Sends one message. A unary call sends exactly one. */
     void send(R message);
@@ -61,8 +64,11 @@ public interface ResponseSink<R> {
     /** The identity under which every request of this call goes to the node. */
     Caller caller();
 
-    /** The value of this request metadata key, or null. */
-    String metadata(Metadata.Key<String> key);
+    /** Whether the client has set {@link #REQUIRE_LEADER}. */
+    boolean requiresLeader();
+
+    /** The account for the heap that the call keeps. */
+    ClientBudget.Holder holder();
 
     /** Whether responses leave as JSON. Such a stream also takes responses that are JSON text already. */
     default boolean isJson() {

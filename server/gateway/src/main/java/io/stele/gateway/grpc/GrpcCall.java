@@ -1,6 +1,5 @@
 package io.stele.gateway.grpc;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.netty.buffer.ByteBuf;
@@ -10,12 +9,15 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.AsciiString;
 import io.stele.gateway.call.Requests;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.port.CallerGate;
+import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientBudget;
 
 /** One gRPC call: passes the messages of an HTTP/2 stream to a method, and its responses back. */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty resets the stream if a write fails
@@ -34,7 +36,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private final GrpcConnection connection;
     private final Http2Stream stream;
     private final Routes.Route<Q, R> route;
-    private final Http2Headers headers;
+    private final boolean requiresLeader;
     private final Caller caller;
     private final UnreadResponses.Reservation responseBudget;
     private final boolean isGzip;
@@ -51,7 +53,6 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private boolean isCleared;
 
     private boolean isChecking;
-    private boolean keepsRequest;
     private long requestCharge;
 
     private long unsentBytes;
@@ -72,7 +73,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         this.connection = connection;
         this.stream = stream;
         this.route = route;
-        this.headers = headers;
+        requiresLeader = AsciiString.contentEquals("true", headers.get(REQUIRE_LEADER));
         caller = GrpcHeaders.caller(connection.channel(), headers, connection.isTracing());
         responseBudget = connection.budgets().unread().open();
         isGzip = GrpcHeaders.GZIP.contentEquals(headers.get(GrpcHeaders.ENCODING));
@@ -123,11 +124,10 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
                 }
                 hasRequest = true;
                 route.counts().onReceived();
-                keepsRequest = route.takesOneRequest();
-                requests.onRequest(route.requestType().cast(decoded.message()));
-                if (keepsRequest && !isOver) {
-                    requestCharge += connection.budgets().headers().holdRequest(decoded.size());
+                if (route.takesOneRequest()) {
+                    chargeRequest(decoded.size());
                 }
+                requests.onRequest(route.requestType().cast(decoded.message()));
             }
             if (hasLastFrame && !isOver && !isPaused && !isInputDone) {
                 isInputDone = true;
@@ -142,6 +142,14 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         } catch (RuntimeException e) {
             onFault(e);
         }
+    }
+
+    private void chargeRequest(long decodedBytes) throws StatusException {
+        long charge = holder().chargeOf(decodedBytes);
+        if (!holder().tryHold(charge)) {
+            throw connection.refusal().asException();
+        }
+        requestCharge += charge;
     }
 
     /** Whether the node has to authenticate the client before more of the call is buffered or decoded. */
@@ -170,9 +178,10 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
 
     @Override
     public void releaseRequest() {
-        keepsRequest = false;
-        connection.budgets().headers().release(requestCharge);
-        requestCharge = 0;
+        if (requestCharge > 0) {
+            holder().release(requestCharge);
+            requestCharge = 0;
+        }
     }
 
     private boolean takesMore() {
@@ -180,16 +189,13 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     }
 
     private RequestBuffer newBuffer(ByteBuf bytes) {
-        return new RequestBuffer(
-                bytes, connection.budgets().partial(), connection.budgets().headers());
+        return new RequestBuffer(bytes, connection.budgets().partial(), holder());
     }
 
     private void keep(RequestBuffer buffer) {
         unparsed = buffer;
-        if (isPaused) {
-            buffer.chargeAsBacklog();
-        } else {
-            buffer.chargeAsPartial();
+        if (isPaused ? !buffer.chargeAsBacklog() : !buffer.chargeAsPartial()) {
+            abort(isPaused ? connection.refusal() : PartialRequests.REFUSAL);
         }
     }
 
@@ -446,9 +452,13 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     }
 
     @Override
-    public String metadata(Metadata.Key<String> key) {
-        CharSequence value = headers.get(key.name());
-        return value == null ? null : value.toString();
+    public boolean requiresLeader() {
+        return requiresLeader;
+    }
+
+    @Override
+    public ClientBudget.Holder holder() {
+        return connection.budgets().heap();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.stele.gateway.grpc;
 
+import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -19,6 +20,9 @@ import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.stele.gateway.call.Traffic;
+import io.stele.gateway.port.PartialRequests;
+import io.stele.transport.Limit;
+import io.stele.transport.client.ChannelCaller;
 import java.io.IOException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -112,6 +116,15 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     GrpcServer.Budgets budgets() {
         return budgets;
+    }
+
+    /** Logs that the client holds too much heap for another call or request, and returns the error for it. */
+    Status refusal() {
+        server.limits()
+                .onReached(
+                        Limit.CLIENTS,
+                        "client " + ChannelCaller.address(channel().remoteAddress()));
+        return PartialRequests.REFUSAL;
     }
 
     MessageDecoder messages() {

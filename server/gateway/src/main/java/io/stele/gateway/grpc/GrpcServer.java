@@ -18,9 +18,10 @@ import io.netty.util.concurrent.EventExecutor;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.call.Traffic;
 import io.stele.gateway.port.CallerGate;
-import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
+import io.stele.transport.LimitLog;
+import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.FaceSettings;
 import java.util.function.Consumer;
 
@@ -38,9 +39,8 @@ public final class GrpcServer implements AutoCloseable {
 
     private static final long CLOSE_TIMEOUT_MS = 500;
 
-    /** One connection's accounts in the memory budgets of its thread. */
-    public record Budgets(
-            PartialRequests partial, UnreadResponses unread, HeaderBudget.Holder headers, CallerGate gate) {}
+    /** One connection's accounts in the memory budgets. */
+    public record Budgets(PartialRequests partial, UnreadResponses unread, ClientBudget.Holder heap, CallerGate gate) {}
 
     /**
      * What a connection's port serves.
@@ -55,6 +55,7 @@ public final class GrpcServer implements AutoCloseable {
     private final Routes routes;
     private final boolean isTracing;
     private final Traffic traffic;
+    private final LimitLog limits;
     private final MessageDecoder messages;
     private final ChannelGroup connections;
 
@@ -64,6 +65,7 @@ public final class GrpcServer implements AutoCloseable {
         routes = new Routes(methods);
         isTracing = methods.isTracing();
         traffic = methods.traffic();
+        limits = methods.limits();
         messages = new MessageDecoder(messageLengthMax, traffic, methods.limits());
         connections = new DefaultChannelGroup(notifier, true);
     }
@@ -91,6 +93,10 @@ public final class GrpcServer implements AutoCloseable {
 
     Routes routes() {
         return routes;
+    }
+
+    LimitLog limits() {
+        return limits;
     }
 
     Traffic traffic() {

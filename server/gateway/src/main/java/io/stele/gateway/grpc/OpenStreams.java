@@ -15,6 +15,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.HttpConversionUtil;
+import io.stele.transport.client.ClientBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +25,10 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("FutureReturnValueIgnored") // Netty resets the stream if a write fails
 final class OpenStreams extends Http2EventAdapter {
     /** The heap that one call's objects take in Netty and the gateway. */
-    private static final int CALL_BYTES = 1024;
+    private static final int CALL_BYTES = 1536;
 
-    private static final int HEADER_BYTES = 128;
-
-    /** A header is kept as bytes, and a token also as a string. */
-    private static final int COPY_COUNT = 2;
+    /** What each header of a plain HTTP request takes besides its text. A gRPC call keeps only some of the text. */
+    private static final int HTTP_HEADER_BYTES = 128;
 
     /** Clients enforce their deadlines exactly. The server only frees what a silent client has left behind. */
     private static final long DEADLINE_CHECK_MS = 500;
@@ -42,6 +41,9 @@ final class OpenStreams extends Http2EventAdapter {
         GrpcCall<?, ?> call;
         HttpStream http;
         long heapBytes;
+        /** Whether it is a watch or keep-alive stream, which lasts until the client ends it. */
+        boolean isLasting;
+
         long openedNs;
         long timeoutNs = GrpcHeaders.NO_TIMEOUT;
     }
@@ -83,23 +85,19 @@ final class OpenStreams extends Http2EventAdapter {
     private void open(Http2Stream stream, Http2Headers headers) throws Http2Exception {
         Entry entry = new Entry();
         stream.setProperty(key, entry);
-        entry.heapBytes = CALL_BYTES;
-        for (Map.Entry<CharSequence, CharSequence> header : headers) {
-            entry.heapBytes += HEADER_BYTES
-                    + COPY_COUNT
-                            * ((long) header.getKey().length()
-                                    + header.getValue().length());
-        }
         boolean isHttp = services.http() != null
                 && !(services.grpc() && GrpcHeaders.isGrpc(headers.get(HttpHeaderNames.CONTENT_TYPE)));
-        entry.heapBytes += isHttp ? HttpStream.HEAP_BYTES : 0;
-        connection.budgets().headers().hold(entry.heapBytes);
+        Routes.Route<?, ?> route = isHttp || headers.path() == null ? null : routes.find(headers.path());
+        if (!charge(entry, heapBytes(headers, isHttp), route != null && !route.takesOneRequest())) {
+            HttpResponseStatus status = isHttp ? HttpResponseStatus.TOO_MANY_REQUESTS : HttpResponseStatus.OK;
+            connection.writeHeaders(stream, GrpcHeaders.trailersOnly(status, connection.refusal()), true);
+            return;
+        }
         if (isHttp) {
             entry.http = new HttpStream(connection, stream, httpRequest(stream, headers));
             entry.http.start(services.http());
             return;
         }
-        Routes.Route<?, ?> route = headers.path() == null ? null : routes.find(headers.path());
         long timeoutNs = GrpcHeaders.timeoutNs(headers);
         Http2Headers refusal = refusal(headers, route, timeoutNs);
         if (refusal != null) {
@@ -113,6 +111,27 @@ final class OpenStreams extends Http2EventAdapter {
         }
         entry.call = new GrpcCall<>(connection, stream, route, headers);
         entry.call.start();
+    }
+
+    private static long heapBytes(Http2Headers headers, boolean isHttp) {
+        long length = 0;
+        for (Map.Entry<CharSequence, CharSequence> header : headers) {
+            length += (long) header.getKey().length() + header.getValue().length();
+        }
+        // HTTP's handlers keep the headers, and the token once more as a string.
+        return CALL_BYTES
+                + length
+                + (isHttp ? HttpStream.HEAP_BYTES + length + (long) HTTP_HEADER_BYTES * headers.size() : 0);
+    }
+
+    private boolean charge(Entry entry, long heapBytes, boolean isLasting) {
+        ClientBudget.Holder heap = connection.budgets().heap();
+        if (!(isLasting ? heap.tryHoldLasting(heapBytes) : heap.tryHold(heapBytes))) {
+            return false;
+        }
+        entry.heapBytes = heapBytes;
+        entry.isLasting = isLasting;
+        return true;
     }
 
     private static HttpRequest httpRequest(Http2Stream stream, Http2Headers headers) throws Http2Exception {
@@ -186,7 +205,11 @@ final class OpenStreams extends Http2EventAdapter {
     public void onStreamClosed(Http2Stream stream) {
         Entry entry = stream.removeProperty(key);
         if (entry != null) {
-            connection.budgets().headers().release(entry.heapBytes);
+            if (entry.isLasting) {
+                connection.budgets().heap().releaseLasting(entry.heapBytes);
+            } else {
+                connection.budgets().heap().release(entry.heapBytes);
+            }
             if (entry.call != null) {
                 countIfAbandoned(entry.call.hasResponded());
                 entry.call.onClosed();

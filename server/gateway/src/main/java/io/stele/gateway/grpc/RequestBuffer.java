@@ -1,8 +1,9 @@
 package io.stele.gateway.grpc;
 
 import io.netty.buffer.ByteBuf;
-import io.stele.gateway.port.HeaderBudget;
+import io.netty.buffer.Unpooled;
 import io.stele.gateway.port.PartialRequests;
+import io.stele.transport.client.ClientBudget;
 
 /**
  * The bytes of one call that were received but not yet parsed. They are copied out of the connection's read buffer, so
@@ -13,14 +14,15 @@ final class RequestBuffer {
     private static final int GROWTH = 2;
 
     private final PartialRequests partial;
-    private final HeaderBudget.Holder account;
-    private final ByteBuf bytes;
+    private final ClientBudget.Holder account;
+    private ByteBuf bytes;
     private int partialLength;
+    private int partialCapacity;
     private long partialCharge;
     private long backlogCharge;
 
     /** Starts with what remains of {@code data}. */
-    RequestBuffer(ByteBuf data, PartialRequests partial, HeaderBudget.Holder account) {
+    RequestBuffer(ByteBuf data, PartialRequests partial, ClientBudget.Holder account) {
         this.partial = partial;
         this.account = account;
         bytes = data.alloc().directBuffer(data.readableBytes()).writeBytes(data);
@@ -38,23 +40,42 @@ final class RequestBuffer {
         return bytes.writeBytes(data);
     }
 
-    /** The client has yet to send the rest of a message. It is disconnected if it makes no progress. */
-    void chargeAsPartial() {
-        int length = bytes.readableBytes();
-        int more = length - partialLength;
-        partialLength = length;
-        if (more > 0) {
-            partialCharge += partial.hold(GROWTH * more);
+    /**
+     * The client has yet to send the rest of a message. It is disconnected if it makes no progress. False: the call
+     * must be refused.
+     */
+    boolean chargeAsPartial() {
+        int more = bytes.readableBytes() - partialLength;
+        partialLength += more;
+        if (more <= 0) {
+            return true;
         }
+        long charge = partial.tryHold(more, Math.max(0, bytes.capacity() - partialCapacity));
+        if (charge == PartialRequests.REFUSED) {
+            return false;
+        }
+        partialCapacity = bytes.capacity();
+        partialCharge += charge;
+        return true;
     }
 
-    /** The server does not take the call's next message yet. The client may wait like this indefinitely. */
-    void chargeAsBacklog() {
+    /**
+     * The server does not take the call's next message yet. The client may wait like this indefinitely, so the bytes
+     * move to the heap, which it is charged for. False: the call must be refused.
+     */
+    boolean chargeAsBacklog() {
         partial.release(partialCharge);
         partialCharge = 0;
-        long more = bytes.capacity() - backlogCharge;
-        backlogCharge += more;
-        account.hold(more);
+        if (bytes.isDirect()) {
+            ByteBuf direct = bytes;
+            bytes = Unpooled.buffer(direct.readableBytes()).writeBytes(direct);
+            direct.release();
+        }
+        if (!account.tryHold(bytes.capacity() - backlogCharge)) {
+            return false;
+        }
+        backlogCharge = bytes.capacity();
+        return true;
     }
 
     boolean isBacklog() {

@@ -33,7 +33,7 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     /** Three frame headers, the message prefix and both header blocks without indexing. */
     private static final int OVERHEAD = 128;
 
-    /** One TLS record. With a heap as small as a member's, Netty pools no buffer that is much longer. */
+    /** One TLS record. With the heap of a small container, Netty pools no buffer that is much longer. */
     private static final int CAPACITY = 16 * 1024;
 
     private static final int FIRST_CAPACITY = 1024;

@@ -21,10 +21,10 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.call.Requests;
-import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.transport.Limit;
+import io.stele.transport.client.ClientBudget;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -43,7 +43,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final int SOCKET_MESSAGE_BYTES_MAX = 64 * 1024;
 
     /** One connection's accounts in the memory budgets. */
-    record Budgets(PartialRequests partial, UnreadResponses unread, HeaderBudget.Holder heap, HeldInput held) {}
+    record Budgets(PartialRequests partial, UnreadResponses unread, ClientBudget.Holder heap, HeldInput held) {}
 
     private final MethodTable methods;
     private final JsonRoutes routes;
@@ -52,7 +52,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final HostAndOriginFilter originFilter;
     private final PartialRequests reading;
     private final UnreadResponses.Reservation reservation;
-    private final HeaderBudget.Holder heap;
+    private final ClientBudget.Holder heap;
     private final HeldInput held;
     private final boolean onlyMetrics;
     /** Pipelined requests. Reading stops during a request, so this holds at most what one read brought. */
@@ -251,12 +251,16 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             sink.refuse(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
             return;
         }
+        if (!sink.charge(heap, parsed.size())) {
+            methods.limits().onReached(Limit.CLIENTS, "client " + sink.caller().address());
+            sink.refuse(PartialRequests.REFUSAL);
+            return;
+        }
         Requests<Q> requests = method.opener().apply(sink);
         if (timeout != null) {
             sink.expireIn(Timeout.nanos(timeout));
         }
         sink.take(new JsonRequests<>(parsed.requests(), requests, sink));
-        sink.charge(heap, parsed.size());
     }
 
     private static boolean wantsWebSocket(HttpHeaders headers) {

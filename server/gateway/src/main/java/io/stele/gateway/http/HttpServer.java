@@ -8,9 +8,9 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.port.CallerGate;
-import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
+import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.HttpAccess;
 import io.stele.transport.frontend.FrontEndContext;
 import java.util.List;
@@ -32,7 +32,6 @@ public final class HttpServer {
     private static final int IDLE_SECONDS_MAX = 60;
 
     private final MethodTable methods;
-    private final Supplier<HeaderBudget> headerBudget;
     private final Supplier<NodeCalls> calls;
     private final JsonRoutes routes;
     private final HttpAccess access;
@@ -41,15 +40,9 @@ public final class HttpServer {
     private final int bodyLengthMax;
 
     /** {@code more}: sites that are served besides the v3 API. */
-    public HttpServer(
-            MethodTable methods,
-            Supplier<NodeCalls> calls,
-            Supplier<HeaderBudget> headerBudget,
-            FrontEndContext context,
-            List<HttpSite> more) {
+    public HttpServer(MethodTable methods, Supplier<NodeCalls> calls, FrontEndContext context, List<HttpSite> more) {
         this.methods = methods;
         this.calls = calls;
-        this.headerBudget = headerBudget;
         sites = List.copyOf(more);
         access = context.settings().http();
         routes = new JsonRoutes(access.servesJson());
@@ -70,10 +63,10 @@ public final class HttpServer {
 
     private void serve(
             Channel channel, PartialRequests requests, UnreadResponses unread, ByteBuf received, boolean onlyMetrics) {
-        HeaderBudget.Holder heap = headerBudget.get().of(channel);
+        ClientBudget.Holder heap = ClientBudget.holderOf(channel);
         HeldInput held = new HeldInput(calls.get().gate(requests), requests);
         HttpHandler.Budgets budgets = new HttpHandler.Budgets(requests, unread, heap, held);
-        MeteredHeaders headers = new MeteredHeaders(heap, LINE_LENGTH_MAX + HEADERS_LENGTH_MAX);
+        MeteredHeaders headers = new MeteredHeaders(heap, LINE_LENGTH_MAX + HEADERS_LENGTH_MAX, methods.limits());
         // The codec does not limit pipelined requests, because a memory budget does.
         channel.pipeline()
                 .addLast(unread)
@@ -96,7 +89,7 @@ public final class HttpServer {
             UnreadResponses unread,
             CallerGate gate,
             boolean onlyMetrics) {
-        HeaderBudget.Holder heap = headerBudget.get().of(stream.parent());
+        ClientBudget.Holder heap = ClientBudget.holderOf(stream.parent());
         addHandlers(
                 stream,
                 requests,

@@ -1,6 +1,5 @@
 package io.stele.gateway.http;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -18,11 +17,11 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.ResponseSink;
-import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.JsonPrinter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientBudget;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -79,12 +78,14 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
         requests.resume();
     }
 
-    /** Counts the decoded requests for as long as the call keeps them. */
-    void charge(HeaderBudget.Holder heap, long decodedSize) {
-        if (keepsRequest) {
-            long charge = heap.holdRequest(decodedSize);
-            releaseCharge = () -> heap.release(charge);
+    /** Counts the decoded requests for as long as the call keeps them. False: the call must be refused. */
+    boolean charge(ClientBudget.Holder heap, long decodedSize) {
+        long charge = heap.chargeOf(decodedSize);
+        if (!heap.tryHold(charge)) {
+            return false;
         }
+        releaseCharge = () -> heap.release(charge);
+        return true;
     }
 
     @Override
@@ -310,7 +311,12 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     }
 
     @Override
-    public String metadata(Metadata.Key<String> key) {
-        return call.metadata(key.name());
+    public boolean requiresLeader() {
+        return "true".equals(call.metadata(REQUIRE_LEADER));
+    }
+
+    @Override
+    public ClientBudget.Holder holder() {
+        return ClientBudget.holderOf(channel);
     }
 }

@@ -1,16 +1,24 @@
 package io.stele.gateway.http;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.FullHttpMessage;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.stele.gateway.port.PartialRequests;
 
-/** Aggregates request bodies, and charges each to the budget for partial requests as it arrives. */
+/**
+ * Aggregates request bodies, and charges each to the budget for partial requests as it arrives. A body that the budget
+ * refuses ends at once with that failure, and its rest is discarded.
+ */
 final class MeteredAggregator extends HttpObjectAggregator {
     private final PartialRequests requests;
     private long held;
+    private boolean isRefused;
 
     MeteredAggregator(int bodyLengthMax, PartialRequests requests) {
         super(bodyLengthMax);
@@ -20,7 +28,27 @@ final class MeteredAggregator extends HttpObjectAggregator {
     @Override
     protected void aggregate(FullHttpMessage aggregated, HttpContent content) throws Exception {
         super.aggregate(aggregated, content);
-        held += requests.hold(content.content().readableBytes());
+        if (!(content instanceof LastHttpContent)) { // a complete body is passed on at once
+            int length = content.content().readableBytes();
+            long charge = requests.tryHold(length, length);
+            isRefused = charge == PartialRequests.REFUSED;
+            held += isRefused ? 0 : charge;
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+        if (isRefused && message instanceof HttpContent rest && !(message instanceof HttpMessage)) {
+            rest.release();
+            return;
+        }
+        isRefused = false;
+        super.channelRead(context, message);
+        if (isRefused) {
+            LastHttpContent end = new DefaultLastHttpContent(Unpooled.EMPTY_BUFFER);
+            end.setDecoderResult(DecoderResult.failure(PartialRequests.REFUSAL.asException()));
+            super.channelRead(context, end);
+        }
     }
 
     @Override

@@ -7,27 +7,35 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.stele.gateway.port.HeaderBudget;
+import io.netty.util.ReferenceCountUtil;
+import io.stele.transport.Limit;
+import io.stele.transport.LimitLog;
+import io.stele.transport.client.ChannelCaller;
+import io.stele.transport.client.ClientBudget;
 import java.util.Map;
 
 /**
- * Charges a connection's longest request head, complete or not, to the {@link HeaderBudget}. The codec's buffer and the
- * cached login keep that much for the life of the connection.
+ * Charges a connection's longest request head, complete or not, to the {@link ClientBudget}. The codec's buffer and the
+ * cached login keep that much for the life of the connection. The codec cannot skip a head, so the connection of a
+ * refused one is closed.
  */
 final class MeteredHeaders {
     /** In the codec's buffer, as parsed headers, and as a token. */
     private static final int COPY_COUNT = 3;
 
-    private final HeaderBudget.Holder account;
+    private final ClientBudget.Holder account;
     private final int lengthMax;
+    private final LimitLog limits;
     private int longest;
     private int partialLength;
     private boolean isInBody;
+    private boolean isRefused;
 
     /** What the codec has passed on during the current read; a pipelined head may follow it. */
     private int decodedLength;
 
-    MeteredHeaders(HeaderBudget.Holder account, int lengthMax) {
+    MeteredHeaders(ClientBudget.Holder account, int lengthMax, LimitLog limits) {
+        this.limits = limits;
         this.account = account;
         this.lengthMax = lengthMax;
     }
@@ -41,7 +49,7 @@ final class MeteredHeaders {
                 context.fireChannelRead(message);
                 int rest = decodedLength == 0 ? partialLength + length : length - decodedLength;
                 partialLength = isInBody ? 0 : Math.max(0, Math.min(lengthMax, rest));
-                charge(partialLength);
+                charge(context, partialLength);
             }
         };
     }
@@ -57,20 +65,30 @@ final class MeteredHeaders {
                         length += header.getKey().length() + header.getValue().length();
                     }
                     decodedLength += length;
-                    charge(length);
+                    charge(context, length);
                 }
                 if (message instanceof HttpContent body) {
                     decodedLength += body.content().readableBytes();
                 }
-                context.fireChannelRead(message);
+                if (isRefused) {
+                    ReferenceCountUtil.release(message);
+                } else {
+                    context.fireChannelRead(message);
+                }
             }
         };
     }
 
-    private void charge(int length) {
-        if (length > longest) {
-            account.hold((long) COPY_COUNT * (length - longest));
+    private void charge(ChannelHandlerContext context, int length) {
+        if (length > longest && !isRefused) {
+            isRefused = !account.tryHold((long) COPY_COUNT * (length - longest));
             longest = length;
+            if (isRefused) {
+                limits.onReached(
+                        Limit.CLIENTS,
+                        "client " + ChannelCaller.address(context.channel().remoteAddress()));
+                var unused = context.close();
+            }
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.stele.gateway.http;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -22,6 +21,7 @@ import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.JsonPrinter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientBudget;
 
 /**
  * One call over its own WebSocket, with one text message per request or response. It gives browsers bidirectional
@@ -249,7 +249,12 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
     }
 
     @Override
-    public String metadata(Metadata.Key<String> key) {
-        return call.metadata(key.name());
+    public boolean requiresLeader() {
+        return "true".equals(call.metadata(REQUIRE_LEADER));
+    }
+
+    @Override
+    public ClientBudget.Holder holder() {
+        return ClientBudget.holderOf(channel);
     }
 }

@@ -9,6 +9,7 @@ import io.stele.gateway.port.PartialRequests;
 import io.stele.transport.LimitLog;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
@@ -42,8 +43,8 @@ public final class NodeCalls {
     }
 
     /** A connection for one watch stream, which receives its events and can be paused. The caller closes it. */
-    public NodeConnection openDedicatedConnection(LocalHandler pushes) {
-        return new NodeConnection(context.link(), eventLoop, waiting, limits, pushes);
+    public NodeConnection openDedicatedConnection(LocalHandler pushes, ClientBudget.Holder holder) {
+        return new NodeConnection(context.link(), eventLoop, waiting, limits, pushes, holder);
     }
 
     public boolean areClientPortsOpen() {
@@ -87,8 +88,11 @@ public final class NodeCalls {
         ask(request, ByteString.EMPTY, answer, read);
     }
 
-    /** Likewise for a request that ends with the bytes of {@code last}. They are copied before this returns. */
-    public <R> void ask(
+    /**
+     * Likewise for a request that ends with the bytes of {@code last}. They are copied before this returns. Returns the
+     * correlation ID.
+     */
+    public <R> long ask(
             RequestWriter request,
             ByteString last,
             ResponseSink<R> answer,
@@ -106,6 +110,7 @@ public final class NodeCalls {
         });
         answer.onCancel(() -> connection.forget(correlationId, false));
         answer.releaseRequest();
+        return correlationId;
     }
 
     /** The gate of a connection that is read through {@code reading}. */

@@ -15,6 +15,7 @@ import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.LocalConnection;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.client.LocalLink;
@@ -47,6 +48,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class NodeConnection implements LocalHandler {
     private static final System.Logger LOG = System.getLogger(NodeConnection.class.getName());
     private static final int CORRELATION_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
+
+    /** The heap that an open connection takes here, in the link and in the node, without its watches. */
+    private static final int HEAP_BYTES = 3 * 1024;
+
     private static final DirectBuffer NO_TAIL = new UnsafeBuffer(new byte[0]);
     private static final Status UNAVAILABLE = Statuses.of(ApiError.STOPPED);
     private static final Status BUSY = Statuses.of(ApiError.TOO_MANY_REQUESTS);
@@ -72,17 +77,19 @@ public final class NodeConnection implements LocalHandler {
     };
 
     private final LocalLink link;
+    private final ClientBudget.Holder holder;
     private final LocalHandler pushes;
     private final EventLoop eventLoop;
     private final MemoryAccount budget;
     private final LimitLog limits;
     private final Long2ObjectHashMap<Pending> pending = new Long2ObjectHashMap<>();
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(1);
     private final MessageSequence sequence = new MessageSequence();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ErrorReplyDecoder error = new ErrorReplyDecoder();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private LocalConnection connection;
+    private boolean isCharged;
     private long nextCorrelationId = 1;
 
     /** A request that waits for capacity, with the identity that it is to be sent under. */
@@ -109,11 +116,21 @@ public final class NodeConnection implements LocalHandler {
     }
 
     NodeConnection(LocalLink link, EventLoop eventLoop, MemoryAccount budget, LimitLog limits) {
-        this(link, eventLoop, budget, limits, NO_PUSHES);
+        this(link, eventLoop, budget, limits, NO_PUSHES, ClientBudget.UNCHARGED);
     }
 
-    /** {@code pushes} receives unsolicited messages, such as watch events, and is told when the connection closes. */
-    NodeConnection(LocalLink link, EventLoop eventLoop, MemoryAccount budget, LimitLog limits, LocalHandler pushes) {
+    /**
+     * {@code pushes} receives unsolicited messages, such as watch events, and is told when the connection closes.
+     * {@code holder} pays for the connection and its watches.
+     */
+    NodeConnection(
+            LocalLink link,
+            EventLoop eventLoop,
+            MemoryAccount budget,
+            LimitLog limits,
+            LocalHandler pushes,
+            ClientBudget.Holder holder) {
+        this.holder = holder;
         this.limits = limits;
         this.pushes = pushes;
         this.link = link;
@@ -135,7 +152,7 @@ public final class NodeConnection implements LocalHandler {
         MutableDirectBuffer buffer = request.buffer();
         int length = request.length();
         request.release();
-        Status refusal = open();
+        Status refusal = open(caller);
         if (refusal != null) {
             handler.onFailure(refusal);
             return 0;
@@ -167,18 +184,21 @@ public final class NodeConnection implements LocalHandler {
     }
 
     /** Connects if necessary. Returns the reason if that fails, else null. */
-    private Status open() {
+    private Status open(Caller caller) {
         if (connection != null && !connection.isClosed()) {
             return null;
         }
-        if (pushes != NO_PUSHES && !link.hasCapacityForLongLived()) {
-            limits.onReached(Limit.WATCH_STREAMS);
+        if (!isCharged && !holder.tryHoldLasting(HEAP_BYTES)) {
+            limits.onReached(Limit.CLIENTS, "client " + caller.address());
             return TOO_MANY_WATCHES;
         }
+        isCharged = true;
         connection = link.connect(eventLoop, this);
         if (connection != null) {
+            connection.chargeTo(holder);
             return null;
         }
+        releaseCharge();
         limits.onReached(Limit.GATEWAY_QUEUE);
         return pushes == NO_PUSHES ? BUSY : BUSY_FOR_WATCHES;
     }
@@ -269,6 +289,14 @@ public final class NodeConnection implements LocalHandler {
         if (connection != null) {
             connection.close();
             dropWaiting();
+            releaseCharge();
+        }
+    }
+
+    private void releaseCharge() {
+        if (isCharged) {
+            isCharged = false;
+            holder.releaseLasting(HEAP_BYTES);
         }
     }
 
@@ -366,6 +394,7 @@ public final class NodeConnection implements LocalHandler {
         List<Pending> all = new ArrayList<>(pending.values());
         pending.clear();
         dropWaiting();
+        releaseCharge();
         for (Pending call : all) {
             fail(call, UNAVAILABLE);
         }

@@ -14,21 +14,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the memory of partly received requests, over one thread's connections. Not thread-safe. Each thread paces its
- * connections by its part of the member's budget, but closes one only if the member as a whole is far beyond it.
+ * Limits the memory of partly received requests. Each thread has one of these for its connections, and all go by the
+ * member's one account. Not thread-safe.
  *
- * <p>Within the budget, all connections are read. Beyond it, only the oldest few holders are read, and connections that
- * hold nothing: a request that arrives in one read is not delayed. No connection waits forever, because one that is
- * read but makes no progress is closed. Beyond {@link #CLOSE_FACTOR} budgets, a connection that grows is shut down
- * gracefully. Its open calls may still add much, so beyond {@link #ABORT_FACTOR} budgets it is closed immediately.
+ * <p>Up to a quarter of the limit, all connections are read. Beyond it, only each thread's oldest few holders are read,
+ * and connections that hold nothing: a request that arrives in one read is not delayed. No connection waits forever,
+ * because one that is read but makes no progress is closed.
  *
- * <p>Unauthenticated connections may hold half of the budget together. Beyond that the oldest of them are closed.
+ * <p>A connection that interleaves many requests cannot be made to wait for some of them. It may hold three times what
+ * is still free, so that the largest holder is refused first. Beyond that, each request that grows is refused, which
+ * lets the others finish.
+ *
+ * <p>A thread's unauthenticated connections may hold half a share together. Beyond that the oldest of them are closed.
  */
 public final class PartialBudget {
-    /** Leaves space for the connections that are still read when the budget is used up. */
-    static final int CLOSE_FACTOR = 2;
-    /** High enough for one client's hundred concurrent requests of the maximum length. */
-    static final int ABORT_FACTOR = 5;
+    /** In a small container, the limit is this many shares: one client's dozens of concurrent long requests. */
+    private static final int SHARES_MIN = 5;
+
+    private static final int WAITING_PARTS = 4;
+    private static final int CONNECTION_MULTIPLE = 3;
+
     /** Connections that are read beyond the budget. More than one, so that a stalled client does not block all. */
     static final int READ_MAX = 16;
     /** A client that sends less than this in {@link #STALL_NS} is stalled, so trickling bytes does not help. */
@@ -39,7 +44,6 @@ public final class PartialBudget {
 
     private final MemoryAccount account;
     private final LimitLog limits;
-    private final long memberBytesMax;
     private final long bytesMax;
     private final int readMax;
     private final LongSupplier clockNs;
@@ -50,22 +54,16 @@ public final class PartialBudget {
     private final LinkedHashMap<PartialRequests, Long> unauthenticated = new LinkedHashMap<>();
 
     private long unauthenticatedBytes;
-    private long bytes;
+    private boolean isPausing;
     private Future<?> sweeping;
 
     /** {@code requestBytesMax}: the longest request; {@code clockNs}: a monotonic clock. */
-    public PartialBudget(
-            MemoryAccount account,
-            long memberBytesMax,
-            int threadCount,
-            long requestBytesMax,
-            LimitLog limits,
-            LongSupplier clockNs) {
+    public PartialBudget(MemoryAccount account, long requestBytesMax, LimitLog limits, LongSupplier clockNs) {
         this.account = account;
         this.limits = limits;
-        this.memberBytesMax = Math.max(memberBytesMax, requestBytesMax);
-        bytesMax = Math.max(memberBytesMax / threadCount, requestBytesMax);
-        readMax = (int) Math.max(1, Math.min(READ_MAX, bytesMax / requestBytesMax));
+        long accountBytes = Math.max(account.limitBytes(), SHARES_MIN * account.shareBytes());
+        bytesMax = Math.max(accountBytes, WAITING_PARTS * requestBytesMax);
+        readMax = (int) Math.min(READ_MAX, bytesMax / WAITING_PARTS / requestBytesMax);
         this.clockNs = clockNs;
     }
 
@@ -81,50 +79,59 @@ public final class PartialBudget {
     }
 
     long bytes() {
-        return bytes;
+        return account.bytes();
+    }
+
+    /** Whether a connection that holds {@code held} may have more. Logs a refusal. */
+    boolean admits(long held, long length) {
+        return isWithinLimit(held + length <= CONNECTION_MULTIPLE * (bytesMax - account.bytes() - length));
+    }
+
+    /** Whether there is room for bytes that no request can be refused for. Logs it if not. */
+    boolean hasRoomFor(long length) {
+        return isWithinLimit(account.bytes() + length <= bytesMax);
+    }
+
+    private boolean isWithinLimit(boolean fits) {
+        if (fits && !account.isOverdrawn()) {
+            return true;
+        }
+        limits.onReached(Limit.MEMORY);
+        return false;
     }
 
     void grown(PartialRequests requests, long length) {
-        boolean wasFull = bytes > bytesMax;
-        bytes += length;
         account.add(length);
         if (holders.add(requests)) {
             sweepLater(requests.eventLoop());
         }
         countUnauthenticated(requests);
-        while (unauthenticatedBytes > bytesMax / 2) {
+        while (unauthenticatedBytes > account.shareBytes() / 2) {
             PartialRequests oldest = unauthenticated.keySet().iterator().next();
             unauthenticatedBytes -= unauthenticated.remove(oldest);
             if (oldest.isUnauthenticated()) {
                 oldest.close();
             }
         }
-        if (bytes > bytesMax && (account.bytes() > ABORT_FACTOR * memberBytesMax || account.isOverdrawn())) {
-            limits.onReached(Limit.MEMORY);
-            requests.close();
-        } else if (bytes > bytesMax && account.bytes() > CLOSE_FACTOR * memberBytesMax) {
-            requests.goAway();
-        }
-        if (bytes > bytesMax) {
-            if (wasFull && !mayBeRead(requests)) {
-                requests.pause();
-            } else if (!wasFull) {
-                admit();
-            }
+        if (isPausing != isShort()) {
+            admit();
+        } else if (isPausing && !mayBeRead(requests)) {
+            requests.pause();
         }
     }
 
+    private boolean isShort() {
+        return account.bytes() > bytesMax / WAITING_PARTS;
+    }
+
     void shrunk(PartialRequests requests, long length) {
-        boolean wasFull = bytes > bytesMax;
-        bytes -= length;
         account.add(-length);
-        assert bytes >= 0;
         countUnauthenticated(requests);
         boolean hasLeft = requests.held() == 0 && holders.remove(requests);
         if (hasLeft) {
             requests.unpause();
         }
-        if (wasFull && (hasLeft || bytes <= bytesMax)) {
+        if (isPausing && (hasLeft || !isShort())) {
             admit();
         }
     }
@@ -150,9 +157,10 @@ public final class PartialBudget {
 
     /** Resumes the connections that may be read now, and pauses the others. */
     private void admit() {
+        isPausing = isShort();
         int number = 0;
         for (PartialRequests holder : holders) {
-            if (bytes <= bytesMax || number < readMax) {
+            if (!isPausing || number < readMax) {
                 holder.unpause();
             } else {
                 holder.pause();
@@ -168,8 +176,11 @@ public final class PartialBudget {
         }
     }
 
-    /** Closes stalled connections. */
+    /** Closes stalled connections, and notices what other threads have freed. */
     void sweep() {
+        if (isPausing && !isShort()) {
+            admit();
+        }
         long now = nowNs();
         List<PartialRequests> stalled = new ArrayList<>();
         for (PartialRequests holder : holders) {

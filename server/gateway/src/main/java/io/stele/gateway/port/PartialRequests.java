@@ -1,11 +1,19 @@
 package io.stele.gateway.port;
 
+import io.grpc.Status;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.stele.transport.ApiError;
 import io.stele.transport.client.AcceptedSocket;
 
 /** One connection's account in the {@link PartialBudget}. It also decides whether the connection is read. */
 public final class PartialRequests {
+    /** The result of {@link #tryHold} for a request that must be refused. */
+    public static final long REFUSED = -1;
+
+    /** The error for a request that there is no memory for. It has had no effect. */
+    public static final Status REFUSAL = Status.RESOURCE_EXHAUSTED.withDescription(ApiError.TOO_MANY_REQUESTS.text());
+
     /** The overhead charged for each piece, so that a request sent in tiny pieces is not free. */
     private static final long PIECE_BYTES = 128;
 
@@ -17,7 +25,6 @@ public final class PartialRequests {
     private boolean isPaused;
     private boolean isBusy;
     private int checkCount;
-    private boolean isGoingAway;
     private boolean isOver;
 
     PartialRequests(PartialBudget budget, Channel channel) {
@@ -25,12 +32,31 @@ public final class PartialRequests {
         this.channel = channel;
     }
 
-    /** Charges another piece of a request. Returns the charge, to be released with the request. */
+    /**
+     * Charges another piece of a request, of this length, for which {@code allocated} more bytes were taken. Returns
+     * the charge, to be released with the request, or {@link #REFUSED}.
+     */
+    public long tryHold(int length, int allocated) {
+        long counted = allocated + PIECE_BYTES;
+        return isOver || budget.admits(held, counted) ? charge(length, counted) : REFUSED;
+    }
+
+    /**
+     * Likewise for the short input that belongs to no request yet, such as pipelined requests. It cannot be skipped, so
+     * the connection is closed if all memory is used up.
+     */
     public long hold(int length) {
+        long counted = length + PIECE_BYTES;
+        if (!isOver && !budget.hasRoomFor(counted)) {
+            close();
+        }
+        return charge(length, counted);
+    }
+
+    private long charge(int length, long counted) {
         if (isOver) {
             return 0;
         }
-        long counted = length + PIECE_BYTES;
         arrived += length;
         if (held == 0 || arrived >= PartialBudget.PROGRESS_BYTES) {
             arrived = 0;
@@ -105,16 +131,6 @@ public final class PartialRequests {
     /** Whether the client has sent too little for too long. Time in which the server does not read is not counted. */
     boolean isStalled(long nowNs) {
         return !isPaused && !isBusy && checkCount == 0 && nowNs - progressNs > PartialBudget.STALL_NS;
-    }
-
-    /**
-     * Shuts the connection down gracefully: gRPC lets open calls finish, of which a client may have many large ones.
-     */
-    void goAway() {
-        if (!isGoingAway) {
-            isGoingAway = true;
-            var unused = channel.close();
-        }
     }
 
     /** Bypasses the pipeline, where gRPC would wait forever for a call whose request never completes. */

@@ -49,7 +49,7 @@ public final class ElectionService {
     }
 
     private void campaign(CampaignRequest request, ResponseSink<CampaignResponse> sink) {
-        Recipe recipe = new Recipe(calls.get(), sink.caller(), sink::fail);
+        Recipe recipe = new Recipe(calls.get(), sink, sink::fail);
         sink.onCancel(recipe::abandon);
         recipe.lease(request.getLease(), lease -> {
             ByteString key = Prefixes.place(request.getName(), lease);
@@ -74,7 +74,7 @@ public final class ElectionService {
                     // leader's.
                     sink.onCancel(() -> {
                         recipe.abandon();
-                        new Recipe(calls.get(), sink.caller(), status -> {}).txn(resignation(leader), done -> {});
+                        new Recipe(calls.get(), sink, status -> {}).txn(resignation(leader), done -> {});
                     });
                     recipe.awaitTurn(prefix, leader.getRev(), () -> sink.reply(elected));
                 };
@@ -103,8 +103,7 @@ public final class ElectionService {
 
     /** Deletes the candidate's key, unless it was created again, and then fails the call. */
     private void withdraw(LeaderKey leader, ResponseSink<CampaignResponse> sink, Status why) {
-        new Recipe(calls.get(), sink.caller(), status -> sink.fail(why))
-                .txn(resignation(leader), done -> sink.fail(why));
+        new Recipe(calls.get(), sink, status -> sink.fail(why)).txn(resignation(leader), done -> sink.fail(why));
     }
 
     private static TxnRequest proclamation(LeaderKey leader, ByteString value) {
@@ -123,16 +122,15 @@ public final class ElectionService {
             sink.fail(NO_LEADER_GIVEN);
             return;
         }
-        new Recipe(calls.get(), sink.caller(), sink::fail)
-                .txn(proclamation(request.getLeader(), request.getValue()), done -> {
-                    if (done.getSucceeded()) {
-                        sink.reply(ProclaimResponse.newBuilder()
-                                .setHeader(done.getHeader())
-                                .build());
-                    } else {
-                        sink.fail(NOT_LEADER);
-                    }
-                });
+        new Recipe(calls.get(), sink, sink::fail).txn(proclamation(request.getLeader(), request.getValue()), done -> {
+            if (done.getSucceeded()) {
+                sink.reply(ProclaimResponse.newBuilder()
+                        .setHeader(done.getHeader())
+                        .build());
+            } else {
+                sink.fail(NOT_LEADER);
+            }
+        });
     }
 
     private void resign(ResignRequest request, ResponseSink<ResignResponse> sink) {
@@ -140,7 +138,7 @@ public final class ElectionService {
             sink.fail(NO_LEADER_GIVEN);
             return;
         }
-        new Recipe(calls.get(), sink.caller(), sink::fail)
+        new Recipe(calls.get(), sink, sink::fail)
                 .txn(
                         resignation(request.getLeader()),
                         done -> sink.reply(ResignResponse.newBuilder()
@@ -158,7 +156,7 @@ public final class ElectionService {
                 ErrorTexts.etcdError(status.getDescription()) == ApiError.TIMEOUT
                         ? Status.UNKNOWN.withDescription(status.getDescription())
                         : status);
-        new Recipe(calls.get(), sink.caller(), fail).range(first(request.getName()), found -> {
+        new Recipe(calls.get(), sink, fail).range(first(request.getName()), found -> {
             if (found.getKvsCount() == 0) {
                 sink.fail(NO_LEADER);
             } else {
@@ -177,7 +175,7 @@ public final class ElectionService {
 
     /** Streams the current leader, then each later leader and proclamation. */
     private void observe(LeaderRequest request, ResponseSink<LeaderResponse> sink) {
-        Recipe recipe = new Recipe(calls.get(), sink.caller(), sink::fail);
+        Recipe recipe = new Recipe(calls.get(), sink, sink::fail);
         sink.onCancel(recipe::abandon);
         sink.onReady(recipe::unpause);
         observeLeader(request.getName(), recipe, sink);

@@ -12,6 +12,7 @@ import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
@@ -40,11 +41,11 @@ public final class KeyWait implements LocalHandler {
     private Consumer<Change> onChange;
     private boolean isClosed;
 
-    public KeyWait(NodeCalls node, Caller caller, Consumer<Status> failure) {
+    public KeyWait(NodeCalls node, Caller caller, ClientBudget.Holder holder, Consumer<Status> failure) {
         this.node = node;
         this.caller = caller;
         this.failure = failure;
-        dedicated = node.openDedicatedConnection(this);
+        dedicated = node.openDedicatedConnection(this, holder);
     }
 
     void start(ByteString key, ByteString rangeEnd, long fromRevision, Consumer<Change> then) {

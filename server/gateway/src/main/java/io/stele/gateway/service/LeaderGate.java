@@ -1,6 +1,5 @@
 package io.stele.gateway.service;
 
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.Requests;
@@ -16,9 +15,8 @@ import java.util.function.Supplier;
  */
 public final class LeaderGate {
     /** The metadata with which a client requires a leader. */
-    static final Metadata.Key<String> REQUIRE_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
-
     private final Supplier<NodeCalls> calls;
+
     private final Supplier<RequireLeaderMonitor> monitor;
 
     public LeaderGate(Supplier<NodeCalls> calls, Supplier<RequireLeaderMonitor> monitor) {
@@ -40,7 +38,7 @@ public final class LeaderGate {
 
     private <Q, R> Requests<Q> open(Method<Q, R> method, ResponseSink<R> sink) {
         Requests<Q> requests = method.opener().apply(sink);
-        if (!"true".equals(sink.metadata(REQUIRE_LEADER))) {
+        if (!sink.requiresLeader()) {
             return requests;
         }
         MethodType type = method.descriptor().getType();

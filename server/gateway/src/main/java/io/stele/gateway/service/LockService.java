@@ -30,7 +30,7 @@ public final class LockService {
     }
 
     private void lock(LockRequest request, ResponseSink<LockResponse> sink) {
-        Recipe recipe = new Recipe(calls.get(), sink.caller(), sink::fail);
+        Recipe recipe = new Recipe(calls.get(), sink, sink::fail);
         sink.onCancel(recipe::abandon);
         recipe.lease(request.getLease(), lease -> {
             ByteString key = Prefixes.place(request.getName(), lease);
@@ -44,8 +44,7 @@ public final class LockService {
                     // lock.
                     sink.onCancel(() -> {
                         recipe.abandon();
-                        new Recipe(calls.get(), sink.caller(), status -> {})
-                                .txn(Recipe.leave(key, createRevision), done -> {});
+                        new Recipe(calls.get(), sink, status -> {}).txn(Recipe.leave(key, createRevision), done -> {});
                     });
                     recipe.onFailure(status -> leave(key, createRevision, sink, status));
                     recipe.awaitTurn(prefix, createRevision, () -> confirm(recipe, sink, key));
@@ -56,7 +55,7 @@ public final class LockService {
 
     /** Deletes the waiter's key before failing the call, so that it does not block later waiters. */
     private void leave(ByteString key, long createRevision, ResponseSink<LockResponse> sink, Status why) {
-        new Recipe(calls.get(), sink.caller(), status -> sink.fail(why))
+        new Recipe(calls.get(), sink, status -> sink.fail(why))
                 .txn(Recipe.leave(key, createRevision), done -> sink.fail(why));
     }
 
@@ -88,7 +87,7 @@ public final class LockService {
     }
 
     private void unlock(UnlockRequest request, ResponseSink<UnlockResponse> sink) {
-        new Recipe(calls.get(), sink.caller(), sink::fail)
+        new Recipe(calls.get(), sink, sink::fail)
                 .delete(
                         request.getKey(),
                         header -> sink.reply(

@@ -2,6 +2,7 @@ package io.stele.gateway.service;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.Compare;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.LeaseGrantResponse;
@@ -18,6 +19,7 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.ReplyReader;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientBudget;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -30,13 +32,15 @@ final class Recipe {
 
     private final NodeCalls node;
     private final Caller caller;
+    private final ClientBudget.Holder holder;
     private Consumer<Status> failure;
     private KeyWait wait;
     private boolean isOver;
 
-    Recipe(NodeCalls node, Caller caller, Consumer<Status> failure) {
+    Recipe(NodeCalls node, ResponseSink<?> call, Consumer<Status> failure) {
         this.node = node;
-        this.caller = caller;
+        caller = call.caller();
+        holder = call.holder();
         this.failure = failure;
     }
 
@@ -168,7 +172,7 @@ final class Recipe {
     }
 
     private void awaitDeletion(ByteString key, long fromRevision, Runnable then) {
-        wait = new KeyWait(node, caller, failure);
+        wait = new KeyWait(node, caller, holder, failure);
         wait.start(key, ByteString.EMPTY, fromRevision, event -> {
             if (event.isDeletion()) {
                 wait.close();
@@ -198,7 +202,7 @@ final class Recipe {
         if (wait != null) {
             wait.close();
         }
-        wait = new KeyWait(node, caller, failure);
+        wait = new KeyWait(node, caller, holder, failure);
         wait.start(key, rangeEnd, fromRevision, then);
     }
 }

@@ -92,9 +92,9 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     WatchCall(NodeCalls node, ResponseSink<WireMessage> sink) {
         this.node = node;
         this.sink = sink;
-        requireLeader = "true".equals(sink.metadata(LeaderGate.REQUIRE_LEADER));
+        requireLeader = sink.requiresLeader();
         writer = new WatchWriter(node.reader()::member, sink.isJson());
-        dedicated = node.openDedicatedConnection(this);
+        dedicated = node.openDedicatedConnection(this, sink.holder());
         flow = new WatchFlow(node, sink, dedicated);
         sink.onReady(() -> {
             flow.resume(pendingBytes);

@@ -34,7 +34,7 @@ final class WatchFlow implements RevisionBudget.Assembly {
     private final ResponseSink<WireMessage> sink;
     private final NodeConnection dedicated;
     /** Responses that the client is not ready for. One frame from the node can serve thousands of watches. */
-    private final ArrayDeque<Responses> unsent = new ArrayDeque<>();
+    private final ArrayDeque<Responses> unsent = new ArrayDeque<>(1);
 
     /** Null unless a fragmented revision is buffered or being sent. */
     private RevisionBudget.Share share;

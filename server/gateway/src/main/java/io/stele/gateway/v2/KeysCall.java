@@ -233,7 +233,7 @@ final class KeysCall implements HttpSite.Opened {
 
     private void await(StatusResponse member) {
         stats.onWaitBegun();
-        wait = new KeyWait(node, caller, this::onFailure);
+        wait = new KeyWait(node, caller, sink.holder(), this::onFailure);
         V2Watch events = new V2Watch(request, requests, wait, this::onEvent);
         wait.start(
                 events.watch(),

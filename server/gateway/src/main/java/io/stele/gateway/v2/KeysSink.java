@@ -16,6 +16,7 @@ import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.http.HttpCall;
 import io.stele.gateway.http.HttpReplies;
 import io.stele.gateway.port.UnreadResponses;
+import io.stele.transport.client.ClientBudget;
 
 /** Sends the response to one v2 request, with the v2 headers. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write is reported as a channel event
@@ -119,6 +120,10 @@ final class KeysSink {
 
     boolean isReady() {
         return channel.isWritable();
+    }
+
+    ClientBudget.Holder holder() {
+        return ClientBudget.holderOf(channel);
     }
 
     /** Sends a part of the body. */

@@ -29,7 +29,6 @@ public final class WatchWriter {
 
     private final Protocol protocol;
     private final Supplier<ResponseHeader> member;
-    private final EventsWriter writer = new EventsWriter(ByteBufAllocator.DEFAULT);
 
     /** {@code member} gives the IDs for each response's header. */
     public WatchWriter(Supplier<ResponseHeader> member, boolean isJson) {
@@ -39,7 +38,8 @@ public final class WatchWriter {
 
     /** Encodes the next {@code count} events, which take at most {@code length} bytes. The caller releases them. */
     public ByteBuf events(MessageSequence frame, long count, int length) {
-        WireMessage events = writer.events(frame, count, length);
+        // Most streams are idle, so they keep no encoder.
+        WireMessage events = new EventsWriter(ByteBufAllocator.DEFAULT).events(frame, count, length);
         return (protocol == Protocol.JSON ? JsonPrinter.elements(EVENTS, events) : events).toBuffer();
     }
 

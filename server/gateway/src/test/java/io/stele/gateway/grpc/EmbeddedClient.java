@@ -20,8 +20,8 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.port.Budgets;
 import io.stele.gateway.port.CallerGate;
-import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
+import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.FaceSettings;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -35,7 +35,7 @@ import java.util.Map;
 @SuppressWarnings("FutureReturnValueIgnored") // an embedded channel completes its writes at once
 final class EmbeddedClient extends Http2FrameAdapter implements AutoCloseable {
     static final int MESSAGE_LENGTH_MAX = 100_000;
-    static final int HEADER_BUDGET = 2 << 20;
+    static final int HEAP_BUDGET = 2 << 20;
 
     /** What has arrived on one stream. */
     static final class Response {
@@ -63,6 +63,7 @@ final class EmbeddedClient extends Http2FrameAdapter implements AutoCloseable {
     }
 
     final ServerChannel server = new ServerChannel();
+    final ClientBudget heap = new ClientBudget(HEAP_BUDGET);
     final List<String> goAways = new ArrayList<>();
     final List<Long> pings = new ArrayList<>();
     long dataLength;
@@ -79,10 +80,7 @@ final class EmbeddedClient extends Http2FrameAdapter implements AutoCloseable {
         PartialRequests partial = Budgets.partial(4 * MESSAGE_LENGTH_MAX, MESSAGE_LENGTH_MAX, () -> 0)
                 .open(server);
         GrpcServer.Budgets budgets = new GrpcServer.Budgets(
-                partial,
-                Budgets.unread(1 << 24).open(server),
-                new HeaderBudget(HEADER_BUDGET).of(server),
-                CallerGate.open(partial));
+                partial, Budgets.unread(1 << 24).open(server), heap.open(null), CallerGate.open(partial));
         new GrpcServer(methods, FaceSettings.DEFAULT, MESSAGE_LENGTH_MAX, server.eventLoop())
                 .serve(server, budgets, Http2CodecUtil.connectionPrefaceBuf());
         writer.writeSettings(out, new Http2Settings().initialWindowSize(streamWindow), out.newPromise());

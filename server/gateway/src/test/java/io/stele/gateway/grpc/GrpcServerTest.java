@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** The gRPC protocol, frame by frame. The test decides when a call is answered. */
 class GrpcServerTest {
+    private static final String REFUSED = "8 etcdserver: too many requests";
     private static final String UNARY = "/test.Echo/Unary";
     private static final String STREAM = "/test.Echo/Stream";
     private static final String BORROWING = "/test.Echo/Borrowing";
@@ -230,30 +231,64 @@ class GrpcServerTest {
     }
 
     @Test
-    void shouldCloseAConnectionWhosePausedStreamsExceedTheBudget() {
+    void shouldRefuseOnlyThePausedStreamsThatExceedTheBudget() {
         takesMore = false;
-        for (int streams = 0; streams < 4 && client.server.isOpen(); streams++) {
-            int stream = client.open(headers(STREAM));
-            for (int i = 0; i < 60; i++) {
+        int stream = 0;
+        for (int streams = 0; streams < 4; streams++) {
+            stream = client.open(headers(STREAM));
+            for (int i = 0; i < 60 && !answers.get(streams).isOver(); i++) {
                 client.send(stream, framed(message(10_000)), false);
             }
         }
-        assertFalse(client.server.isOpen());
+        assertEquals(REFUSED, client.response(stream).status());
+        assertFalse(answers.get(0).isOver());
+        assertTrue(client.server.isOpen());
     }
 
     @Test
-    void shouldChargeCallsOnlyWhileTheyAreOpen() {
+    void shouldChargeCallsOnlyWhileTheyAreOpenAndRefuseOneTooMany() {
         Http2Headers headers = headers(UNARY).set("token", "x".repeat(10_000));
-        int fitting = EmbeddedClient.HEADER_BUDGET / 20_000;
-        for (int i = 0; i < 2 * fitting; i++) {
+        int tooMany = EmbeddedClient.HEAP_BUDGET / 10_000;
+        for (int i = 0; i < tooMany; i++) {
             client.call(headers, framed(message(1)));
             answers.get(i).reply(message(1));
         }
-        assertTrue(client.server.isOpen());
-        for (int i = 0; i < fitting; i++) {
-            client.open(headers);
+        client.exchange();
+        assertEquals(0, client.heap.bytes());
+        int last = 0;
+        for (int i = 0; i < tooMany; i++) {
+            last = client.open(headers);
         }
-        assertFalse(client.server.isOpen());
+        assertEquals(REFUSED, client.response(last).status());
+        assertTrue(answers.stream().skip(tooMany).noneMatch(ResponseSink::isOver));
+        assertTrue(client.server.isOpen());
+    }
+
+    @Test
+    void shouldRefuseSomeOfTooManyInterleavedRequestsAndServeTheRest() {
+        byte[] frame = framed(message(90_000));
+        List<Integer> streams = new ArrayList<>();
+        List<Integer> refused = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            streams.add(client.open(headers(UNARY)));
+        }
+        for (int from = 0; from < frame.length; from += 10_000) {
+            int to = Math.min(frame.length, from + 10_000);
+            for (int i = 0; i < streams.size(); i++) {
+                if (refused.contains(streams.get(i))) {
+                    continue;
+                }
+                client.send(streams.get(i), Arrays.copyOfRange(frame, from, to), to == frame.length);
+                if (client.response(streams.get(i)).hasEnded) {
+                    assertEquals(REFUSED, client.response(streams.get(i)).status());
+                    refused.add(streams.get(i));
+                }
+            }
+        }
+        assertTrue(client.server.isOpen());
+        assertEquals(List.of(), client.goAways);
+        assertTrue(!requests.isEmpty() && !refused.isEmpty(), requests.size() + " requests");
+        assertEquals(streams.size(), requests.size() + refused.size());
     }
 
     @Test

@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.stele.gateway.port.HeaderBudget;
+import io.stele.gateway.port.Budgets;
+import io.stele.transport.client.ClientBudget;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ final class MeteredHeadersTest {
 
     @BeforeEach
     void open() {
-        MeteredHeaders headers = new MeteredHeaders(new HeaderBudget(10_000).of(channel), 8000);
+        MeteredHeaders headers = new MeteredHeaders(new ClientBudget(13_000).open(null), 8000, Budgets.unlogged());
         channel.pipeline().addLast(headers.beforeCodec(), new HttpServerCodec(), headers.afterCodec());
     }
 

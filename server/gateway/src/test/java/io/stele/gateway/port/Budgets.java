@@ -27,6 +27,7 @@ public final class Budgets {
     }
 
     public static PartialBudget partial(long bytesMax, long requestBytesMax, LongSupplier clockNs) {
-        return new PartialBudget(account(), bytesMax, 1, requestBytesMax, unlogged(), clockNs);
+        return new PartialBudget(
+                new MemoryAccount(bytesMax / 5, bytesMax, () -> false), requestBytesMax, unlogged(), clockNs);
     }
 }

@@ -15,7 +15,7 @@ class PartialBudgetTest {
 
     private long nowNs = 1;
     private int farewells;
-    private final PartialBudget budget = Budgets.partial(100_000, REQUEST_LENGTH, () -> nowNs);
+    private final PartialBudget budget = Budgets.partial(400_000, REQUEST_LENGTH, () -> nowNs);
     private final EmbeddedChannel first = new EmbeddedChannel(new Lingering());
     private final EmbeddedChannel second = new EmbeddedChannel(new Lingering());
     private final PartialRequests firstRequests = budget.open(first);
@@ -57,19 +57,21 @@ class PartialBudgetTest {
     }
 
     @Test
-    void shouldShutAConnectionDownGracefullyBeyondTwiceTheBudget() {
-        firstRequests.hold(REQUEST_LENGTH);
+    void shouldRefuseTheLargestHolderFirstAndCloseNoConnection() {
+        int count = 0;
+        while (firstRequests.tryHold(10_000, 10_000) != PartialRequests.REFUSED) {
+            count++;
+        }
+        assertEquals(29, count);
+        assertTrue(secondRequests.tryHold(REQUEST_LENGTH, REQUEST_LENGTH) > 0);
+        assertTrue(first.isOpen() && second.isOpen());
         assertEquals(0, farewells);
-        secondRequests.hold(150_000);
-        secondRequests.hold(1);
-        assertEquals(1, farewells);
-        assertTrue(second.isOpen());
     }
 
     @Test
-    void shouldCloseAConnectionImmediatelyFarBeyondTheBudget() {
+    void shouldCloseAConnectionWhoseInputCannotBeRefusedOrHeld() {
         firstRequests.hold(REQUEST_LENGTH);
-        secondRequests.hold(PartialBudget.ABORT_FACTOR * 100_000);
+        secondRequests.hold(400_000);
         assertFalse(second.isOpen());
         assertTrue(first.isOpen());
         assertTrue(budget.bytes() < 100_000);

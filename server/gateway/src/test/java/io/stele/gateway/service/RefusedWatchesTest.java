@@ -11,6 +11,7 @@ import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.WatchCanceledReplyEncoder;
@@ -24,12 +25,11 @@ import org.junit.jupiter.api.Timeout;
 /** Watches that a member refuses or ends. The test plays the member. */
 @Timeout(60)
 class RefusedWatchesTest extends PlayedMember {
-    private static final int STREAMS_MAX = 9;
 
     private final CompletableFuture<Status> failure = new CompletableFuture<>();
 
     RefusedWatchesTest() {
-        super(new ClientLinkContext().connectionsMax(STREAMS_MAX + 1), 1);
+        super(new ClientLinkContext(), 1);
     }
 
     /** Clients give up a cancelled watch, but retry on another member if the stream is UNAVAILABLE. */
@@ -44,15 +44,16 @@ class RefusedWatchesTest extends PlayedMember {
 
     @Test
     void shouldSendKeyWaitersToAnotherMember() throws Exception {
-        thread.execute(() -> new KeyWait(calls, Caller.ANONYMOUS, failure::complete)
+        thread.execute(() -> new KeyWait(calls, Caller.ANONYMOUS, ClientBudget.UNCHARGED, failure::complete)
                 .start(ByteString.copyFromUtf8("k"), ByteString.EMPTY, 1, change -> {}));
         assertFailure(Status.Code.UNAVAILABLE, "etcdserver: unhealthy cluster");
     }
 
     @Test
     void shouldRefuseTooManyStreams() throws Exception {
-        for (int i = 0; i <= STREAMS_MAX; i++) {
-            thread.execute(() -> new KeyWait(calls, Caller.ANONYMOUS, failure::complete)
+        ClientBudget.Holder holder = new ClientBudget(40_000).open(null);
+        for (int i = 0; i < 10; i++) {
+            thread.execute(() -> new KeyWait(calls, Caller.ANONYMOUS, holder, failure::complete)
                     .start(ByteString.copyFromUtf8("k"), ByteString.EMPTY, 1, change -> {}));
         }
         thread.submit(() -> {}).get(); // no response was sent yet

@@ -1,10 +1,10 @@
 package io.stele.gateway.service;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientBudget;
 
 /** A client that sends no metadata, never cancels and is always ready. */
 abstract class StubSink implements ResponseSink<WireMessage> {
@@ -39,8 +39,13 @@ abstract class StubSink implements ResponseSink<WireMessage> {
     }
 
     @Override
-    public String metadata(Metadata.Key<String> key) {
-        return null;
+    public boolean requiresLeader() {
+        return false;
+    }
+
+    @Override
+    public ClientBudget.Holder holder() {
+        return ClientBudget.UNCHARGED;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.stele.server.config.Version;
 import io.stele.server.node.platform.DescriptorBudget;
 import io.stele.server.tls.ServerTls;
 import io.stele.transport.client.ClientLinkContext;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.client.PortProtocol;
@@ -68,14 +69,19 @@ public final class ClientListeners implements AutoCloseable {
 
     /** The settings of the link, with the client, HTTP and metrics listeners. Call it once. */
     public ClientLinkContext context(long clusterId, long memberId) {
-        long shareBytes = context.memory().shareBytes();
+        MemoryAccount partial = context.memory().account(MemoryBudget.Use.PARTIAL_FRAMES);
+        if (config.frontEnds().clientBytesMax() > 0) {
+            context.clientBytesMax(config.frontEnds().clientBytesMax());
+        }
         context.identity(clusterId, memberId, config.name(), Version.NUMBER)
                 .requestBytesMax(config.maxRequestBytes())
-                .partialBytesMax(Math.max(shareBytes, (long) PARTIAL_REQUESTS_MIN * config.maxRequestBytes()))
+                .partial(partial)
+                .partialBytesMax(Math.max(partial.limitBytes(), (long) PARTIAL_REQUESTS_MIN * config.maxRequestBytes()))
                 .unsent(context.memory().account(MemoryBudget.Use.UNSENT_REPLIES))
                 .connectionsPerAddressMax(config.frontEnds().connectionsPerAddressMax())
+                .connectionsMax(ClientLinkContext.CONNECTIONS_MAX)
                 .socketsMax(DescriptorBudget.clientSockets(
-                        ClientLinkContext.CONNECTIONS_MAX_DEFAULT,
+                        ClientLinkContext.CONNECTIONS_MAX,
                         !config.frontEnds().listenMetricsUrls().isEmpty()))
                 .tracing(config.optional().tracing() != null)
                 .goodbyes(new GoodbyeLog(SystemNanoClock.INSTANCE, LOG::warn));

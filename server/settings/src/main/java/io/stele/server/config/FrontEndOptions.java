@@ -34,11 +34,18 @@ final class FrontEndOptions {
 
     @Option(
             names = "--max-connections-per-address",
-            defaultValue = "7500",
             paramLabel = "N",
-            description = "Maximum number of client connections from one IP address, out of the member's 10000"
-                    + " (default: ${DEFAULT-VALUE}).")
-    private int connectionsPerAddressMax;
+            description = "Maximum number of client connections from one IP address (default: as many as other"
+                    + " addresses do not need).")
+    private Integer connectionsPerAddressMax;
+
+    @Option(
+            names = "--max-client-bytes",
+            defaultValue = "0",
+            paramLabel = "BYTES",
+            description = "Heap for the connections, open calls and watches of all clients (default: 0, which is half"
+                    + " of the heap limit).")
+    private long clientBytesMax;
 
     @Option(
             names = "--grpc-keepalive-min-time",
@@ -141,7 +148,8 @@ final class FrontEndOptions {
                 urls("--listen-client-http-urls", listenHttpUrls),
                 urls("--listen-metrics-urls", listenMetricsUrls),
                 snapshotFormat(),
-                connectionsPerAddressMax);
+                connectionsPerAddressMax == null ? Integer.MAX_VALUE : connectionsPerAddressMax,
+                clientBytesMax);
     }
 
     private SnapshotFormat snapshotFormat() {

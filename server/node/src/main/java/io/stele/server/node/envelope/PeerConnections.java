@@ -5,6 +5,7 @@ import io.stele.server.node.member.Peers;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
+import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.LentValues;
@@ -143,6 +144,11 @@ public final class PeerConnections implements ClientLink {
     @Override
     public MemoryBudget memory() {
         return clients.memory();
+    }
+
+    @Override
+    public ClientBudget.Holder holder(long connectionId) {
+        return isPeer(connectionId) ? ClientBudget.UNCHARGED : clients.holder(connectionId);
     }
 
     /** Whether it is the connection of a request that another member has forwarded. */

@@ -11,6 +11,7 @@ import io.stele.transport.LimitLog;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
+import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
@@ -189,6 +190,11 @@ public final class Responder {
         } else {
             complete(request, refusal.buffer(), 0, refusal.length());
         }
+    }
+
+    /** The account for what the node keeps for this connection. */
+    public ClientBudget.Holder holder(long connectionId) {
+        return link.holder(connectionId);
     }
 
     /** The log for limits whose refusal has another error, or no envelope. */

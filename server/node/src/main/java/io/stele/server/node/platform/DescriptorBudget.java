@@ -27,6 +27,10 @@ public final class DescriptorBudget {
     private static final int OPEN_AT_START_UP = 192;
 
     private static final int CLIENTS_MIN = 16;
+
+    /** A limit that allows fewer clients is probably the default of a shell, and not the operator's choice. */
+    private static final int CLIENTS_EXPECTED = 10_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(DescriptorBudget.class);
     private static final String LIMIT_NAME = "Max open files";
 
@@ -56,13 +60,12 @@ public final class DescriptorBudget {
     /** {@code limit}: negative for none. */
     private static int withinLimit(int wanted, long limit, long openCount) {
         long affordable = limit < 0 ? wanted : Math.max(CLIENTS_MIN, limit - openCount - RESERVED);
-        if (affordable < wanted) {
+        if (affordable < Math.min(wanted, CLIENTS_EXPECTED)) {
             LOG.warn(
-                    "the limit of {} open files allows {} client connections instead of {}; raise it with"
+                    "the limit of {} open files allows {} client connections; raise it with"
                             + " LimitNOFILE or ulimit -n",
                     limit,
-                    affordable,
-                    wanted);
+                    affordable);
         }
         return (int) Math.min(affordable, wanted);
     }

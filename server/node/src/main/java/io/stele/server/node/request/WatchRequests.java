@@ -20,7 +20,9 @@ import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyDecoder;
+import io.stele.transport.codec.ErrorReplyEncoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.SelectWatchRequestDecoder;
 import io.stele.transport.codec.WatchCancelRequestDecoder;
 import io.stele.transport.codec.WatchCreateRequestDecoder;
@@ -28,6 +30,7 @@ import io.stele.transport.codec.WatchProgressRequestDecoder;
 import io.stele.transport.view.BytesView;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -41,6 +44,7 @@ final class WatchRequests implements WatchOutput {
     private final Responder responder;
     private final WatchLimits limits;
     private final WatchHub hub;
+    private final WatchCharges charges = new WatchCharges();
     private final NanoClock clock;
     private final WatchPace pace;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -89,7 +93,23 @@ final class WatchRequests implements WatchOutput {
                 null,
                 request.principal(),
                 quotaOf(request));
-        hub.create(request.connectionId(), create.correlationId(), watch, nowNs);
+        create(request.connectionId(), create.correlationId(), watch, nowNs);
+    }
+
+    private void create(long connectionId, long correlationId, NewWatch watch, long nowNs) {
+        Runnable creation = () -> hub.create(connectionId, correlationId, watch, nowNs);
+        if (!charges.tryCreate(responder.holder(connectionId), watch, creation)) {
+            ErrorReplyEncoder error = new ErrorReplyEncoder()
+                    .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
+                    .correlationId(correlationId)
+                    .revision(state.machine().revision())
+                    .raftTerm(raft.term())
+                    .code(ErrorCode.RESOURCE_EXHAUSTED);
+            error.flags().clear().notApplied(true);
+            error.text("stele: too many watches on this member: it has " + hub.watchCount());
+            responder.limits().onReached(Limit.CLIENTS);
+            responder.send(connectionId, error.buffer(), 0, error.limit());
+        }
     }
 
     /** The member's own requests have no account. */
@@ -117,7 +137,7 @@ final class WatchRequests implements WatchOutput {
                 selection,
                 request.principal(),
                 quotaOf(request));
-        hub.create(request.connectionId(), select.correlationId(), watch, nowNs);
+        create(request.connectionId(), select.correlationId(), watch, nowNs);
     }
 
     void progress(long connectionId, DirectBuffer buffer, int offset, long nowNs) {
@@ -140,6 +160,7 @@ final class WatchRequests implements WatchOutput {
 
     void onDisconnected(long connectionId) {
         hub.onDisconnected(connectionId);
+        charges.onDisconnected(connectionId);
     }
 
     /** A snapshot has replaced the state. */
@@ -241,6 +262,7 @@ final class WatchRequests implements WatchOutput {
                         == ErrorCode.RESOURCE_EXHAUSTED) {
             responder.limits().onReached(Limit.WATCHES);
         }
+        charges.onReply(connectionId, buffer, offset);
         responder.send(connectionId, buffer, offset, length);
     }
 
