@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 final class LimitLogTest {
@@ -37,7 +38,8 @@ final class LimitLogTest {
     void shouldFindEveryLimitInTheManual() throws IOException {
         String manual = Files.readString(Path.of("../../docs/limits.md"));
         for (Limit limit : Limit.values()) {
-            assertTrue(manual.contains("| `" + limit.label() + "` |"), limit.label());
+            Pattern firstColumn = Pattern.compile("(?m)^\\| [^|]*`" + limit.label() + "`");
+            assertTrue(firstColumn.matcher(manual).find(), limit.label());
         }
     }
 

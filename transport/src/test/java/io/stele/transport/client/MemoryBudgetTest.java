@@ -40,8 +40,7 @@ final class MemoryBudgetTest {
             long memory = sizes.get(i) * MIB;
             long direct = limits.get(i) * MIB;
             MemoryBudget budget = new MemoryBudget(direct);
-            assertTrue(
-                    direct + heaps.get(i) * MIB + OTHER_BYTES <= memory, sizes.get(i) + " MiB");
+            assertTrue(direct + heaps.get(i) * MIB + OTHER_BYTES <= memory, sizes.get(i) + " MiB");
             assertTrue(heaps.get(i) >= sizes.get(i) / 4, sizes.get(i) + " MiB");
             assertTrue(budget.shareBytes() >= 8 * MIB, sizes.get(i) + " MiB");
             for (int cores = 1; cores <= 256; cores++) {

@@ -1,5 +1,6 @@
 package io.stele.gateway.service;
 
+import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.stele.gateway.authpb.Permission;
@@ -31,6 +32,7 @@ import io.stele.gateway.etcdserverpb.AuthenticateResponse;
 import io.stele.gateway.node.AuthChangeRequest;
 import io.stele.gateway.node.AuthReader;
 import io.stele.gateway.node.NodeCalls;
+import io.stele.gateway.node.RequestWriter;
 import io.stele.transport.codec.Access;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthQuestion;
@@ -193,7 +195,9 @@ public final class AuthService {
 
     private void authenticate(AuthenticateRequest request, ResponseSink<AuthenticateResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().authenticate(request.getName(), request.getPassword()), sink, AuthReader::token);
+        RequestWriter login = node.writer().authenticate(request.getName(), request.getPassword());
+        long correlationId = node.ask(login, ByteString.EMPTY, sink, AuthReader::token);
+        sink.onCancel(() -> node.connection().forget(correlationId, true));
     }
 
     /** As in etcd, a password hash in the request is ignored. */
@@ -243,7 +247,7 @@ public final class AuthService {
                 sink.caller(),
                 node.writer().accessCheck(Access.ROOT),
                 allowed -> hashing.hash(
-                        password, node.eventLoop(), hash -> send(sink, change.apply(hash), response), sink::fail),
+                        password, node.eventLoop(), hash -> send(sink, change.apply(hash), response), sink),
                 sink::fail);
     }
 

@@ -1,6 +1,7 @@
 package io.stele.gateway.service;
 
 import io.grpc.Status;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
 import io.stele.transport.Limit;
@@ -14,11 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Hashes passwords one at a time on its own thread, because bcrypt is slow and must not block an event loop. Beyond
- * {@link #WAITING_MAX} waiting passwords, requests are refused.
+ * Hashes new passwords on up to half of the cores, because bcrypt is slow and must not block an event loop. Each
+ * waiting password belongs to an open call, so the {@code ClientBudget} bounds them.
  */
 public final class PasswordHashing implements AutoCloseable {
-    private static final int WAITING_MAX = 64;
     private static final int IDLE_SECONDS = 10;
 
     private final LimitLog limits;
@@ -28,8 +28,9 @@ public final class PasswordHashing implements AutoCloseable {
     public PasswordHashing(int cost, LimitLog limits) {
         this.limits = limits;
         this.cost = cost;
+        int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         executor = new ThreadPoolExecutor(
-                1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), task -> {
+                count, count, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
                     Thread thread = new Thread(task, "stele-passwords");
                     thread.setDaemon(true);
                     return thread;
@@ -37,20 +38,25 @@ public final class PasswordHashing implements AutoCloseable {
         executor.allowCoreThreadTimeOut(true);
     }
 
-    /** Calls exactly one of the callbacks, on the {@code caller} executor. */
-    void hash(String password, Executor caller, Consumer<String> hashed, Consumer<Status> failed) {
+    /** Calls back on the {@code caller} executor, or fails the call. A call that is cancelled leaves the queue. */
+    void hash(String password, Executor caller, Consumer<String> hashed, ResponseSink<?> call) {
         if (PasswordHash.isTooLong(password)) {
-            failed.accept(Status.UNKNOWN.withDescription(PasswordHash.TOO_LONG));
+            call.fail(Status.UNKNOWN.withDescription(PasswordHash.TOO_LONG));
             return;
         }
+        if (call.isOver()) {
+            return;
+        }
+        Runnable task = () -> {
+            String hash = PasswordHash.of(password, cost);
+            caller.execute(() -> hashed.accept(hash));
+        };
+        call.onCancel(() -> executor.remove(task));
         try {
-            executor.execute(() -> {
-                String hash = PasswordHash.of(password, cost);
-                caller.execute(() -> hashed.accept(hash));
-            });
-        } catch (RejectedExecutionException | OutOfMemoryError e) { // the queue is full, or no thread can start
+            executor.execute(task);
+        } catch (RejectedExecutionException | OutOfMemoryError e) { // the member stops, or no thread can start
             limits.onReached(Limit.LOGINS);
-            failed.accept(Statuses.of(ApiError.TOO_MANY_REQUESTS));
+            call.fail(Statuses.of(ApiError.TOO_MANY_REQUESTS));
         }
     }
 

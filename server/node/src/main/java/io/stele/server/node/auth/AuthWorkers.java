@@ -19,11 +19,12 @@ import java.util.random.RandomGenerator;
  * follow from the seed. Results are delivered by {@link #doWork} in both modes.
  */
 public final class AuthWorkers implements AutoCloseable {
-    /** Password checks that run at once. */
-    static final int PASSWORD_THREADS = 2;
+    /** The password checks that run at once on few cores, and without threads. */
+    static final int PASSWORD_THREADS_MIN = 2;
 
     private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
     private RandomGenerator random;
+    private int passwordThreadCount = PASSWORD_THREADS_MIN;
     private ExecutorService passwords;
 
     /** Apart from the passwords, so that a flood of logins does not delay clients that have a token. */
@@ -39,8 +40,18 @@ public final class AuthWorkers implements AutoCloseable {
     public void start(Runnable nodeWaker) {
         wakeNode = nodeWaker;
         random = new SecureRandom();
-        passwords = threads("stele-password", PASSWORD_THREADS);
+        passwordThreadCount = passwordThreadCount(Runtime.getRuntime().availableProcessors());
+        passwords = threads("stele-password", passwordThreadCount);
         signatures = threads("stele-jwt", 1);
+    }
+
+    /** The other half of the cores serves the clients that have logged in. */
+    static int passwordThreadCount(int coreCount) {
+        return Math.max(PASSWORD_THREADS_MIN, coreCount / 2);
+    }
+
+    int passwordThreadCount() {
+        return passwordThreadCount;
     }
 
     public int doWork() {

@@ -9,6 +9,7 @@ import io.stele.machine.record.AuthRecord;
 import io.stele.server.config.AuthConfig;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.Caller;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -19,6 +20,9 @@ public final class Authenticator {
     private static final int CERTIFICATE_NAMES_MAX = 4096;
     private static final int VERIFYING_MAX = 8;
     private static final int SALT_AND_HASH_LENGTH = 53;
+
+    /** Waiting logins may take the heap limit divided by this. */
+    private static final int LOGIN_HEAP_SHARE = 16;
 
     private final AuthHost host;
     private final AuthWorkers workers;
@@ -36,7 +40,7 @@ public final class Authenticator {
             AuthConfig config, int bcryptCost, AuthHost host, AuthWorkers workers, EpochClock clock, long nowNs) {
         this.host = host;
         this.workers = workers;
-        passwords = new PasswordChecks(workers, nowNs);
+        passwords = new PasswordChecks(workers, Runtime.getRuntime().maxMemory() / LOGIN_HEAP_SHARE, nowNs);
         tokens = config.jwt() == null
                 ? new SimpleTokens(host, workers, config.tokenTtlNs(), nowNs)
                 : new JwtTokens(config.jwt(), host, workers, clock, nowNs);
@@ -84,7 +88,7 @@ public final class Authenticator {
     }
 
     /** Exchanges a password for a token. Call it after a read index, so that the current password is checked. */
-    public void login(Caller caller, String name, String password, long nowNs, TokenResult onResult) {
+    public void login(Caller caller, String name, String password, BooleanSupplier isAwaited, TokenResult onResult) {
         AuthTable auth = host.machine().auth();
         if (!auth.isEnabled() || !Principal.isValidName(name)) {
             onResult.accept(null, auth.isEnabled() ? ApiError.AUTH_FAILED : ApiError.AUTH_NOT_ENABLED);
@@ -98,7 +102,7 @@ public final class Authenticator {
         long checkedRevision = auth.revision();
         boolean exists = user != null;
         String hash = exists ? new String(user.passwordHash, US_ASCII) : decoyHash;
-        passwords.check(caller.address(), name, password, hash, nowNs, error -> {
+        passwords.check(caller, name, password, hash, isAwaited, error -> {
             if (error == null && exists) {
                 tokens.issue(name, checkedRevision, onResult);
             } else {

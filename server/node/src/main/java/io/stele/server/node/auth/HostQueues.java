@@ -19,11 +19,6 @@ final class HostQueues<T> {
         return count;
     }
 
-    int count(String host) {
-        ArrayDeque<T> queue = byHost.get(host);
-        return queue == null ? 0 : queue.size();
-    }
-
     void add(String host, T item) {
         byHost.computeIfAbsent(host, key -> new ArrayDeque<>()).add(item);
         count++;

@@ -28,6 +28,9 @@ import io.stele.transport.ApiError;
 import io.stele.transport.client.Caller;
 import io.stele.transport.codec.AuthenticateRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
@@ -41,6 +44,9 @@ import org.agrona.concurrent.SystemEpochClock;
  * reached the {@link AuthFloor}.
  */
 final class AccessControl implements AutoCloseable {
+    private record Login(long connectionId, long correlationId) {}
+
+    private final Set<Login> awaitedLogins = new HashSet<>();
     private final Consumer<Caller> onAuthenticated;
     private final RaftStatus raft;
     private final AuthFloor floor;
@@ -138,7 +144,11 @@ final class AccessControl implements AutoCloseable {
         String name = login.name();
         String password = login.password();
         request.keepHead().enter(Stage.QUEUE, nowNs);
-        authenticator.login(request.caller(), name, password, nowNs, (token, error) -> {
+        Login id = new Login(request.connectionId(), request.correlationId());
+        awaitedLogins.add(id);
+        BooleanSupplier isAwaited = () -> awaitedLogins.contains(id) && responder.isConnected(id.connectionId);
+        authenticator.login(request.caller(), name, password, isAwaited, (token, error) -> {
+            awaitedLogins.remove(id);
             if (passOrFail(request, error)) {
                 onAuthenticated.accept(request.caller());
                 responder
@@ -147,6 +157,11 @@ final class AccessControl implements AutoCloseable {
                 responder.complete(request);
             }
         });
+    }
+
+    /** If this is a login that waits, its password will not be checked. */
+    void cancelLogin(long connectionId, long correlationId) {
+        awaitedLogins.remove(new Login(connectionId, correlationId));
     }
 
     int doWork(long nowNs) {

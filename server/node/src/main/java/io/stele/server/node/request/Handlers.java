@@ -219,6 +219,7 @@ final class Handlers {
                     request -> request.is(connectionId, correlationId),
                     request -> responder.fail(request, ApiError.CANCELLED));
             scans.cancel(connectionId, correlationId);
+            shared.access.cancelLogin(connectionId, correlationId);
             shared.longReplies.cancel(connectionId, correlationId);
         }
     }

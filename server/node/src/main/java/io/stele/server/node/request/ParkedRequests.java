@@ -19,8 +19,8 @@ import java.util.function.Function;
  * caller's order is kept; other callers, even on the same gateway connection, are not delayed.
  */
 final class ParkedRequests {
-    /** Heap bytes of all parked requests, not counting the last one added. */
-    private static final int BYTES_MAX = 32 * 1024 * 1024;
+    /** Parked requests may take the heap limit divided by this, not counting the last one added. */
+    private static final int HEAP_SHARE = 8;
 
     /** What a request has waited for. */
     enum Wait {
@@ -56,7 +56,7 @@ final class ParkedRequests {
     private final Map<Caller, Group> byCaller = new HashMap<>();
     private final ArrayDeque<Group> unstarted = new ArrayDeque<>();
     private final ArrayDeque<Group> finished = new ArrayDeque<>();
-    private final MemoryAccount account = new MemoryAccount(BYTES_MAX);
+    private final MemoryAccount account = new MemoryAccount(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     private Envelope released;
     private Wait releasedAfter;
 
@@ -73,7 +73,7 @@ final class ParkedRequests {
 
     /** Denied requests may use half of the capacity, so that a flood of them leaves room for new tokens. */
     boolean hasCapacityForDenied() {
-        return account.bytes() < BYTES_MAX / 2;
+        return account.bytes() < account.limitBytes() / 2;
     }
 
     Wait waitedFor(Envelope request) {

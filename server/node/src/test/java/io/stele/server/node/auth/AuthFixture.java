@@ -41,7 +41,7 @@ final class AuthFixture implements AuthHost, AutoCloseable {
 
     ApiError login(String host, String user, String password) {
         List<ApiError> results = new ArrayList<>();
-        authenticator.login(new Caller("", "", host + ":1", false), user, password, nowNs, (issued, error) -> {
+        authenticator.login(new Caller("", "", host + ":1", false), user, password, () -> true, (issued, error) -> {
             token = issued;
             results.add(error);
         });

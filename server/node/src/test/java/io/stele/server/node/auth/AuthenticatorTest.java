@@ -19,7 +19,6 @@ import io.stele.transport.PasswordHash;
 import io.stele.transport.client.Caller;
 import io.stele.transport.codec.AuthChange;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
@@ -118,7 +117,7 @@ class AuthenticatorTest {
     @Test
     void shouldIssueNoTokenIfThePasswordChangesDuringTheCheck() {
         List<ApiError> results = new ArrayList<>();
-        auth.authenticator.login(Caller.ANONYMOUS, "root", "secret", 0, (token, error) -> results.add(error));
+        auth.authenticator.login(Caller.ANONYMOUS, "root", "secret", () -> true, (token, error) -> results.add(error));
         auth.state.admin(password(AuthChange.USER_PASSWORD, "root", "new"));
         auth.settle();
         assertEquals(List.of(ApiError.AUTH_FAILED), results);
@@ -151,21 +150,5 @@ class AuthenticatorTest {
         assertNull(auth.login("b", "root", "secret"));
         auth.nowNs += PasswordChecks.USER_INTERVAL_NS;
         assertNull(auth.login("a", "root", "secret"));
-    }
-
-    @Test
-    void shouldBoundAFloodAndServeAnotherHostInTurn() {
-        List<ApiError> results = new ArrayList<>();
-        for (int i = 0; i <= PasswordChecks.WAITING_PER_HOST_MAX; i++) {
-            auth.authenticator.login(
-                    new Caller("", "", "a:" + i, false), "u" + i, "p", 0, (token, error) -> results.add(error));
-        }
-        assertEquals(List.of(ApiError.TOO_MANY_REQUESTS), results);
-        auth.authenticator.login(
-                new Caller("", "", "b:1", false), "root", "secret", 0, (token, error) -> results.add(error));
-        auth.settle();
-        assertEquals(2, results.indexOf(null));
-        assertTrue(Collections.frequency(results, ApiError.AUTH_FAILED)
-                <= PasswordChecks.HOST_FAILURES_MAX + AuthWorkers.PASSWORD_THREADS);
     }
 }
