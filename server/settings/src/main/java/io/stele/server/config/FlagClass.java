@@ -15,7 +15,8 @@ public enum FlagClass {
             peer-mtu leader-priority feature-gates
             cert-file key-file auto-tls client-cert-file client-key-file self-signed-cert-validity
             peer-cert-file peer-key-file peer-auto-tls peer-client-cert-file peer-client-key-file
-            checkpoint-bytes wal-segment-bytes key-index-bytes max-client-bytes warm-up-timeout io-threads threading-mode
+            checkpoint-bytes wal-segment-bytes key-index-bytes max-client-bytes
+            warm-up-timeout io-threads threading-mode
             log-level log-format log-outputs enable-log-rotation log-rotation-config-json
             warning-apply-duration warning-unary-request-duration distributed-tracing-instance-id
             force-new-cluster force-new-cluster-bump-revision moved-members
