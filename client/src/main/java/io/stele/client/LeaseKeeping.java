@@ -106,8 +106,15 @@ public final class LeaseKeeping implements AutoCloseable {
             }
         });
         renewals.schedule(this::renew, periodNs);
-        if (deadlineNs - sentNs <= periodNs) { // the deadline may pass before the next renewal
-            renewals.schedule(this::check, deadlineNs - sentNs);
+        watchDeadline(sentNs + periodNs);
+    }
+
+    /** Checks at the deadline if that comes before the next renewal, also after a late answer has moved it. */
+    private void watchDeadline(long renewalNs) {
+        check();
+        long dueNs = deadlineNs;
+        if (!isOver.get() && dueNs - renewalNs <= 0) {
+            renewals.schedule(() -> watchDeadline(renewalNs), dueNs - renewals.nanoTime());
         }
     }
 
