@@ -269,7 +269,7 @@ final class CallbackQueue {
                 watchUntilQuiet();
                 return;
             } catch (OutOfMemoryError e) {
-                // No other watchdog would start, so this one begins again.
+                LockSupport.parkNanos(TICK_NS); // no other watchdog would start, so this one begins again
             }
         }
     }
