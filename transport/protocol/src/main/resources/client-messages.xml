@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Stele's native client protocol, version 5. This file is its specification.
+  Stele's native client protocol, version 6. This file is its specification.
 
   BYTES. Over TCP, all integers little endian.
 
@@ -140,6 +140,13 @@
   the frame limit. The network layer removes it, so it is never replicated. Its block never grows.
         | PutRequest TraceContext{traceId, spanId}       ====> |
 
+  DEADLINES (version 6). A connection has one timeout at a time, at first none. It counts from when the server reads a
+  request. A member does not begin a read or a write that it would finish too late.
+        | SetTimeout{timeoutMs}                          ====> |   no reply
+        | PutRequest                                     ====> |
+        | <====  ErrorReply{RESOURCE_EXHAUSTED, notApplied, more}  the member is overloaded; do not retry at once
+        | <====  ErrorReply{DEADLINE_EXCEEDED, notApplied}     |   instead: the timeout had passed already
+
   TEXTS are for people, and may change in any release. Only etcd's error texts are fixed, because they identify errors in
   etcd's API. Version 5 adds the codes that were missing, to StatusReply, WatchCanceledReply and Goodbye.
 
@@ -151,7 +158,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.stele.transport.codec"
                    id="7379"
-                   version="5"
+                   version="6"
                    semanticVersion="0.1"
                    description="Stele's native client protocol"
                    byteOrder="littleEndian">
@@ -364,7 +371,7 @@
         </set>
         <set name="ReplyFlags" encodingType="uint8" description="The flags of all replies">
             <choice name="partial" description="More frames follow for this correlationId">0</choice>
-            <choice name="more" description="RangeReply: the limit left keys out. StatusReply on the peer port: the member is adding pods to its new cluster">1</choice>
+            <choice name="more" description="RangeReply: the limit left keys out. StatusReply on the peer port: the member is adding pods to its new cluster. ErrorReply: the member is overloaded">1</choice>
             <choice name="succeeded" description="TxnReply: all comparisons held">2</choice>
             <choice name="previous" description="PutReply: the previous pair follows as one KeyValue">3</choice>
             <choice name="notApplied" description="ErrorReply: had no effect and never will; safe to retry">4</choice>
@@ -398,6 +405,9 @@
     </sbe:message>
     <sbe:message name="SetCredentials" id="5" semanticType="HANDSHAKE" sinceVersion="2" description="Replaces the connection's token for the requests that follow; no reply">
         <data name="credentials" id="1" type="varBytes" description="Authentication token; empty: none"/>
+    </sbe:message>
+    <sbe:message name="SetTimeout" id="19" semanticType="HANDSHAKE" sinceVersion="6" description="How long the callers of the requests that follow will wait; no reply">
+        <field name="timeoutMs" id="1" type="uint32" description="0: without a limit"/>
     </sbe:message>
     <sbe:message name="TraceContext" id="8" semanticType="HANDSHAKE" sinceVersion="3" description="The caller's span, as in W3C's traceparent; last message of a request frame">
         <field name="traceIdHigh" id="1" type="int64" description="The first 16 hexadecimal digits of the trace ID"/>

@@ -107,11 +107,12 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
 
     @Override
     public int send(DirectBuffer request, int offset, int length, long correlationId) {
-        return send(request, offset, length, correlationId, null);
+        return send(request, offset, length, correlationId, 0, null);
     }
 
     @Override
-    public int send(DirectBuffer request, int offset, int length, long correlationId, TraceParent parent) {
+    public int send(
+            DirectBuffer request, int offset, int length, long correlationId, long timeoutNs, TraceParent parent) {
         if (isClosed) {
             return SendResult.CLOSED;
         }

@@ -20,6 +20,11 @@ public class ForwardingClientLink implements ClientLink {
     }
 
     @Override
+    public long timeoutNs() {
+        return link.timeoutNs();
+    }
+
+    @Override
     public Caller caller() {
         return link.caller();
     }

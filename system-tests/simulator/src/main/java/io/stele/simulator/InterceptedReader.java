@@ -34,10 +34,16 @@ public class InterceptedReader implements IoReader {
 
     @Override
     public boolean offer(
-            IoReader.Client client, Caller caller, long receivedNs, DirectBuffer frame, int offset, int length) {
+            IoReader.Client client,
+            Caller caller,
+            long receivedNs,
+            long timeoutNs,
+            DirectBuffer frame,
+            int offset,
+            int length) {
         UnsafeBuffer request = copy(frame, offset, length);
         Connection connection = connections.computeIfAbsent(client, Connection::new);
-        return reader.offer(connection, onRequest(caller, request), receivedNs, request, 0, length);
+        return reader.offer(connection, onRequest(caller, request), receivedNs, timeoutNs, request, 0, length);
     }
 
     @Override
@@ -75,8 +81,8 @@ public class InterceptedReader implements IoReader {
         }
 
         @Override
-        public boolean passToNode(Caller caller, long receivedNs, DirectBuffer frame, int length) {
-            return client.passToNode(onPassed(caller, frame), receivedNs, frame, length);
+        public boolean passToNode(Caller caller, long receivedNs, long timeoutNs, DirectBuffer frame, int length) {
+            return client.passToNode(onPassed(caller, frame), receivedNs, timeoutNs, frame, length);
         }
     }
 }

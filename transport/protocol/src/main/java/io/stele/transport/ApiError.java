@@ -84,7 +84,7 @@ public enum ApiError {
     SEQUENCE_OVERTAKEN(ErrorCode.ABORTED, Prefix.STELE_AS_ETCD, "sequence of the session is over"),
     REPLY_LOST(
             ErrorCode.ABORTED, Prefix.STELE_AS_ETCD, "carried out before, but the reply was too long to be remembered"),
-    /** The gateway's timeout for a write that found no leader, and so has had no effect. */
+    /** The timeout of a request that has had no effect: it found no leader, or its caller's deadline has passed. */
     NOT_PROPOSED(ErrorCode.DEADLINE_EXCEEDED, Prefix.GO, "context deadline exceeded"),
     CANCELLED(ErrorCode.CANCELLED, "request canceled"),
     UNIMPLEMENTED(ErrorCode.UNIMPLEMENTED, "unknown method"),
@@ -96,6 +96,11 @@ public enum ApiError {
 
     LOGIN_THROTTLED(
             ErrorCode.RESOURCE_EXHAUSTED, Prefix.STELE, "too many failed logins from this address; retry later"),
+    /** Only for a request whose caller has told its deadline. */
+    OVERLOADED(
+            ErrorCode.RESOURCE_EXHAUSTED,
+            Prefix.STELE,
+            "the member is overloaded, and would not have finished the request before its deadline"),
     /** Sent with a detail that names the members to upgrade. */
     FEATURE_LEVEL_TOO_LOW(
             ErrorCode.FAILED_PRECONDITION, Prefix.STELE, "the cluster's feature level is too low for this request"),

@@ -21,6 +21,7 @@ import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.PingRequestDecoder;
 import io.stele.transport.codec.ProbeRequestDecoder;
 import io.stele.transport.codec.SetCredentialsDecoder;
+import io.stele.transport.codec.SetTimeoutDecoder;
 import io.stele.transport.socket.FrameDescriptor;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -98,6 +99,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     /** The sender of the last request in the node's queue. */
     private Caller queuedCaller;
+
+    /** From the last SetTimeout. */
+    private long callerTimeoutNs;
 
     private int clientFrameLengthMax;
     private ByteBuf collected;
@@ -390,8 +394,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         if (length <= 0) {
             return length < 0;
         }
-        if (RequestFrame.templateId(view, 0) == SetCredentialsDecoder.TEMPLATE_ID) {
-            replaceToken(length);
+        if (replacesSetting(length)) {
             in.skipBytes(LENGTH_LENGTH + length);
             return true;
         }
@@ -469,8 +472,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         int length = hasContext ? frameLength - TracedFrame.CONTEXT_LENGTH : frameLength;
         TraceParent trace = hasContext && context.isTracing ? TracedFrame.parent(view, frameLength) : null;
         Caller sender = caller.withTrace(trace);
-        return (!point.isPeerPort() && loop.offerToReader(this, sender, lastReadNs, view, 0, length))
-                || passToNode(sender, lastReadNs, view, length);
+        return (!point.isPeerPort() && loop.offerToReader(this, sender, lastReadNs, callerTimeoutNs, view, 0, length))
+                || passToNode(sender, lastReadNs, callerTimeoutNs, view, length);
     }
 
     /** Only the I/O thread answers probes. If the client's replies are backed up, the probe waits here. */
@@ -482,17 +485,37 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     @SuppressWarnings("ReferenceEquality") // a new token or trace makes a new instance
-    public boolean passToNode(Caller sender, long receivedNs, DirectBuffer frame, int length) {
+    public boolean passToNode(Caller sender, long receivedNs, long timeoutNs, DirectBuffer frame, int length) {
         if (state != State.OPEN) {
             return true; // the client is gone
         }
-        if (!link.ingress().offerRequest(id, sender == queuedCaller ? null : sender, receivedNs, frame, 0, length)) {
+        Caller newCaller = sender == queuedCaller ? null : sender;
+        if (!link.ingress().offerRequest(id, newCaller, receivedNs, timeoutNs, frame, 0, length, Ingress.NO_TAIL)) {
             loop.onIngressFull();
             return false;
         }
         queuedCaller = sender;
         loop.enqueuedRequest(frame, 0);
         return true;
+    }
+
+    /** Returns false if the frame is no setting of the connection. */
+    private boolean replacesSetting(int length) {
+        switch (RequestFrame.templateId(view, 0)) {
+            case SetCredentialsDecoder.TEMPLATE_ID -> replaceToken(length);
+            case SetTimeoutDecoder.TEMPLATE_ID -> replaceTimeout(length);
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void replaceTimeout(int length) {
+        callerTimeoutNs = loop.handshakes().newTimeoutNs(view, length);
+        if (callerTimeoutNs < 0) {
+            goodbye(GoodbyeReason.MALFORMED, "SetTimeout is malformed");
+        }
     }
 
     private void replaceToken(int length) {

@@ -29,6 +29,11 @@ public interface ClientLink extends AutoCloseable {
         return 0;
     }
 
+    /** How long after its arrival the caller of that request waits; 0 if it has set no limit. */
+    default long timeoutNs() {
+        return 0;
+    }
+
     /** The sender of the request that {@link #poll} is delivering: the same instance while it is unchanged. */
     default Caller caller() {
         return Caller.ANONYMOUS;

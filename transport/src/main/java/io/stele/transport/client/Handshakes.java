@@ -15,6 +15,7 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PingReplyEncoder;
 import io.stele.transport.codec.ServerHelloEncoder;
 import io.stele.transport.codec.SetCredentialsDecoder;
+import io.stele.transport.codec.SetTimeoutDecoder;
 import io.stele.transport.socket.FrameDescriptor;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -28,6 +29,7 @@ final class Handshakes {
     private final ClientLinkContext context;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final SetTimeoutDecoder timeoutDecoder = new SetTimeoutDecoder();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final ClientHelloDecoder helloDecoder = new ClientHelloDecoder();
 
@@ -61,6 +63,15 @@ final class Handshakes {
         byte[] token = new byte[decoder.credentialsLength()];
         decoder.getCredentials(token, 0, token.length);
         return new String(token, UTF_8);
+    }
+
+    /** The timeout of a SetTimeout frame; -1 if the frame is malformed. */
+    long newTimeoutNs(DirectBuffer frame, int length) {
+        return MessageSequence.measure(frame, 0, length) != length
+                ? -1
+                : TimeUnit.MILLISECONDS.toNanos(timeoutDecoder
+                        .wrapAndApplyHeader(frame, 0, headerDecoder)
+                        .timeoutMs());
     }
 
     ByteBuf serverHello(ByteBufAllocator allocator, int wireVersion) {

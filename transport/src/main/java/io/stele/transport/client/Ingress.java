@@ -23,24 +23,25 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *
  * <pre>
  *   ring message:   type = CONNECTED | REQUEST | DISCONNECTED
- *    0                8              16               24
- *   +----------------+--------------+----------------+-------------+
- *   |  connectionId  |  receivedNs  |  attachmentId  |  the frame  |     all but connectionId: REQUEST only
- *   +----------------+--------------+----------------+-------------+
+ *    0                8              16            24               32
+ *   +----------------+--------------+-------------+----------------+-------------+
+ *   |  connectionId  |  receivedNs  |  timeoutNs  |  attachmentId  |  the frame  |   all but connectionId: REQUEST only
+ *   +----------------+--------------+-------------+----------------+-------------+
  * </pre>
  *
  * <p>Two rare things travel beside the ring, as an attachment: a change of the connection's {@link Caller}, and a
  * frame that is too long for the ring. So the ring can be small, and long frames take memory only while they wait.
  */
 final class Ingress implements MessageHandler {
-    static final int RECORD_HEADER_LENGTH = 3 * Long.BYTES;
+    static final int RECORD_HEADER_LENGTH = 4 * Long.BYTES;
     static final int CONNECTED = 1;
     static final int REQUEST = 2;
     static final int DISCONNECTED = 3;
     static final DirectBuffer NO_TAIL = new UnsafeBuffer(new byte[0]);
 
     private static final int RECEIVED_OFFSET = Long.BYTES;
-    private static final int ATTACHMENT_OFFSET = 2 * Long.BYTES;
+    private static final int TIMEOUT_OFFSET = 2 * Long.BYTES;
+    private static final int ATTACHMENT_OFFSET = 3 * Long.BYTES;
     private static final long NO_ATTACHMENT = 0;
     private static final int CALLER_BYTES_MAX = 8 * 1024 * 1024;
     private static final int CALLER_OVERHEAD_BYTES = 256;
@@ -67,6 +68,7 @@ final class Ingress implements MessageHandler {
     private Caller caller = Caller.ANONYMOUS;
     private ClientHandler handler;
     private long receivedNs;
+    private long timeoutNs;
 
     /** Long frames count until their poll ends. Otherwise one duty cycle could take more than the log has room for. */
     private long polledFrameBytes;
@@ -87,6 +89,11 @@ final class Ingress implements MessageHandler {
     /** When the request that is being delivered arrived. Polling thread. */
     long receivedNs() {
         return receivedNs;
+    }
+
+    /** Its {@link ClientLink#timeoutNs}. Polling thread. */
+    long timeoutNs() {
+        return timeoutNs;
     }
 
     /** Frees the ring and the frames that still wait. Call it after all threads have stopped using it. */
@@ -110,16 +117,16 @@ final class Ingress implements MessageHandler {
         return true;
     }
 
-    /** {@code newCaller}: the sender of this and all later requests of the connection; null if unchanged. */
-    boolean offerRequest(long connectionId, Caller newCaller, long nowNs, DirectBuffer frame, int offset, int length) {
-        return offerRequest(connectionId, newCaller, nowNs, frame, offset, length, NO_TAIL);
-    }
-
-    /** Likewise for a frame that continues with all of {@code tail}. */
+    /**
+     * Offers a frame that continues with all of {@code tail}.
+     *
+     * @param newCaller the sender of this and all later requests of the connection; null if unchanged
+     */
     boolean offerRequest(
             long connectionId,
             Caller newCaller,
             long nowNs,
+            long waitNs,
             DirectBuffer frame,
             int offset,
             int length,
@@ -129,7 +136,7 @@ final class Ingress implements MessageHandler {
         }
         if (RECORD_HEADER_LENGTH + length + tail.capacity() <= ring.maxMsgLength()) {
             Attachment attachment = newCaller == null ? null : new Attachment(newCaller, null);
-            return write(connectionId, attachment, nowNs, frame, offset, length, tail);
+            return write(connectionId, attachment, nowNs, waitNs, frame, offset, length, tail);
         }
         int frameLength = length + tail.capacity();
         if (longFrameBytes.getAndAdd(frameLength) >= longFrameBytesMax) {
@@ -139,7 +146,8 @@ final class Ingress implements MessageHandler {
         LongFrame copy = allocate(frameLength);
         copy.bytes().putBytes(0, frame, offset, length);
         copy.bytes().putBytes(length, tail, 0, tail.capacity());
-        boolean isQueued = write(connectionId, new Attachment(newCaller, copy), nowNs, frame, offset, 0, NO_TAIL);
+        boolean isQueued =
+                write(connectionId, new Attachment(newCaller, copy), nowNs, waitNs, frame, offset, 0, NO_TAIL);
         if (!isQueued) {
             release(copy);
         }
@@ -170,6 +178,7 @@ final class Ingress implements MessageHandler {
             long connectionId,
             Attachment attachment,
             long nowNs,
+            long waitNs,
             DirectBuffer frame,
             int offset,
             int length,
@@ -186,6 +195,7 @@ final class Ingress implements MessageHandler {
         }
         ring.buffer().putLong(index, connectionId);
         ring.buffer().putLong(index + RECEIVED_OFFSET, nowNs);
+        ring.buffer().putLong(index + TIMEOUT_OFFSET, waitNs);
         ring.buffer().putLong(index + ATTACHMENT_OFFSET, attachmentId);
         ring.buffer().putBytes(index + RECORD_HEADER_LENGTH, frame, offset, length);
         if (tail.capacity() > 0) {
@@ -228,6 +238,7 @@ final class Ingress implements MessageHandler {
         }
         caller = callers.getOrDefault(connectionId, Caller.ANONYMOUS);
         receivedNs = buffer.getLong(index + RECEIVED_OFFSET);
+        timeoutNs = buffer.getLong(index + TIMEOUT_OFFSET);
         if (attachment != null && attachment.frame() != null) {
             UnsafeBuffer frame = attachment.frame().bytes();
             try {
@@ -241,6 +252,7 @@ final class Ingress implements MessageHandler {
         }
         caller = Caller.ANONYMOUS;
         receivedNs = 0;
+        timeoutNs = 0;
     }
 
     private static int heapBytes(Caller caller) {

@@ -11,7 +11,13 @@ public interface IoReader {
     IoReader NONE = new IoReader() {
         @Override
         public boolean offer(
-                Client client, Caller caller, long receivedNs, DirectBuffer frame, int offset, int length) {
+                Client client,
+                Caller caller,
+                long receivedNs,
+                long timeoutNs,
+                DirectBuffer frame,
+                int offset,
+                int length) {
             return false;
         }
 
@@ -32,7 +38,7 @@ public interface IoReader {
         void reply(DirectBuffer frame, int length);
 
         /** False if the node's queue is full. The reader then gets another turn when there is room. */
-        boolean passToNode(Caller caller, long receivedNs, DirectBuffer frame, int length);
+        boolean passToNode(Caller caller, long receivedNs, long timeoutNs, DirectBuffer frame, int length);
     }
 
     /** Creates the reader of the calling thread. */
@@ -51,8 +57,10 @@ public interface IoReader {
      * Client#canReply}. A read is copied, and waits for {@link #doWork}.
      *
      * @param receivedNs as {@link ClientLink#receivedNs}
+     * @param timeoutNs as {@link ClientLink#timeoutNs}
      */
-    boolean offer(Client client, Caller caller, long receivedNs, DirectBuffer frame, int offset, int length);
+    boolean offer(
+            Client client, Caller caller, long receivedNs, long timeoutNs, DirectBuffer frame, int offset, int length);
 
     /** Answers reads for a bounded time. If true, the thread reads its sockets and then calls it again. */
     boolean doWork();

@@ -76,22 +76,31 @@ public final class LocalConnection implements Recipient, IoReader.Client {
      * once when it may be tried again.
      */
     public int send(Caller caller, DirectBuffer request, int offset, int length, Runnable whenWritable) {
-        return send(caller, request, offset, length, Ingress.NO_TAIL, whenWritable);
+        return send(caller, 0, request, offset, length, Ingress.NO_TAIL, whenWritable);
     }
 
     /**
      * Likewise for a frame whose last field has its length in {@code request} and its content in {@code tail}. Neither
      * buffer is used after the call.
+     *
+     * @param timeoutNs how much longer the caller waits; 0 without a limit
      */
     public int send(
-            Caller caller, DirectBuffer request, int offset, int length, DirectBuffer tail, Runnable whenWritable) {
+            Caller caller,
+            long timeoutNs,
+            DirectBuffer request,
+            int offset,
+            int length,
+            DirectBuffer tail,
+            Runnable whenWritable) {
         if (isClosed) {
             return SendResult.CLOSED;
         }
         assert RequestFrame.isValid(request, offset, length + tail.capacity()) : "not a request";
         long nowNs = loop.nowNs();
-        boolean isTaken = tail.capacity() == 0 && loop.offerToReader(this, caller, nowNs, request, offset, length);
-        if (!isTaken && !enqueue(caller, nowNs, request, offset, length, tail)) {
+        boolean isTaken =
+                tail.capacity() == 0 && loop.offerToReader(this, caller, nowNs, timeoutNs, request, offset, length);
+        if (!isTaken && !enqueue(caller, nowNs, timeoutNs, request, offset, length, tail)) {
             if (this.whenWritable == null) {
                 loop.block(this);
                 loop.announce();
@@ -103,9 +112,15 @@ public final class LocalConnection implements Recipient, IoReader.Client {
     }
 
     private boolean enqueue(
-            Caller caller, long nowNs, DirectBuffer request, int offset, int length, DirectBuffer tail) {
+            Caller caller,
+            long nowNs,
+            long timeoutNs,
+            DirectBuffer request,
+            int offset,
+            int length,
+            DirectBuffer tail) {
         Caller newCaller = caller.equals(lastCaller) ? null : caller;
-        if (!link.ingress().offerRequest(id, newCaller, nowNs, request, offset, length, tail)) {
+        if (!link.ingress().offerRequest(id, newCaller, nowNs, timeoutNs, request, offset, length, tail)) {
             loop.onIngressFull();
             return false;
         }
@@ -115,8 +130,8 @@ public final class LocalConnection implements Recipient, IoReader.Client {
     }
 
     @Override
-    public boolean passToNode(Caller caller, long receivedNs, DirectBuffer frame, int length) {
-        return isClosed || enqueue(caller, receivedNs, frame, 0, length, Ingress.NO_TAIL);
+    public boolean passToNode(Caller caller, long receivedNs, long timeoutNs, DirectBuffer frame, int length) {
+        return isClosed || enqueue(caller, receivedNs, timeoutNs, frame, 0, length, Ingress.NO_TAIL);
     }
 
     /** A reply that must fit a client's flow-control credit is left to the node, because only the node can split it. */

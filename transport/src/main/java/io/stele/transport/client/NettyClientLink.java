@@ -351,6 +351,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     @Override
+    public long timeoutNs() {
+        return ingress.timeoutNs();
+    }
+
+    @Override
     public Caller caller() {
         return ingress.caller();
     }

@@ -212,11 +212,17 @@ final class NetworkLoop implements Runnable {
 
     /** See {@link IoReader#offer}. */
     boolean offerToReader(
-            IoReader.Client client, Caller caller, long receivedNs, DirectBuffer frame, int offset, int length) {
+            IoReader.Client client,
+            Caller caller,
+            long receivedNs,
+            long timeoutNs,
+            DirectBuffer frame,
+            int offset,
+            int length) {
         if (reader == IoReader.NONE && link.readers() != null) {
             reader = link.readers().open(this::wake, nodeWakeup);
         }
-        if (!reader.offer(client, caller, receivedNs, frame, offset, length)) {
+        if (!reader.offer(client, caller, receivedNs, timeoutNs, frame, offset, length)) {
             return false;
         }
         readCount++;

@@ -14,6 +14,7 @@ import org.agrona.DirectBuffer;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 final class ChannelConnection implements ServerConnection, Runnable {
     private static final int WRITE_CHUNKS_MAX = 4;
+    private static final int TIMEOUT_SCHEMA_VERSION_MIN = 6;
 
     final HandshakeProgress progress;
 
@@ -53,7 +54,17 @@ final class ChannelConnection implements ServerConnection, Runnable {
 
     @Override
     public int send(DirectBuffer request, int offset, int length, long correlationId) {
-        int result = queue.offer(request, offset, length, correlationId);
+        return wakeIfQueued(queue.offer(request, offset, length, correlationId));
+    }
+
+    @Override
+    public int send(DirectBuffer request, int offset, int length, long correlationId, long timeoutNs) {
+        return wireVersion < TIMEOUT_SCHEMA_VERSION_MIN
+                ? send(request, offset, length, correlationId)
+                : wakeIfQueued(queue.offer(request, offset, length, correlationId, timeoutNs));
+    }
+
+    private int wakeIfQueued(int result) {
         if (result == SendResult.QUEUED && scheduled.request()) {
             batch.wake(wakeUp);
         }

@@ -8,12 +8,13 @@ import io.stele.transport.HeapBuffer;
 import io.stele.transport.codec.ClientHelloEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.SetCredentialsEncoder;
+import io.stele.transport.codec.SetTimeoutEncoder;
 import io.stele.transport.socket.FrameDescriptor;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes what a client sends to open a connection and to change its credentials. */
+/** Encodes what a client sends to open a connection and to change its settings. */
 final class ClientHandshake {
     private ClientHandshake() {}
 
@@ -24,6 +25,15 @@ final class ClientHandshake {
                 new SetCredentialsEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
         encoder.putCredentials(bytes, 0, bytes.length);
         return new HeapBuffer(Arrays.copyOf(message.byteArray(), encoder.limit()));
+    }
+
+    static DirectBuffer setTimeout(long timeoutMs) {
+        HeapBuffer message =
+                new HeapBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + SetTimeoutEncoder.BLOCK_LENGTH]);
+        new SetTimeoutEncoder()
+                .wrapAndApplyHeader(message, 0, new MessageHeaderEncoder())
+                .timeoutMs(timeoutMs);
+        return message;
     }
 
     static ByteBuf clientHello(ByteBufAllocator allocator, int frameLengthMax, String clientName, String token) {

@@ -6,9 +6,11 @@ import io.stele.transport.HeapBuffer;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.SetCredentialsDecoder;
+import io.stele.transport.codec.SetTimeoutDecoder;
 import io.stele.transport.socket.FrameDescriptor;
 import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
 
@@ -25,6 +27,9 @@ final class SendQueue {
     /** The start of a frame, which is never split. */
     private static final int HEAD_LENGTH = CORRELATION_OFFSET + Long.BYTES;
 
+    /** The timeouts that are told apart between one and its double. */
+    private static final int TIMEOUT_STEPS = 32;
+
     /** A piece of the stream, with the correlation IDs of the requests that begin in it. */
     static final class Chunk {
         final HeapBuffer bytes = new HeapBuffer(new byte[CHUNK_LENGTH]);
@@ -36,11 +41,33 @@ final class SendQueue {
     private final int capacity;
     private SoftReference<ArrayDeque<Chunk>> unused = new SoftReference<>(null);
     private long queuedBytes;
+    private long timeoutMs;
     private boolean isClosed;
 
     /** The last frame may exceed the capacity. */
     SendQueue(int capacity) {
         this.capacity = capacity;
+    }
+
+    /** Appends a request, behind a SetTimeout if the last one does not fit its caller's timeout. */
+    synchronized int offer(DirectBuffer frame, int offset, int length, long correlationId, long timeoutNs) {
+        long neededMs = roundedMs(timeoutNs);
+        if (neededMs != timeoutMs) {
+            DirectBuffer setting = ClientHandshake.setTimeout(neededMs);
+            int result = offer(setting, 0, setting.capacity(), 0);
+            if (result != SendResult.QUEUED) {
+                return result;
+            }
+            timeoutMs = neededMs;
+        }
+        return offer(frame, offset, length, correlationId);
+    }
+
+    /** Rounds up, so that the server never gives up before the caller, and so that most requests share a value. */
+    private static long roundedMs(long timeoutNs) {
+        long exactMs = Math.min(Math.max(0, timeoutNs - 1) / TimeUnit.MILLISECONDS.toNanos(1) + 1, Integer.MAX_VALUE);
+        long stepMs = Math.max(1, Long.highestOneBit(exactMs) / TIMEOUT_STEPS);
+        return (exactMs + stepMs - 1) & -stepMs;
     }
 
     /** Appends a frame and, if it is a request, sets its correlation ID. Returns a {@link SendResult}. */
@@ -58,7 +85,9 @@ final class SendQueue {
         if (space < HEAD_LENGTH) {
             first = append(spare);
         }
-        boolean isRequest = RequestFrame.templateId(frame, offset) != SetCredentialsDecoder.TEMPLATE_ID;
+        int templateId = RequestFrame.templateId(frame, offset);
+        boolean isRequest =
+                templateId != SetCredentialsDecoder.TEMPLATE_ID && templateId != SetTimeoutDecoder.TEMPLATE_ID;
         if (isRequest) {
             first.requestIds.addLong(correlationId);
         }

@@ -9,13 +9,19 @@ public interface ServerConnection {
     /** Sends one request frame with this correlation id. Returns a SendResult. */
     int send(DirectBuffer request, int offset, int length, long correlationId);
 
+    /** Likewise for a request whose caller waits this much longer. The server is told if it supports that. */
+    default int send(DirectBuffer request, int offset, int length, long correlationId, long timeoutNs) {
+        return send(request, offset, length, correlationId);
+    }
+
     /** Likewise for a request that continues a span. A server that is too old for that gets the request alone. */
-    default int send(DirectBuffer request, int offset, int length, long correlationId, TraceParent parent) {
+    default int send(
+            DirectBuffer request, int offset, int length, long correlationId, long timeoutNs, TraceParent parent) {
         if (wireVersion() < TracedFrame.SCHEMA_VERSION_MIN) {
-            return send(request, offset, length, correlationId);
+            return send(request, offset, length, correlationId, timeoutNs);
         }
         DirectBuffer frame = TracedFrame.of(request, offset, length, parent);
-        return send(frame, 0, frame.capacity(), correlationId);
+        return send(frame, 0, frame.capacity(), correlationId, timeoutNs);
     }
 
     /** The schema version that both ends support; 1 has no authentication. */

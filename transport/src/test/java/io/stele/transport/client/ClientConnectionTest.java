@@ -124,7 +124,13 @@ class ClientConnectionTest {
 
         @Override
         public boolean offer(
-                IoReader.Client client, Caller caller, long receivedNs, DirectBuffer frame, int offset, int length) {
+                IoReader.Client client,
+                Caller caller,
+                long receivedNs,
+                long timeoutNs,
+                DirectBuffer frame,
+                int offset,
+                int length) {
             replyCount++;
             client.reply(new UnsafeBuffer(new byte[1000]), 1000);
             return true;

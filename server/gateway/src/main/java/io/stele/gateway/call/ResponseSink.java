@@ -70,6 +70,11 @@ public interface ResponseSink<R> {
     /** The account for the heap that the call keeps. */
     ClientBudget.Holder holder();
 
+    /** How much longer the client waits, and at least 1; 0 if it has set no deadline. */
+    default long timeoutNs() {
+        return 0;
+    }
+
     /** Whether responses leave as JSON. Such a stream also takes responses that are JSON text already. */
     default boolean isJson() {
         return false;

@@ -41,6 +41,8 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private final UnreadResponses.Reservation responseBudget;
     private final boolean isGzip;
     private final long startedNs;
+    private final long openedNs;
+    private final long timeoutNs;
 
     private Requests<Q> requests;
     private RequestBuffer unparsed;
@@ -69,7 +71,14 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private Runnable onReady;
     private Runnable onCancel;
 
-    GrpcCall(GrpcConnection connection, Http2Stream stream, Routes.Route<Q, R> route, Http2Headers headers) {
+    GrpcCall(
+            GrpcConnection connection,
+            Http2Stream stream,
+            Routes.Route<Q, R> route,
+            Http2Headers headers,
+            long timeoutNs) {
+        this.timeoutNs = timeoutNs;
+        openedNs = timeoutNs == GrpcHeaders.NO_TIMEOUT ? 0 : System.nanoTime();
         this.connection = connection;
         this.stream = stream;
         this.route = route;
@@ -214,6 +223,19 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
                 }
             });
         }
+    }
+
+    boolean hasDeadline() {
+        return timeoutNs != GrpcHeaders.NO_TIMEOUT;
+    }
+
+    boolean isLate(long nowNs) {
+        return nowNs - openedNs >= timeoutNs;
+    }
+
+    @Override
+    public long timeoutNs() {
+        return hasDeadline() ? Math.max(1, timeoutNs - (System.nanoTime() - openedNs)) : 0;
     }
 
     void onDeadline() {

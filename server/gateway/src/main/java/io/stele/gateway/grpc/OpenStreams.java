@@ -43,9 +43,6 @@ final class OpenStreams extends Http2EventAdapter {
         long heapBytes;
         /** Whether it is a watch or keep-alive stream, which lasts until the client ends it. */
         boolean isLasting;
-
-        long openedNs;
-        long timeoutNs = GrpcHeaders.NO_TIMEOUT;
     }
 
     private final GrpcConnection connection;
@@ -105,11 +102,9 @@ final class OpenStreams extends Http2EventAdapter {
             return;
         }
         if (timeoutNs != GrpcHeaders.NO_TIMEOUT) {
-            entry.openedNs = System.nanoTime();
-            entry.timeoutNs = timeoutNs;
             checkDeadlinesLater();
         }
-        entry.call = new GrpcCall<>(connection, stream, route, headers);
+        entry.call = new GrpcCall<>(connection, stream, route, headers, timeoutNs);
         entry.call.start();
     }
 
@@ -262,10 +257,10 @@ final class OpenStreams extends Http2EventAdapter {
         try {
             connection.connection().forEachActiveStream(stream -> {
                 Entry entry = stream.getProperty(key);
-                if (entry == null || entry.call == null || entry.timeoutNs == GrpcHeaders.NO_TIMEOUT) {
+                if (entry == null || entry.call == null || !entry.call.hasDeadline()) {
                     return true;
                 }
-                if (nowNs - entry.openedNs >= entry.timeoutNs) {
+                if (entry.call.isLate(nowNs)) {
                     late.add(entry.call);
                 } else {
                     checkDeadlinesLater();

@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.concurrent.ScheduledFuture;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.port.UnreadResponses;
@@ -22,7 +23,6 @@ import io.stele.gateway.wire.JsonPrinter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientBudget;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** Sends the responses of one HTTP call: one JSON object, or for a stream one {@code result} object per line. */
@@ -52,7 +52,7 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     private Runnable onCancel = () -> {};
 
     /** Null unless the client has sent a timeout. */
-    private Future<?> deadline;
+    private ScheduledFuture<?> deadline;
 
     /** The reservation ends when the client has read the response; {@code onDone} runs when it has been written. */
     JsonSink(
@@ -262,6 +262,11 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     /** Applies the client's timeout. */
     void expireIn(long nanos) {
         deadline = channel.eventLoop().schedule(this::expire, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public long timeoutNs() {
+        return deadline == null ? 0 : Math.max(1, deadline.getDelay(TimeUnit.NANOSECONDS));
     }
 
     private void expire() {

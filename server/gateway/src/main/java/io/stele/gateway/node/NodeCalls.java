@@ -107,6 +107,11 @@ public final class NodeCalls {
             public void onFailure(Status status) {
                 answer.fail(status);
             }
+
+            @Override
+            public long timeoutNs() {
+                return answer.timeoutNs();
+            }
         });
         answer.onCancel(() -> connection.forget(correlationId, false));
         answer.releaseRequest();

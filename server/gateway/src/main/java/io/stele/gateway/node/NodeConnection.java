@@ -25,6 +25,7 @@ import io.stele.transport.client.SharedBytes;
 import io.stele.transport.codec.CancelRequestEncoder;
 import io.stele.transport.codec.ContinuationDecoder;
 import io.stele.transport.codec.ErrorReplyDecoder;
+import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.RangeReplyDecoder;
@@ -44,6 +45,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * An in-memory connection to the node, which matches replies to requests by correlation ID. Not thread-safe.
  *
  * <p>While the node's queue is full, requests wait here in order, as far as their memory account allows.
+ * Keep-alives and health checks wait apart, and go first.
  */
 public final class NodeConnection implements LocalHandler {
     private static final System.Logger LOG = System.getLogger(NodeConnection.class.getName());
@@ -83,7 +85,8 @@ public final class NodeConnection implements LocalHandler {
     private final MemoryAccount budget;
     private final LimitLog limits;
     private final Long2ObjectHashMap<Pending> pending = new Long2ObjectHashMap<>();
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(1);
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
+    private final ArrayDeque<Waiting> urgent = new ArrayDeque<>(0);
     private final MessageSequence sequence = new MessageSequence();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ErrorReplyDecoder error = new ErrorReplyDecoder();
@@ -92,8 +95,8 @@ public final class NodeConnection implements LocalHandler {
     private boolean isCharged;
     private long nextCorrelationId = 1;
 
-    /** A request that waits for capacity, with the identity that it is to be sent under. */
-    private record Waiting(Caller caller, ByteBuf bytes) {}
+    /** A request that waits for capacity, and the call that it belongs to. */
+    private record Waiting(Pending call, ByteBuf bytes) {}
 
     private static final class Pending {
         final Caller caller;
@@ -169,9 +172,9 @@ public final class NodeConnection implements LocalHandler {
         if (call.pace != null) {
             connection.pace(correlationId, call.pace);
         }
-        if (!waiting.isEmpty()
-                || connection.send(caller, buffer, 0, length, tail, this::sendWaiting) != SendResult.QUEUED) {
-            if (!hold(caller, buffer, length, tail)) {
+        ArrayDeque<Waiting> queue = isUrgent(caller, buffer) ? urgent : waiting;
+        if (!queue.isEmpty() || !trySend(call, buffer, length, tail)) {
+            if (!hold(queue, call, buffer, length, tail)) {
                 connection.unpace(correlationId);
                 limits.onReached(Limit.GATEWAY_QUEUE);
                 handler.onFailure(BUSY);
@@ -181,6 +184,15 @@ public final class NodeConnection implements LocalHandler {
         pending.put(correlationId, call);
         connection.flush();
         return correlationId;
+    }
+
+    private static boolean isUrgent(Caller caller, DirectBuffer request) {
+        return caller.isProbe() || RequestFrame.templateId(request, 0) == LeaseKeepAliveRequestDecoder.TEMPLATE_ID;
+    }
+
+    private boolean trySend(Pending call, DirectBuffer head, int length, DirectBuffer tail) {
+        return connection.send(call.caller, call.handler.timeoutNs(), head, 0, length, tail, this::sendWaiting)
+                == SendResult.QUEUED;
     }
 
     /** Connects if necessary. Returns the reason if that fails, else null. */
@@ -211,29 +223,38 @@ public final class NodeConnection implements LocalHandler {
         return new UnsafeBuffer(view, view.position(), view.remaining());
     }
 
-    private boolean hold(Caller caller, DirectBuffer head, int headLength, DirectBuffer tail) {
+    private boolean hold(
+            ArrayDeque<Waiting> queue, Pending call, DirectBuffer head, int headLength, DirectBuffer tail) {
         int length = headLength + tail.capacity();
-        if (!budget.tryAdd(length + caller.token().length())) {
+        if (!budget.tryAdd(length + call.caller.token().length())) {
             return false;
         }
         ByteBuf copy = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
         view.wrap(copy.memoryAddress(), length);
         view.putBytes(0, head, 0, headLength);
         view.putBytes(headLength, tail, 0, tail.capacity());
-        waiting.add(new Waiting(caller, copy.writerIndex(length)));
+        queue.add(new Waiting(call, copy.writerIndex(length)));
         return true;
     }
 
     private void sendWaiting() {
-        while (!waiting.isEmpty()) {
-            Waiting next = waiting.peek();
-            view.wrap(next.bytes.memoryAddress(), next.bytes.readableBytes());
-            if (connection.send(next.caller, view, 0, view.capacity(), this::sendWaiting) != SendResult.QUEUED) {
-                break;
-            }
-            forgetFirst();
+        if (sendAll(urgent)) {
+            sendAll(waiting);
         }
         connection.flush();
+    }
+
+    /** Returns false if the node's queue is full again. */
+    private boolean sendAll(ArrayDeque<Waiting> queue) {
+        while (!queue.isEmpty()) {
+            Waiting next = queue.peek();
+            view.wrap(next.bytes.memoryAddress(), next.bytes.readableBytes());
+            if (!trySend(next.call, view, view.capacity(), NO_TAIL)) {
+                return false;
+            }
+            forgetFirst(queue);
+        }
+        return true;
     }
 
     /** Lets the node send this many more bytes of a paced reply. */
@@ -241,11 +262,13 @@ public final class NodeConnection implements LocalHandler {
         connection.allow(pace, bytes);
     }
 
-    /** Drops the reply to this request. With {@code isRead}, also tells the node not to begin it. */
+    /** Drops the reply to this request. The node does not begin a write that still waits, nor with {@code isRead} a read. */
     public void forget(long correlationId, boolean isRead) {
         Pending call = pending.remove(correlationId);
-        if (call != null && call.pace != null) {
-            connection.cancel(call.pace);
+        if (call != null) {
+            ReplyPace pace = call.pace == null ? new ReplyPace(false) : call.pace;
+            connection.pace(correlationId, pace);
+            connection.cancel(pace);
         }
         if (call == null || !isRead || connection.isClosed()) {
             return;
@@ -253,12 +276,10 @@ public final class NodeConnection implements LocalHandler {
         CancelRequestEncoder cancel = new CancelRequestEncoder()
                 .wrapAndApplyHeader(new ExpandableArrayBuffer(32), 0, new MessageHeaderEncoder());
         cancel.correlationId(correlationId);
-        if (waiting.isEmpty()
-                && connection.send(call.caller, (DirectBuffer) cancel.buffer(), 0, cancel.limit(), this::sendWaiting)
-                        == SendResult.QUEUED) {
+        if (waiting.isEmpty() && trySend(call, cancel.buffer(), cancel.limit(), NO_TAIL)) {
             connection.flush();
         } else {
-            var unused = hold(call.caller, cancel.buffer(), cancel.limit(), NO_TAIL);
+            var unused = hold(waiting, call, cancel.buffer(), cancel.limit(), NO_TAIL);
         }
     }
 
@@ -301,14 +322,16 @@ public final class NodeConnection implements LocalHandler {
     }
 
     private void dropWaiting() {
-        while (!waiting.isEmpty()) {
-            forgetFirst();
+        for (ArrayDeque<Waiting> queue : List.of(urgent, waiting)) {
+            while (!queue.isEmpty()) {
+                forgetFirst(queue);
+            }
         }
     }
 
-    private void forgetFirst() {
-        Waiting first = waiting.poll();
-        int length = first.bytes.readableBytes() + first.caller.token().length();
+    private void forgetFirst(ArrayDeque<Waiting> queue) {
+        Waiting first = queue.poll();
+        int length = first.bytes.readableBytes() + first.call.caller.token().length();
         first.bytes.release();
         budget.add(-length);
     }

@@ -161,10 +161,15 @@ public final class PacedReply implements ReplyHandler {
         }
     }
 
-    /** The handler gets no further call. A write is still carried out. */
+    /** The handler gets no further call. A write that has entered the log is still carried out. */
     public void cancel() {
         isOver = true;
         connection.forget(correlationId, read != null);
+    }
+
+    @Override
+    public long timeoutNs() {
+        return handler.timeoutNs();
     }
 
     @Override

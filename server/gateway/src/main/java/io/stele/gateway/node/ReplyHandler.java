@@ -40,6 +40,11 @@ public interface ReplyHandler {
         return false;
     }
 
+    /** See {@link io.stele.gateway.call.ResponseSink#timeoutNs}. The node begins no request that would be too late. */
+    default long timeoutNs() {
+        return 0;
+    }
+
     /** The flow control for the reply to the request that is being sent; null if the reply is known to be short. */
     default ReplyPace pace() {
         return null;

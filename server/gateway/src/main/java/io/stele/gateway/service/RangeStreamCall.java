@@ -104,6 +104,11 @@ final class RangeStreamCall implements ReplyHandler {
     }
 
     @Override
+    public long timeoutNs() {
+        return sink.timeoutNs();
+    }
+
+    @Override
     public void onFailure(Status status) {
         output.close();
         sink.failRepeatable(status);

@@ -96,6 +96,11 @@ final class UnaryCall implements ReplyHandler {
     }
 
     @Override
+    public long timeoutNs() {
+        return sink.timeoutNs();
+    }
+
+    @Override
     public void onFailure(Status status) {
         output.close();
         if (reply.isRepeatable()) {

@@ -20,7 +20,7 @@ final class DirectReader implements IoReader.Client {
     /** The reply to a probe, or to a read that need not wait; null for a miss. */
     byte[] ask(Call call) {
         reply = null;
-        reader.offer(this, call.identity.caller(), 0, new UnsafeBuffer(call.request), 0, call.request.length);
+        reader.offer(this, call.identity.caller(), 0, 0, new UnsafeBuffer(call.request), 0, call.request.length);
         reader.doWork();
         return reply;
     }
@@ -42,7 +42,7 @@ final class DirectReader implements IoReader.Client {
     }
 
     @Override
-    public boolean passToNode(Caller caller, long receivedNs, DirectBuffer frame, int length) {
+    public boolean passToNode(Caller caller, long receivedNs, long timeoutNs, DirectBuffer frame, int length) {
         return true;
     }
 }

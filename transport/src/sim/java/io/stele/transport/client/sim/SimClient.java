@@ -18,6 +18,7 @@ public final class SimClient {
     long queuedBytes;
     int inFlightCount;
     private boolean isClosed;
+    private long timeoutNs;
     private Caller caller = Caller.ANONYMOUS;
     private GoodbyeReason reason;
 
@@ -37,6 +38,12 @@ public final class SimClient {
         return this;
     }
 
+    /** Sets how long the callers of the requests that are sent from now on wait; 0 without a limit. */
+    public SimClient timeoutNs(long value) {
+        timeoutNs = value;
+        return this;
+    }
+
     /** Sends one request frame; false when the connection has ended. */
     public boolean send(DirectBuffer buffer, int offset, int length) {
         if (isClosed) {
@@ -44,7 +51,7 @@ public final class SimClient {
         }
         byte[] frame = new byte[length];
         buffer.getBytes(offset, frame);
-        link.offer(this, caller, frame);
+        link.offer(this, caller, timeoutNs, frame);
         return true;
     }
 

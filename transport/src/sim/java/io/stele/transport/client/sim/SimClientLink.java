@@ -28,7 +28,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class SimClientLink implements ClientLink {
     private static final int FRAME_LENGTH_MAX = 4 * 1024 * 1024;
 
-    private record Event(Kind kind, SimClient client, Caller caller, DirectBuffer frame, long receivedNs) {}
+    private record Event(
+            Kind kind, SimClient client, Caller caller, DirectBuffer frame, long receivedNs, long timeoutNs) {}
 
     private enum Kind {
         CONNECTED,
@@ -53,6 +54,7 @@ public final class SimClientLink implements ClientLink {
     private boolean isNodeWoken;
     private long lastId;
     private long receivedNs;
+    private long timeoutNs;
     private Caller caller = Caller.ANONYMOUS;
 
     /** The limits are per connection: unanswered requests, and bytes of unsent replies. */
@@ -66,7 +68,7 @@ public final class SimClientLink implements ClientLink {
         SimClient client = new SimClient(this, ++lastId);
         clients.put(client.connectionId(), client);
         connected.add(client);
-        events.add(new Event(Kind.CONNECTED, client, null, null, 0));
+        events.add(new Event(Kind.CONNECTED, client, null, null, 0, 0));
         return client;
     }
 
@@ -108,7 +110,7 @@ public final class SimClientLink implements ClientLink {
                 hasRead = true;
                 DirectBuffer frame = event.frame();
                 client.inFlightCount += RequestFrame.isAnswered(frame, 0) ? 1 : 0;
-                if (!reader.offer(client.serverEnd, event.caller(), 0, frame, 0, frame.capacity())) {
+                if (!reader.offer(client.serverEnd, event.caller(), 0, event.timeoutNs(), frame, 0, frame.capacity())) {
                     forNode.add(event);
                 }
             }
@@ -133,6 +135,7 @@ public final class SimClientLink implements ClientLink {
                     }
                     caller = event.caller();
                     receivedNs = event.receivedNs();
+                    timeoutNs = event.timeoutNs();
                     handler.onRequest(id, event.frame(), 0, event.frame().capacity());
                 }
             }
@@ -144,6 +147,11 @@ public final class SimClientLink implements ClientLink {
     @Override
     public long receivedNs() {
         return receivedNs;
+    }
+
+    @Override
+    public long timeoutNs() {
+        return timeoutNs;
     }
 
     @Override
@@ -235,13 +243,13 @@ public final class SimClientLink implements ClientLink {
         forNode.clear();
     }
 
-    void offer(SimClient client, Caller sender, byte[] frame) {
+    void offer(SimClient client, Caller sender, long waitNs, byte[] frame) {
         UnsafeBuffer view = new UnsafeBuffer(frame);
         GoodbyeReason refusal = RequestFrame.refusal(view, 0, frame.length);
         if (refusal != null) {
             throw new MalformedMessageException("a simulated client sent nonsense: " + refusal);
         }
-        events.add(new Event(Kind.REQUEST, client, sender, view, 0));
+        events.add(new Event(Kind.REQUEST, client, sender, view, 0, waitNs));
     }
 
     /** A connection as the I/O thread's reader sees it. */
@@ -269,8 +277,9 @@ public final class SimClientLink implements ClientLink {
         }
 
         @Override
-        public boolean passToNode(Caller sender, long readNs, DirectBuffer frame, int length) {
-            return forNode.add(new Event(Kind.REQUEST, client, sender, new UnsafeBuffer(copy(frame, length)), readNs));
+        public boolean passToNode(Caller sender, long readNs, long waitNs, DirectBuffer frame, int length) {
+            return forNode.add(
+                    new Event(Kind.REQUEST, client, sender, new UnsafeBuffer(copy(frame, length)), readNs, waitNs));
         }
 
         private static byte[] copy(DirectBuffer frame, int length) {
@@ -283,7 +292,7 @@ public final class SimClientLink implements ClientLink {
     void remove(SimClient client) {
         if (clients.remove(client.connectionId()) != null) {
             connected.remove(client);
-            events.add(new Event(Kind.DISCONNECTED, client, null, null, 0));
+            events.add(new Event(Kind.DISCONNECTED, client, null, null, 0, 0));
         }
     }
 }

@@ -28,6 +28,7 @@ final class HeldRead implements Hit {
     long awaitedIndex;
 
     long receivedNs;
+    long timeoutNs;
     long waitBeganNs;
     long waitedNs;
     long executionNs;

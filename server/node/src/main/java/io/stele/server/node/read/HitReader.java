@@ -89,10 +89,16 @@ public final class HitReader implements IoReader {
 
     @Override
     public boolean offer(
-            IoReader.Client client, Caller caller, long receivedNs, DirectBuffer frame, int offset, int length) {
+            IoReader.Client client,
+            Caller caller,
+            long receivedNs,
+            long timeoutNs,
+            DirectBuffer frame,
+            int offset,
+            int length) {
         return switch (RequestFrame.templateId(frame, offset)) {
             case RangeRequestDecoder.TEMPLATE_ID, TxnRequestDecoder.TEMPLATE_ID ->
-                take(client, caller, receivedNs, frame, offset, length);
+                take(client, caller, receivedNs, timeoutNs, frame, offset, length);
             case ProbeRequestDecoder.TEMPLATE_ID -> {
                 answerQuery(client, ReplySplitter.correlationId(frame, offset));
                 yield true;
@@ -120,7 +126,13 @@ public final class HitReader implements IoReader {
     }
 
     private boolean take(
-            IoReader.Client client, Caller caller, long receivedNs, DirectBuffer frame, int offset, int length) {
+            IoReader.Client client,
+            Caller caller,
+            long receivedNs,
+            long timeoutNs,
+            DirectBuffer frame,
+            int offset,
+            int length) {
         PublishedView view = views.view();
         ReadPermit permit = view.permits.get(caller.withTrace(null));
         if (permit == null
@@ -135,6 +147,7 @@ public final class HitReader implements IoReader {
         read.client = client;
         read.caller = caller;
         read.permit = permit;
+        read.timeoutNs = timeoutNs;
         read.receivedNs = receivedNs == 0 ? context.clock.nanoTime() : receivedNs;
         boolean isLinearizable = router.route(RequestType.of(frame, offset), frame, offset, length) != Route.LOCAL;
         read.needsReadIndex = isLinearizable && !view.standing.isOwnQuorum(context.memberId);
@@ -282,7 +295,8 @@ public final class HitReader implements IoReader {
     }
 
     private boolean tryPass(HeldRead read) {
-        boolean isPassed = read.client.passToNode(read.caller, read.receivedNs, read.frame, read.length);
+        boolean isPassed =
+                read.client.passToNode(read.caller, read.receivedNs, read.timeoutNs, read.frame, read.length);
         if (isPassed) {
             pool.release(read);
         }
