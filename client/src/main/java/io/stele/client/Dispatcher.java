@@ -23,7 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Takes each admitted request to a connection: it numbers it, holds it while there is no connection, and retries it.
  */
 final class Dispatcher {
-    private static final String NO_LEADER = "the cluster did not become available in time; it may have no leader";
+    private static final String NO_LEADER =
+            "the cluster did not become available in time; it is overloaded or has no leader";
     private static final Backoff RETRY =
             new Backoff(TimeUnit.MILLISECONDS.toNanos(2), TimeUnit.MILLISECONDS.toNanos(100));
     private static final long EXPIRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -33,6 +34,7 @@ final class Dispatcher {
     private final Connector connector;
     private final ConnectionSlot[] connectionSlots;
     final DedupSessions dedupSessions;
+    final WriteThrottle throttle;
     final MemoryBudget budget;
     final CapacityQueue queue;
     final Callers callers;
@@ -56,6 +58,7 @@ final class Dispatcher {
         queue = new CapacityQueue(this, budget, context, connector);
         callers = new Callers(client, context, budget, queue);
         dedupSessions = new DedupSessions(client, context);
+        throttle = new WriteThrottle(context.scheduler);
     }
 
     private void onConsumed() {
@@ -74,6 +77,10 @@ final class Dispatcher {
                 request.body.finishEncoding();
             } catch (OutOfMemoryError e) {
                 request.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "cannot encode the request: " + e);
+                return true;
+            }
+            if (throttle.refuses(request)) {
+                request.refuse(ApiError.OVERLOADED.code(), Reason.TOO_MANY_REQUESTS, ApiError.OVERLOADED.text());
                 return true;
             }
         }
@@ -353,6 +360,7 @@ final class Dispatcher {
         budget.release(request, hasFailed);
         if (!hasFailed && !request.is(Trait.PRIORITY)) {
             queue.onProgress();
+            throttle.onSucceeded(request);
         }
         if (!request.numbering.isNumbered()) {
             return;

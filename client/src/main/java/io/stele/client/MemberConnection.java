@@ -268,9 +268,7 @@ final class MemberConnection implements ServerHandler {
         pending.length = length;
         try {
             if (result == SendResult.QUEUED) {
-                result = parent == null
-                        ? connection.send(request, offset, length, pending.correlationId)
-                        : connection.send(request, offset, length, pending.correlationId, parent);
+                result = transmit(request, offset, length, pending, parent);
             }
         } catch (OutOfMemoryError e) { // no buffer for a long request until others have been sent
             result = SendResult.BACK_PRESSURED;
@@ -279,6 +277,19 @@ final class MemberConnection implements ServerHandler {
             pendings.release(pending);
         }
         return result;
+    }
+
+    /** The connection's own questions have no caller, and so leave its timeout as it is. */
+    private int transmit(DirectBuffer request, int offset, int length, Pending pending, TraceParent parent) {
+        if (pending.isProbe() || pending.kind == Pending.Kind.RESERVED) {
+            return connection.send(request, offset, length, pending.correlationId);
+        }
+        long timeoutNs = pending.handler instanceof Request call
+                ? call.deadline.remainingNs(nanoTime())
+                : client.context.requestTimeoutNs;
+        return parent == null
+                ? connection.send(request, offset, length, pending.correlationId, timeoutNs)
+                : connection.send(request, offset, length, pending.correlationId, timeoutNs, parent);
     }
 
     void close() {
@@ -469,9 +480,12 @@ final class MemberConnection implements ServerHandler {
         errorDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
         ErrorCode code = errorDecoder.code();
         Outcome outcome = pending.isWrite() ? Replies.outcomeOfWrite(errorDecoder) : Outcome.NOT_APPLIED;
+        boolean isOverloaded = errorDecoder.flags().more();
         String text = errorDecoder.text();
 
-        if (outcome == Outcome.APPLIED) {
+        if (outcome == Outcome.APPLIED && handler instanceof Request call) {
+            call.onRevision(Replies.revision(buffer, offset));
+        } else if (outcome == Outcome.APPLIED) {
             client.timeline().onRevision(identity.clusterId(), Replies.revision(buffer, offset));
         }
         ApiError error = ErrorTexts.etcdError(text);
@@ -485,7 +499,12 @@ final class MemberConnection implements ServerHandler {
             var unused = client.authenticator().refresh(pending.authToken);
         }
         done(pending);
-        handler.onFailure(token, code, outcome, text);
+        if (isOverloaded && handler instanceof Request call) { // a retry would add to the load, and overtake writes
+            client.dispatcher.throttle.onRefused(call);
+            call.refuse(code, SteleException.Reason.TOO_MANY_REQUESTS, text);
+        } else {
+            handler.onFailure(token, code, outcome, text);
+        }
     }
 
     /** etcd is exempt, because its gRPC proxy answers from a cache, with the revision of the cached reply. */

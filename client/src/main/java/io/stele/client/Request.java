@@ -222,7 +222,8 @@ final class Request implements ReplyHandler {
         }
     }
 
-    private void onRevision(long revision) {
+    /** The server has reached this revision, and has applied the request if that is a write. */
+    void onRevision(long revision) {
         client.timeline().onRevision(attempts.server().clusterId(), revision);
         if (body.isWrite()) {
             client.writeTrackers.onWritten(body.frame, 0, body.length(), revision);
@@ -281,7 +282,7 @@ final class Request implements ReplyHandler {
         }
     }
 
-    /** Fails a request that this client has not sent. */
+    /** Fails a request whose current attempt has had no effect. */
     void refuse(ErrorCode code, Reason reason, String text) {
         fail(use(), code, reason, Outcome.NOT_APPLIED, text);
     }

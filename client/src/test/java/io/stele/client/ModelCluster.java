@@ -66,6 +66,7 @@ final class ModelCluster implements Scheduler {
         boolean hangs;
 
         boolean deniesReads;
+        boolean isOverloaded;
         boolean isDown;
         boolean isCutOff;
         boolean isLearner;
@@ -335,6 +336,16 @@ final class ModelCluster implements Scheduler {
             }
         }
 
+        private int overloaded(HeapBuffer reply) {
+            ErrorReplyEncoder error = new ErrorReplyEncoder().wrapAndApplyHeader(reply, 0, header);
+            error.code(ApiError.OVERLOADED.code())
+                    .flags()
+                    .clear()
+                    .notApplied(true)
+                    .more(true);
+            return error.text("any words").limit();
+        }
+
         private int answer(HeapBuffer request, HeapBuffer reply) {
             return switch (RequestFrame.templateId(request, 0)) {
                 case ProbeRequestDecoder.TEMPLATE_ID -> probe(reply);
@@ -356,6 +367,9 @@ final class ModelCluster implements Scheduler {
                                     .limit());
                 case PutRequestDecoder.TEMPLATE_ID -> {
                     node.putCount++;
+                    if (node.isOverloaded) {
+                        yield overloaded(reply);
+                    }
                     after(node == leader ? 0 : node.peerDelayNs, () -> putLengths.add(request.capacity()));
                     if (!node.hangs) {
                         write();
