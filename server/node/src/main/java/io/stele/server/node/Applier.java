@@ -112,7 +112,7 @@ final class Applier {
         long beganNs = clock.nanoTime();
         long next = from;
         long nowNs = beganNs;
-        for (; next <= to && (next == from || !time.quota().isUsedUp(beganNs, nowNs)); next++) {
+        for (; next <= to && (next == from || !isTimeUp(beganNs, nowNs)); next++) {
             if (!fetches.isReady(next)) {
                 wait = ApplyWait.READ;
                 break; // a reader thread wakes the node
@@ -133,6 +133,7 @@ final class Applier {
             }
             boolean isAwaited = apply(next, entry);
             nowNs = clock.nanoTime();
+            completions.onApplyTook(nowNs - entryBeganNs);
             diagnostics.onApplied(next, entry, isAwaited, nowNs - entryBeganNs, nowNs);
             if (next < to && log.hasCompletedFsync()) {
                 onFsync.run();
@@ -141,6 +142,12 @@ final class Applier {
         }
         log.onApplied(next - 1);
         return (int) (next - from);
+    }
+
+    private boolean isTimeUp(long beganNs, long nowNs) {
+        return completions.isBehind()
+                ? time.quota().isUsedUpWhenBehind(beganNs, nowNs)
+                : time.quota().isUsedUp(beganNs, nowNs);
     }
 
     /** Reads one entry or more, and announces them to the batch. Returns the index of the last. */

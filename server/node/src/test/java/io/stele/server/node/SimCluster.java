@@ -111,6 +111,9 @@ public final class SimCluster implements AutoCloseable {
         /** The peers that are about to tell this member that they reach another process with its ID. */
         public final Queue<Long> duplicateReports = new ArrayDeque<>();
 
+        /** Simulated time per applied put. */
+        public long updateNs;
+
         /** Simulated time per key lookup. */
         public long lookupNs;
 
@@ -150,7 +153,7 @@ public final class SimCluster implements AutoCloseable {
             node = host.start(nextContext(), new Wiring() {
                 @Override
                 public KeyIndex index(KeyIndex index) {
-                    return new SlowIndex(index, Member.this::onLookup, Member.this::onRemoval);
+                    return new SlowIndex(index, Member.this::onLookup, () -> nowNs += updateNs, Member.this::onRemoval);
                 }
 
                 @Override

@@ -5,15 +5,17 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
-/** A key index whose lookups and removals take simulated time. */
+/** A key index whose lookups, updates and removals take simulated time. */
 final class SlowIndex implements KeyIndex {
     private final KeyIndex index;
     private final Runnable onLookup;
+    private final Runnable onUpdate;
     private final Runnable onRemoval;
 
-    SlowIndex(KeyIndex index, Runnable onLookup, Runnable onRemoval) {
+    SlowIndex(KeyIndex index, Runnable onLookup, Runnable onUpdate, Runnable onRemoval) {
         this.index = index;
         this.onLookup = onLookup;
+        this.onUpdate = onUpdate;
         this.onRemoval = onRemoval;
     }
 
@@ -40,6 +42,7 @@ final class SlowIndex implements KeyIndex {
     @Override
     public void invalidate(DirectBuffer key, int offset, int length) {
         index.invalidate(key, offset, length);
+        onUpdate.run();
     }
 
     @Override

@@ -14,6 +14,9 @@ public final class CycleQuota {
 
     private static final int KINDS = 3;
 
+    /** Far less than a heartbeat interval. */
+    private static final int QUOTAS_MAX = 16;
+
     private final long quotaNs;
     private long cycleBeganNs;
 
@@ -33,5 +36,13 @@ public final class CycleQuota {
     /** Whether work of one kind, which began at {@code beganNs} in this cycle, has to stop at {@code nowNs}. */
     public boolean isUsedUp(long beganNs, long nowNs) {
         return nowNs - cycleBeganNs >= quotaNs && nowNs - beganNs >= shareNs();
+    }
+
+    /**
+     * Likewise for applies under overload. They get as much time as the cycle has spent before them, or refusing new
+     * requests would make those late that were accepted.
+     */
+    public boolean isUsedUpWhenBehind(long beganNs, long nowNs) {
+        return isUsedUp(beganNs, nowNs) && nowNs - beganNs >= Math.min(beganNs - cycleBeganNs, QUOTAS_MAX * quotaNs);
     }
 }

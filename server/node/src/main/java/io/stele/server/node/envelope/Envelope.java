@@ -1,6 +1,7 @@
 package io.stele.server.node.envelope;
 
 import io.stele.machine.auth.Principal;
+import io.stele.machine.request.Permission;
 import io.stele.machine.request.RequestType;
 import io.stele.server.node.usage.Account;
 import io.stele.transport.LongBuffer;
@@ -22,14 +23,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * envelope beyond the call uses {@link #retain} or {@link #keepHead}.
  */
 public final class Envelope {
-    /** etcd's default request timeout. */
+    /** How long a request waits while those ahead of it make no progress: etcd's default request timeout. */
     public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(7);
 
     /** Most reads fit, and are retained without allocation. */
     private static final int HEAD_LENGTH = 192;
 
     /** Approximate heap bytes of an envelope with its head. */
-    private static final int FOOTPRINT_BYTES = 416;
+    private static final int FOOTPRINT_BYTES = 432;
 
     private static final int UNUSED_TOKEN_LENGTH_MAX = 64;
     private static final long NOT_AUTHORIZED = -1;
@@ -54,7 +55,9 @@ public final class Envelope {
     private boolean wantsTimings;
     private long receivedNs;
     private long stageBeganNs;
-    private long deadlineNs;
+    private long arrivedNs;
+    private long expiresNs;
+    private long callerTimeoutNs;
     private long authorizedIndex;
     private Account account;
     private Account addressAccount;
@@ -87,7 +90,9 @@ public final class Envelope {
         stage = Stage.QUEUE;
         receivedNs = nowNs;
         stageBeganNs = nowNs;
-        deadlineNs = nowNs + TIMEOUT_NS;
+        arrivedNs = nowNs;
+        expiresNs = nowNs + TIMEOUT_NS;
+        callerTimeoutNs = 0;
         return this;
     }
 
@@ -244,11 +249,47 @@ public final class Envelope {
     }
 
     public boolean isExpired(long nowNs) {
-        return nowNs - deadlineNs >= 0;
+        return nowNs - expiresNs >= 0;
+    }
+
+    /** A request ahead of this one was answered at that time, so the {@link #TIMEOUT_NS} begins again. */
+    public void onProgress(long progressNs) {
+        if (progressNs + TIMEOUT_NS - expiresNs > 0) {
+            expiresNs = progressNs + TIMEOUT_NS;
+        }
     }
 
     public boolean arrivedBefore(long timeNs) {
-        return deadlineNs - TIMEOUT_NS - timeNs < 0;
+        return arrivedNs - timeNs < 0;
+    }
+
+    /**
+     * Whether it keeps the cluster or a lease alive, or is an operator's. Such a request waits behind no other reads
+     * and writes, and is carried out however late.
+     */
+    public boolean isUrgent() {
+        Permission permission = type.permission();
+        return origin == Origin.INTERNAL
+                || permission == Permission.INTERNAL
+                || permission == Permission.LEASE_KEEP_ALIVE
+                || permission == Permission.ROOT
+                || permission == Permission.ALARM
+                || caller.isProbe();
+    }
+
+    /** Sets how long after its arrival the caller waits; 0 without a limit. That decides only whether it is begun. */
+    public Envelope callerTimeoutNs(long timeoutNs) {
+        callerTimeoutNs = timeoutNs;
+        return this;
+    }
+
+    public long callerTimeoutNs() {
+        return callerTimeoutNs;
+    }
+
+    /** How much longer a caller with a timeout waits. */
+    public long remainingNs(long nowNs) {
+        return callerTimeoutNs - (nowNs - receivedNs);
     }
 
     /** Copies the request, so that it can be executed later. */

@@ -13,6 +13,7 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.ClientLink;
+import io.stele.transport.client.ReplyPace;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.ErrorCode;
@@ -175,6 +176,29 @@ public final class Responder {
     public void refuse(Envelope request, Limit limit) {
         limits.onReached(limit);
         sendFailure(request, ApiError.TOO_MANY_REQUESTS);
+    }
+
+    /** Fails a request that has had no effect, and whose reply would come after its caller's deadline. */
+    public void refuseAsLate(Envelope request, long nowNs) {
+        if (request.remainingNs(nowNs) > 0) {
+            limits.onReached(Limit.OVERLOAD);
+            sendFailure(request, ApiError.OVERLOADED);
+        } else {
+            sendFailure(request, ApiError.NOT_PROPOSED);
+        }
+    }
+
+    /** Ends a waiting request if its client has disconnected or cancelled the call. Returns whether it did. */
+    public boolean endIfAbandoned(Envelope request) {
+        if (request.origin() != Origin.CLIENT || request.isUrgent()) {
+            return false;
+        }
+        ReplyPace pace = link.pace(request.connectionId(), request.correlationId());
+        boolean isAbandoned = !isConnected(request.connectionId()) || (pace != null && pace.isCancelled());
+        if (isAbandoned) {
+            sendFailure(request, ApiError.CANCELLED);
+        }
+        return isAbandoned;
     }
 
     /** Ends a reply that may have begun. The error leaves open whether the request, which may be null, was applied. */

@@ -13,7 +13,7 @@ import io.stele.storage.wal.Wal;
 
 /** The limits of the replicated log, and the Raft instance that follows from them and the recovered storage. */
 public final class RaftSetup {
-    /** Beyond this many uncommitted bytes the node stops polling clients; one cycle's requests come on top. */
+    /** Beyond this many uncommitted bytes, writes wait before the log. Urgent ones come on top. */
     public static final long UNCOMMITTED_BYTES_MAX = 64L * 1024 * 1024;
 
     /** Proposals that may wait for their entries at once. */

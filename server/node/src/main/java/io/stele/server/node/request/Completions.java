@@ -13,6 +13,8 @@ import io.stele.transport.ApiError;
 public final class Completions {
     private final RaftStatus raft;
     private final PendingProposals pending;
+    private final WriteWindow window;
+    private final HeldRequests held;
     private final MemberRequests members;
     private final DelayedReplies delayed;
     private final Responder responder;
@@ -21,12 +23,16 @@ public final class Completions {
     Completions(
             RaftStatus raft,
             PendingProposals pending,
+            WriteWindow window,
+            HeldRequests held,
             MemberRequests members,
             DelayedReplies delayed,
             Responder responder,
             NodeCounters counters) {
         this.raft = raft;
         this.pending = pending;
+        this.window = window;
+        this.held = held;
         this.members = members;
         this.delayed = delayed;
         this.responder = responder;
@@ -58,12 +64,24 @@ public final class Completions {
     public void afterApply(EntryView entry, long nowNs) {
         counters.onApplied(pending.oldestAgeNs(nowNs));
         Envelope request = pending.removeOldest();
+        pending.onProgress(nowNs);
+        held.onProgress(nowNs);
 
         if (entry.type() == StateMachine.MEMBERSHIP) {
             members.onApplied(request, entry);
         } else {
             delayed.onApplied(request, nowNs);
         }
+    }
+
+    /** Whether writes have had a backlog for some time. */
+    public boolean isBehind() {
+        return window.isBehind();
+    }
+
+    /** Call for every entry, also if no client of this member waits for it. */
+    public void onApplyTook(long durationNs) {
+        window.onApplied(durationNs);
     }
 
     /** Another leader overwrote these entries. A third may still commit them, so the outcome is unknown. */
@@ -82,7 +100,7 @@ public final class Completions {
 
     int expire(long nowNs) {
         int workCount = 0;
-        while (pending.oldestAgeNs(nowNs) >= Envelope.TIMEOUT_NS) {
+        while (pending.stalledNs(nowNs) >= Envelope.TIMEOUT_NS) {
             responder.fail(pending.removeOldest(), raft.isLeader() ? ApiError.TIMEOUT : ApiError.TIMEOUT_LEADER_LOST);
             workCount++;
         }

@@ -50,7 +50,21 @@ final class FairShare implements ReplyMeter {
 
     private static final long REST_NS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private record Backlog(Account account, RequestQueue<Envelope> requests) {}
+    private static final class Backlog {
+        private final Account account;
+        private final RequestQueue<Envelope> requests;
+        private final Pace pace = new Pace();
+        private long startedCount;
+
+        /** When one of the account's requests was last answered in time. */
+        private long progressNs;
+
+        Backlog(Account account, RequestQueue<Envelope> requests, long nowNs) {
+            this.account = account;
+            this.requests = requests;
+            progressNs = nowNs;
+        }
+    }
 
     private final Accounts accounts;
     private final Billing billing;
@@ -114,7 +128,7 @@ final class FairShare implements ReplyMeter {
             reserve(request);
             return true;
         }
-        enqueue(backlog, request);
+        enqueue(backlog, request, nowNs);
         return false;
     }
 
@@ -158,24 +172,33 @@ final class FairShare implements ReplyMeter {
         share.onStarted(cost, cycle);
     }
 
-    private void enqueue(Backlog existing, Envelope request) {
+    private void enqueue(Backlog existing, Envelope request, long nowNs) {
         Backlog backlog = existing;
         if (backlog == null) {
-            backlog = new Backlog(request.account(), RequestQueue.of(memory));
+            backlog = new Backlog(request.account(), RequestQueue.of(memory), nowNs);
             backlogs.add(backlog);
+        } else if (backlog.pace.refusesNew(request, backlog.requests.count(), nowNs)) {
+            responder.refuseAsLate(request, nowNs);
+            return;
         } else if (backlog.requests.count() >= QUEUED_MAX) {
             responder.refuse(request, Limit.USER_QUEUE);
             return;
         }
         backlog.requests.add(request.retain());
         while (memory.isFull() && !backlog.requests.isEmpty()) {
-            start(backlog.requests.poll());
+            startOldest(backlog, nowNs);
         }
     }
 
-    private void start(Envelope request) {
-        reserve(request);
-        release.accept(request);
+    private void startOldest(Backlog backlog, long nowNs) {
+        Envelope request = backlog.requests.poll();
+        if (backlog.pace.refusesOldest(request, 0, backlog.requests.count(), nowNs)) {
+            responder.refuseAsLate(request, nowNs);
+        } else if (!responder.endIfAbandoned(request)) {
+            backlog.startedCount++;
+            reserve(request);
+            release.accept(request);
+        }
     }
 
     /**
@@ -187,14 +210,16 @@ final class FairShare implements ReplyMeter {
         for (int i = backlogs.size() - 1; i >= 0; i--) {
             Backlog backlog = backlogs.get(i);
             for (int count = 0; count < RELEASED_PER_CYCLE_MAX && !backlog.requests.isEmpty(); count++, workCount++) {
+                backlog.requests.peek().onProgress(backlog.progressNs);
                 if (backlog.requests.hasExpired(nowNs)) {
                     responder.fail(backlog.requests.poll(), ApiError.TIMEOUT);
                 } else if (hasCapacity(backlog.account.share()) && nodeHasCapacity.getAsBoolean()) {
-                    start(backlog.requests.poll());
+                    startOldest(backlog, nowNs);
                 } else {
                     break;
                 }
             }
+            backlog.pace.onCycle(!backlog.requests.isEmpty(), backlog.startedCount, nowNs);
             if (backlog.requests.isEmpty() && !contention.isHeavy(backlog.account.share())) {
                 backlogs.remove(i);
             }
@@ -213,12 +238,13 @@ final class FairShare implements ReplyMeter {
         return null;
     }
 
-    /** Frees the request's part of the window: it has been executed, or waits for its client. */
-    static void settle(Envelope request) {
+    /** Frees the request's part of the window: it has been executed, or waits for its client. False if it had none. */
+    static boolean settle(Envelope request) {
         long cost = request.reserve(0);
         if (cost != 0) {
             request.account().share().onSettled(cost);
         }
+        return cost != 0;
     }
 
     @Override
@@ -227,8 +253,11 @@ final class FairShare implements ReplyMeter {
             return;
         }
         billing.add(request, executionNs, length, isLast);
-        settle(request);
         Account account = request.account();
+        Backlog backlog = settle(request) ? backlogOf(account) : null;
+        if (backlog != null && !request.isExpired(nowNs)) {
+            backlog.progressNs = nowNs;
+        }
         long cost = Account.cost(0, length, executionNs);
         account.share().onReply(cost);
         if (isRead(request.type())) {

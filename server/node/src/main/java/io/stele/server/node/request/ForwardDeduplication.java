@@ -17,7 +17,9 @@ import java.util.ArrayDeque;
  * <p>Each of a member's recent boot IDs has its own window, because frames from before a restart may still arrive.
  */
 final class ForwardDeduplication {
-    static final int WINDOW = 4 * ForwardedRequests.IN_FLIGHT_MAX;
+    /** More than the shortest requests that fit twice into {@link ForwardedRequests#BYTES_MAX}. */
+    static final int WINDOW = 64 * 1024;
+
     static final int BOOTS_MAX = 8;
 
     private static final int MASK = WINDOW - 1;

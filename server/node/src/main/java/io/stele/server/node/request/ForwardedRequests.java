@@ -22,6 +22,8 @@ import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.TraceParent;
+import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.PingReplyDecoder;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.ForwardedReplyDecoder;
@@ -53,8 +55,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  */
 final class ForwardedRequests {
 
-    /** The limit on requests in flight to the leader. Keep-alives may exceed it by as many again. */
-    static final int IN_FLIGHT_MAX = 16 * 1024;
+    /** What the requests in flight may take of the leader's heap. Urgent ones have as much again. */
+    static final int BYTES_MAX = 8 * 1024 * 1024;
 
     /** A silent leader may return until a new term begins. etcd's followers do not notice a shorter pause. */
     private static final long RETURN_NS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -62,7 +64,7 @@ final class ForwardedRequests {
     private static final int LENGTH_LENGTH = Integer.BYTES;
     private static final int REQUEST_BLOCK_LENGTH_MIN = ForwardedRequestDecoder.bootIdEncodingOffset() + Long.BYTES;
 
-    private static final int UNTRACED_BLOCK_LENGTH = ForwardedRequestDecoder.traceIdHighEncodingOffset();
+    private static final int SHORT_BLOCK_LENGTH = ForwardedRequestDecoder.traceIdHighEncodingOffset();
     private static final int TRACED_BLOCK_LENGTH = ForwardedRequestDecoder.spanIdEncodingOffset() + Long.BYTES;
     private static final int REQUEST_OVERHEAD_MAX = MessageHeaderEncoder.ENCODED_LENGTH
             + ForwardedRequestEncoder.BLOCK_LENGTH
@@ -75,7 +77,12 @@ final class ForwardedRequests {
     private static final class Waiting {
         private long requestId;
         private Envelope envelope;
-        private long deadlineNs;
+        private MemoryAccount account;
+        private long sentNs;
+
+        /** When the leader answered it; until then, when it was sent. */
+        private long answeredNs;
+
         private long leaderId;
         private long term;
         private int nextPiece;
@@ -100,9 +107,12 @@ final class ForwardedRequests {
     private final PeerConnections connections;
     private final DelayedReplies delayed;
     private final HeldRequests held;
+    private final WriteWindow window;
     private final ReturnedRequests returned;
     private final Long2ObjectHashMap<Waiting> waiting = new Long2ObjectHashMap<>();
     private final ArrayDeque<Waiting> inOrder = new ArrayDeque<>();
+    private final MemoryAccount ordinaryBytes = new MemoryAccount(BYTES_MAX);
+    private final MemoryAccount urgentBytes = new MemoryAccount(BYTES_MAX);
 
     /** The requests that other members have forwarded here, by member. */
     private final Long2ObjectHashMap<ForwardDeduplication> taken = new Long2ObjectHashMap<>();
@@ -115,6 +125,7 @@ final class ForwardedRequests {
 
     private final ForwardedReplyDecoder reply = new ForwardedReplyDecoder();
 
+    private final ErrorReplyDecoder error = new ErrorReplyDecoder();
     private final PrincipalEntry principals = new PrincipalEntry();
     private long lastRequestId;
 
@@ -136,6 +147,9 @@ final class ForwardedRequests {
     private long resumeNs;
     private long ranNs;
 
+    /** When the leader last answered one of the requests before the oldest. That one's timeout counts from then. */
+    private long progressNs;
+
     ForwardedRequests(
             NodeConfig config,
             RaftStatus raft,
@@ -144,7 +158,8 @@ final class ForwardedRequests {
             Consumer<Envelope> submit,
             PeerConnections connections,
             DelayedReplies delayed,
-            HeldRequests held) {
+            HeldRequests held,
+            WriteWindow window) {
         this.config = config;
         this.raft = raft;
         this.peers = peers;
@@ -153,6 +168,7 @@ final class ForwardedRequests {
         this.connections = connections;
         this.delayed = delayed;
         this.held = held;
+        this.window = window;
         returned = new ReturnedRequests(connections, responder);
     }
 
@@ -164,7 +180,8 @@ final class ForwardedRequests {
             return ApiError.NO_LEADER; // it has not accepted this boot ID yet, or cannot reply
         }
         boolean isKeepAlive = envelope.type() == RequestType.LEASE_KEEP_ALIVE; // it does not queue behind writes
-        if (waiting.size() >= (isKeepAlive ? 2 * IN_FLIGHT_MAX : IN_FLIGHT_MAX)
+        MemoryAccount account = envelope.isUrgent() ? urgentBytes : ordinaryBytes;
+        if (account.isFull()
                 || (raft.term() == pausedTerm && nowNs - resumeNs < 0)
                 || (!isKeepAlive && waiting.containsKey(longRequestId))
                 || (envelope.length() > LongBuffer.HEAP_LENGTH_MAX && peers.isBackPressured(leaderId))) {
@@ -181,7 +198,7 @@ final class ForwardedRequests {
                 .term(raft.term())
                 .bootId(config.bootId())
                 .expandsOutlines((short) 1);
-        encodeSpan(envelope.span());
+        encodeOptionalFields(envelope, nowNs);
         requestEncoder.putFrame(envelope.buffer(), envelope.offset(), envelope.length());
         // The leader's own level counts too: this member may not have applied the cluster's yet.
         boolean hasPrincipal = Math.max(featureLevel, peers.featureLevel(leaderId)) >= FeatureLevel.AUTH
@@ -200,13 +217,20 @@ final class ForwardedRequests {
         added.requestId = requestId;
         envelope.enter(Stage.REPLICATION, nowNs);
         added.envelope = isRepeatable(envelope) ? envelope.retain() : envelope.keepHead();
-        added.deadlineNs = nowNs + Envelope.TIMEOUT_NS;
+        added.account = account;
+        if (!isRepeatable(envelope)) {
+            window.onForwarded();
+        }
+        account.add(envelope.footprint());
+        added.sentNs = nowNs;
+        added.answeredNs = nowNs;
         added.leaderId = leaderId;
         added.leaderContactNs = nowNs;
         added.term = raft.term();
         added.history = delayed.holdHistory();
 
         waiting.put(requestId, added);
+        progressNs = inOrder.isEmpty() ? nowNs : progressNs;
         inOrder.add(added);
         return null;
     }
@@ -223,16 +247,19 @@ final class ForwardedRequests {
         ranNs = nowNs;
     }
 
-    private void encodeSpan(TraceParent span) {
-        if (span == null) {
-            headerEncoder.blockLength(UNTRACED_BLOCK_LENGTH);
-            requestEncoder.limit(MessageHeaderEncoder.ENCODED_LENGTH + UNTRACED_BLOCK_LENGTH);
-        } else {
-            requestEncoder
-                    .traceIdHigh(span.traceIdHigh())
-                    .traceIdLow(span.traceIdLow())
-                    .spanId(span.spanId());
+    private void encodeOptionalFields(Envelope envelope, long nowNs) {
+        TraceParent span = envelope.span();
+        if (span == null && envelope.callerTimeoutNs() == 0) {
+            headerEncoder.blockLength(SHORT_BLOCK_LENGTH);
+            requestEncoder.limit(MessageHeaderEncoder.ENCODED_LENGTH + SHORT_BLOCK_LENGTH);
+            return;
         }
+        long remainingUs = Math.max(1, TimeUnit.NANOSECONDS.toMicros(envelope.remainingNs(nowNs)));
+        requestEncoder
+                .traceIdHigh(span == null ? 0 : span.traceIdHigh())
+                .traceIdLow(span == null ? 0 : span.traceIdLow())
+                .spanId(span == null ? 0 : span.spanId())
+                .timeoutUs(envelope.callerTimeoutNs() == 0 ? 0 : remainingUs);
     }
 
     /** Sends a request that another member forwarded, and that had no effect, back to that member. */
@@ -271,9 +298,8 @@ final class ForwardedRequests {
     private boolean isLeaderGone(Waiting request, long nowNs) {
         long timeoutNs = replyTimeoutNs(request);
         long silenceNsMax = request.term == raft.term() ? Math.max(timeoutNs, RETURN_NS_MAX) : timeoutNs;
-        long sentNs = request.deadlineNs - Envelope.TIMEOUT_NS;
         boolean mayStillAnswer =
-                request.wasHandedOver && !isRepeatable(request.envelope) && nowNs - sentNs < RETURN_NS_MAX;
+                request.wasHandedOver && !isRepeatable(request.envelope) && nowNs - request.sentNs < RETURN_NS_MAX;
         return request.hasLeaderStopped || (!mayStillAnswer && nowNs - request.leaderContactNs >= silenceNsMax);
     }
 
@@ -303,12 +329,14 @@ final class ForwardedRequests {
             Waiting oldest = inOrder.peek();
             boolean leaderChanged = oldest.leaderId != raft.leaderId() || oldest.term != raft.term();
             boolean answered = !waiting.containsKey(oldest.requestId);
-            if (!answered && !(leaderChanged && isLeaderGone(oldest, nowNs)) && nowNs - oldest.deadlineNs < 0) {
+            progressNs = oldest.answeredNs - progressNs > 0 ? oldest.answeredNs : progressNs;
+            boolean isOverdue = nowNs - progressNs >= Envelope.TIMEOUT_NS;
+            if (!answered && !(leaderChanged && isLeaderGone(oldest, nowNs)) && !isOverdue) {
                 break;
             }
             inOrder.poll();
             if (!answered) {
-                waiting.remove(oldest.requestId);
+                remove(oldest, false, false, nowNs);
                 oldest.history.release();
                 ApiError error = leaderChanged ? ApiError.TIMEOUT_LEADER_LOST : ApiError.TIMEOUT;
                 repeatOrFail(oldest, error, nowNs);
@@ -316,6 +344,21 @@ final class ForwardedRequests {
             }
         }
         return workCount;
+    }
+
+    private void remove(Waiting request, boolean isAnswered, boolean isOverloaded, long nowNs) {
+        waiting.remove(request.requestId);
+        request.account.add(-request.envelope.footprint());
+        if (!isRepeatable(request.envelope)) {
+            window.onForwardEnded(isAnswered, isOverloaded, nowNs - request.sentNs);
+        }
+    }
+
+    private boolean isOverloaded(DirectBuffer frame, int offset) {
+        return RequestFrame.templateId(frame, offset) == ErrorReplyDecoder.TEMPLATE_ID
+                && error.wrap(frame, offset + MessageHeaderDecoder.ENCODED_LENGTH, ErrorReplyDecoder.BLOCK_LENGTH, 0)
+                        .flags()
+                        .more();
     }
 
     /** Handles a request from a member that believes this one to be the leader. */
@@ -352,6 +395,9 @@ final class ForwardedRequests {
         if (header.blockLength() >= TRACED_BLOCK_LENGTH) {
             envelope.parentSpan(TraceParent.of(request.traceIdHigh(), request.traceIdLow(), request.spanId(), true));
         }
+        if (header.blockLength() >= TRACED_BLOCK_LENGTH + Long.BYTES && request.timeoutUs() > 0) {
+            envelope.callerTimeoutNs(TimeUnit.MICROSECONDS.toNanos(request.timeoutUs()));
+        }
         if (isForThisLeader) {
             submit.accept(envelope);
         } else {
@@ -384,13 +430,18 @@ final class ForwardedRequests {
         }
         boolean isWhole = reply.piece() == answered.nextPiece;
         answered.nextPiece++;
+        answered.answeredNs = nowNs;
+        if (reply.outcome() == 0 && !isRepeatable(answered.envelope) && !answered.envelope.isUrgent()) {
+            held.onProgress(nowNs);
+        }
         if (isWhole && reply.outcome() == 0 && ReplySplitter.isOutline(source, frameAt)) {
-            waiting.remove(answered.requestId);
+            remove(answered, true, false, nowNs);
             delayed.holdOutline(answered.envelope, source, frameAt, frameLength, answered.history, nowNs);
             return;
         }
         if (reply.partial() == 0 || reply.outcome() != 0 || !isWhole) {
-            waiting.remove(answered.requestId);
+            boolean isAnswered = reply.outcome() == 0;
+            remove(answered, isAnswered, isAnswered && isOverloaded(source, frameAt), nowNs);
             answered.history.release();
         }
         if (!isWhole) {

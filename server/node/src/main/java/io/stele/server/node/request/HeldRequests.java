@@ -11,102 +11,201 @@ import io.stele.transport.client.MemoryAccount;
 import java.util.function.Consumer;
 
 /**
- * Requests that cannot reach a leader yet and have had no effect, in order of arrival.
+ * Requests that cannot reach the leader's log yet and have had no effect, in order of arrival. {@linkplain
+ * Envelope#isUrgent Urgent} ones have a line of their own.
  *
  * <pre>
- *   no leader is known       they wait for the election, as in etcd; requests that do not fit are refused
- *   the leader link is full  they wait; when this queue is full too, the node applies back pressure to clients
- *   a long request is ahead  likewise
- *   the checkpoint is behind likewise
- *   the WAL awaits a segment likewise
- *   the leader is not ready  during a leadership transfer, or behind another membership change
+ *   no leader is known        they wait for the election, as in etcd; requests that do not fit are refused
+ *   the write window is full  they wait; when their line is full too, the node applies back pressure to clients
+ *   the leader link is full   likewise
+ *   a long request is ahead   likewise
+ *   the checkpoint is behind  likewise
+ *   the WAL awaits a segment  likewise
+ *   the leader is not ready   during a leadership transfer, or behind another membership change
  * </pre>
  *
- * <p>During a leadership transfer a full queue causes back pressure instead of refusals.
+ * <p>During a leadership transfer a full line causes back pressure instead of refusals. A request does not time out
+ * while the writes ahead of it are answered.
  */
 final class HeldRequests {
-    /** Heap bytes of the held requests, not counting the last one added. */
+    /** Heap bytes of the requests of this member's clients in one line, not counting the last one added. */
     static final int BYTES_MAX = 16 * 1024 * 1024;
+
+    /** What the requests of a line wait for. */
+    private enum Wait {
+        /** A leader, if there is none. */
+        LEADER,
+        /** A very long request of this member's clients is ahead, which only they have to follow. */
+        LONG_REQUEST,
+        CAPACITY
+    }
+
+    private static final class Line {
+        private final MemoryAccount account = new MemoryAccount(Long.MAX_VALUE);
+        private final RequestQueue<Envelope> requests = RequestQueue.of(account);
+        private long forwardedBytes;
+        private Wait wait = Wait.LEADER;
+
+        boolean isFullForClients() {
+            return account.bytes() - forwardedBytes >= BYTES_MAX;
+        }
+
+        Envelope counted(Envelope request, int sign) {
+            forwardedBytes += request.origin() == Origin.FORWARDED ? (long) sign * request.footprint() : 0;
+            return request;
+        }
+    }
 
     private final RaftStatus raft;
     private final Peers peers;
-    private final PendingProposals pending;
+    private final WriteWindow window;
     private final Responder responder;
     private final Consumer<Envelope> resubmit;
     private final LeaderlessErrors leaderless;
-    private final RequestQueue<Envelope> held = RequestQueue.of(new MemoryAccount(BYTES_MAX));
-    private boolean isBackPressured;
-    private boolean mayHoldForwarded;
+    private final Line urgent = new Line();
+    private final Line ordinary = new Line();
 
     /** The request being resubmitted: if it is held again, it keeps its place. */
     private Envelope retried;
 
-    HeldRequests(
-            RaftStatus raft, Peers peers, PendingProposals pending, Responder responder, Consumer<Envelope> resubmit) {
+    private boolean hasProgressed;
+    private long progressNs;
+
+    HeldRequests(RaftStatus raft, Peers peers, WriteWindow window, Responder responder, Consumer<Envelope> resubmit) {
         this.raft = raft;
         this.peers = peers;
-        this.pending = pending;
+        this.window = window;
         this.responder = responder;
         this.resubmit = resubmit;
         leaderless = new LeaderlessErrors(responder);
     }
 
+    private Line lineOf(Envelope request) {
+        return request.isUrgent() ? urgent : ordinary;
+    }
+
     /** Holds the request, or fails it with {@code ifFull}. */
     void hold(Envelope request, ApiError ifFull, long nowNs) {
-        boolean fits = request == retried || !held.isFull();
-        if (!fits && !raft.isTransferring()) {
+        if (!fits(request) && !raft.isTransferring()) {
             responder.fail(request, ifFull);
         } else {
             keep(request, nowNs);
         }
     }
 
+    /** Each follower bounds what it forwards. One of a release before 0.9.0 does not, and so may be refused. */
+    private boolean fits(Envelope request) {
+        Line line = lineOf(request);
+        return request == retried
+                || (request.origin() == Origin.FORWARDED
+                        ? line.forwardedBytes
+                                < (long) raft.membership().memberIds().length * ForwardedRequests.BYTES_MAX
+                        : !line.isFullForClients());
+    }
+
     /** Holds a request for which the link to the leader, or its log, has no capacity. */
     void holdBackPressured(Envelope request, long nowNs) {
-        isBackPressured = true;
+        if (request.origin() == Origin.FORWARDED && !fits(request)) {
+            responder.fail(request, ApiError.TOO_MANY_REQUESTS); // a full line stops clients, but not followers
+        } else {
+            lineOf(request).wait = Wait.CAPACITY;
+            keep(request, nowNs);
+        }
+    }
+
+    /** Holds a very long request that has to wait for the one before it, or a request that follows such a one. */
+    void holdForLongRequest(Envelope request, long nowNs) {
+        lineOf(request).wait = Wait.LONG_REQUEST;
         keep(request, nowNs);
     }
 
     /** Removes a request that its client has cancelled; null if it is not here. */
     Envelope remove(long connectionId, long correlationId) {
-        return held.remove(connectionId, correlationId);
+        Envelope found = urgent.requests.remove(connectionId, correlationId);
+        return found == null ? ordinary.requests.remove(connectionId, correlationId) : found;
     }
 
-    /** Whether requests wait for capacity, so that later ones have to queue behind them. */
-    boolean isBackPressured() {
-        return isBackPressured;
+    /** Whether requests wait for capacity or for a long request, so that this one has to queue behind them. */
+    boolean isAheadOf(Envelope request) {
+        return lineOf(request).wait != Wait.LEADER;
+    }
+
+    /** Likewise for capacity alone. */
+    boolean awaitsCapacityBefore(Envelope request) {
+        return lineOf(request).wait == Wait.CAPACITY;
+    }
+
+    /** Whether ordinary requests wait for capacity. */
+    boolean hasBacklog() {
+        return ordinary.wait == Wait.CAPACITY;
+    }
+
+    /** Whether a write, with the requests that wait here, would miss its deadline. */
+    boolean isTooLate(Envelope write, long nowNs) {
+        int count = ordinary.requests.count();
+        return write == retried ? window.refusesOldest(write, count, nowNs) : window.refusesNew(write, count, nowNs);
     }
 
     /** Whether the node has to stop polling clients. */
     boolean isFull() {
-        return held.isFull() && (isBackPressured || raft.isTransferring());
+        return stopsClients(ordinary) || stopsClients(urgent);
+    }
+
+    private boolean stopsClients(Line line) {
+        return line.isFullForClients() && (line.wait != Wait.LEADER || raft.isTransferring());
+    }
+
+    /** The log or the leader has answered one of this member's writes. */
+    void onProgress(long nowNs) {
+        hasProgressed = true;
+        progressNs = nowNs;
     }
 
     /** Removes the requests that other members have forwarded, and returns their number. */
     int removeForwarded(Consumer<Envelope> to) {
-        if (!mayHoldForwarded) {
-            return 0;
-        }
-        mayHoldForwarded = false;
-        return held.removeIf(request -> request.origin() == Origin.FORWARDED, to);
+        return removeForwarded(urgent, to) + removeForwarded(ordinary, to);
     }
 
-    /** Resubmits the requests once a leader is reachable, and fails those that have timed out. */
-    int doWork(long nowNs) {
-        isBackPressured = false;
-        if (held.isEmpty()) {
+    private int removeForwarded(Line line, Consumer<Envelope> to) {
+        if (line.forwardedBytes == 0) {
             return 0;
         }
-        boolean hasLeader = isLeaderReachable();
+        line.forwardedBytes = 0;
+        return line.requests.removeIf(request -> request.origin() == Origin.FORWARDED, request -> {
+            renew(request);
+            to.accept(request);
+        });
+    }
+
+    private void renew(Envelope request) {
+        if (hasProgressed && !request.isUrgent()) {
+            request.onProgress(progressNs);
+        }
+    }
+
+    /** Resubmits at most so many requests of each line once they can go on, and fails those that have timed out. */
+    int doWork(int limit, long nowNs) {
+        return doWork(urgent, limit, nowNs) + doWork(ordinary, limit, nowNs);
+    }
+
+    private int doWork(Line line, int limit, long nowNs) {
+        line.wait = Wait.LEADER;
+        boolean hasLeader = !line.requests.isEmpty() && isLeaderReachable();
         int workCount = 0;
-        while (!held.isEmpty() && pending.hasCapacityFor(1) && (hasLeader || held.hasExpired(nowNs))) {
-            Envelope oldest = held.poll();
-            if (oldest.isExpired(nowNs)) {
-                responder.fail(oldest, raft.leaderId() == 0 ? leaderless.errorFor(oldest) : ApiError.TIMEOUT);
-            } else if (!retry(oldest)) {
+        for (; !line.requests.isEmpty(); workCount++) {
+            Envelope oldest = line.requests.peek();
+            renew(oldest);
+            boolean isExpired = oldest.isExpired(nowNs);
+            if (!isExpired && (!hasLeader || workCount >= limit || window.isFullFor(oldest))) {
+                line.wait = hasLeader ? Wait.CAPACITY : Wait.LEADER;
                 break;
             }
-            workCount++;
+            line.counted(line.requests.poll(), -1);
+            if (isExpired) {
+                responder.fail(oldest, raft.leaderId() == 0 ? leaderless.errorFor(oldest) : ApiError.TIMEOUT);
+            } else if (!responder.endIfAbandoned(oldest) && !retry(oldest)) {
+                break;
+            }
         }
         return workCount;
     }
@@ -129,13 +228,13 @@ final class HeldRequests {
     }
 
     private void keep(Envelope request, long nowNs) {
+        Line line = lineOf(request);
         request.retain().enter(Stage.QUEUE, nowNs);
-        mayHoldForwarded |= request.origin() == Origin.FORWARDED;
         if (request == retried) {
-            held.addFirst(request);
+            line.requests.addFirst(line.counted(request, 1));
             retried = null;
         } else {
-            held.add(request);
+            line.requests.add(line.counted(request, 1));
         }
     }
 }

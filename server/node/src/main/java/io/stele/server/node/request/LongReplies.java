@@ -110,6 +110,8 @@ final class LongReplies {
     private final ArrayDeque<Turn> turns = new ArrayDeque<>();
 
     private final ArrayDeque<Turn> resting = new ArrayDeque<>();
+    private final Pace finishing = new Pace();
+    private long finishedCount;
     private int openCount;
     private long checkedNs;
     private long checkedAwakeNs;
@@ -194,6 +196,9 @@ final class LongReplies {
             waiting.add(request, need, nowNs);
         } else if (!isLong || slice.isCut()) {
             complete(request, false, nowNs);
+        } else if (finishing.refusesNew(request, openCount, nowNs)) { // they share the time, and would all be late
+            CloseHelper.close(rest);
+            responder.refuseAsLate(request, nowNs);
         } else {
             LongReply reply = new LongReply(
                     Kind.READ,
@@ -355,12 +360,14 @@ final class LongReplies {
     /** Gives each client that has room a slice, as far as the cycle's time allows. */
     int doWork(long nowNs) {
         int workCount = 0;
+        boolean lacksTime = false;
         long beganNs = turns.isEmpty() ? nowNs : clock.nanoTime();
         try {
             for (int i = turns.size(); i > 0 && workCount < SLICES_PER_CYCLE; i--) {
                 int done = takeTurn(nowNs);
                 workCount += done;
                 if (done > 0 && quota.isUsedUp(beganNs, clock.nanoTime())) {
+                    lacksTime = true;
                     break;
                 }
             }
@@ -369,6 +376,7 @@ final class LongReplies {
                 turns.addFirst(resting.pollLast());
             }
         }
+        finishing.onCycle(lacksTime || workCount >= SLICES_PER_CYCLE, finishedCount, nowNs);
         return workCount;
     }
 
@@ -423,6 +431,7 @@ final class LongReplies {
             if (isSortRefused) {
                 responder.limits().onReached(Limit.SORTED_KEYS);
             }
+            finishedCount++;
             remove(turn, reply);
         }
         return 1;

@@ -16,6 +16,8 @@ final class PendingProposals {
     private long diskWaitNs;
 
     private final long[] diskWaitAtCommitNs;
+    private long commitLatencyNs;
+    private long progressNs;
     private long head;
     private long tail;
 
@@ -43,14 +45,11 @@ final class PendingProposals {
         return count() > mask;
     }
 
-    boolean hasCapacityFor(int proposals) {
-        return mask + 1 - count() >= proposals;
-    }
-
     void add(long logIndex, long term, Envelope request, long nowNs) {
         assert !isFull() : "the caller checks isFull before it proposes";
         assert !ends(logIndex) : "proposals come in log order";
         request.enter(Stage.FSYNC, nowNs);
+        progressNs = head == tail ? nowNs : progressNs;
         int slot = slot(tail++);
         logIndices[slot] = logIndex;
         terms[slot] = term;
@@ -63,7 +62,16 @@ final class PendingProposals {
     }
 
     void onCommitted(long logIndex, long nowNs) {
-        firstUncommitted = advance(firstUncommitted, logIndex, Stage.APPLY, nowNs);
+        long before = Math.max(firstUncommitted, head);
+        firstUncommitted = advance(before, logIndex, Stage.APPLY, nowNs);
+        if (firstUncommitted > before) {
+            commitLatencyNs = nowNs - proposedNs[slot(before)];
+        }
+    }
+
+    /** How long the proposals that were committed last had waited for that. */
+    long commitLatencyNs() {
+        return commitLatencyNs;
     }
 
     /** All committed proposals have waited this long for the disk. */
@@ -94,6 +102,16 @@ final class PendingProposals {
     /** How long the oldest proposal has waited; 0 if there is none. */
     long oldestAgeNs(long nowNs) {
         return head == tail ? 0 : nowNs - proposedNs[slot(head)];
+    }
+
+    /** The proposal before the oldest was applied. */
+    void onProgress(long nowNs) {
+        progressNs = nowNs;
+    }
+
+    /** How long the oldest proposal has waited since it was made, and since the one before it was applied. */
+    long stalledNs(long nowNs) {
+        return Math.min(oldestAgeNs(nowNs), nowNs - progressNs);
     }
 
     Envelope removeOldest() {

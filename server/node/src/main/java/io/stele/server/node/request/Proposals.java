@@ -41,6 +41,7 @@ final class Proposals {
     private final LeaseGrantRequestEncoder completedGrant = new LeaseGrantRequestEncoder();
     private final StateView state;
     private final PendingProposals pending;
+    private final WriteWindow window;
     private final HeldRequests held;
     private final Responder responder;
     private final ReplicatedLog log;
@@ -53,18 +54,17 @@ final class Proposals {
     private final PrincipalEntry principals = new PrincipalEntry();
     private final ExpandableArrayBuffer rewritten = new ExpandableArrayBuffer(128);
 
-    /** Whether the last request had to wait for the log. Later ones, also forwarded ones, then keep their order. */
-    private boolean isLogBehind;
-
     Proposals(
             StateView state,
             PendingProposals pending,
+            WriteWindow window,
             HeldRequests held,
             Responder responder,
             NodeConfig config,
             ReplicatedLog log) {
         this.state = state;
         this.pending = pending;
+        this.window = window;
         this.held = held;
         this.responder = responder;
         this.log = log;
@@ -91,8 +91,7 @@ final class Proposals {
             held.hold(request, ApiError.NO_LEADER, nowNs);
             return;
         }
-        // Forwarded requests bypass the back pressure on clients, so the ring can be full.
-        ApiError refusal = pending.isFull() ? ApiError.TOO_MANY_REQUESTS : refusal(request);
+        ApiError refusal = refusal(request);
         boolean awaitsSpace = state.areFilesLost()
                 ? refusal != null && expectsSuccessor(request, nowNs)
                 : refusal == ApiError.NO_SPACE && mayFindSpace(request, nowNs);
@@ -101,17 +100,17 @@ final class Proposals {
             return;
         }
         boolean mustWait = mustWait(request);
-        isLogBehind = awaitsSpace
-                || (isLogBehind && held.isBackPressured())
+        if (awaitsSpace
+                || held.awaitsCapacityBefore(request)
+                || window.isFullFor(request)
                 || log.isAheadOfCheckpoint()
                 || log.awaitsSegment()
-                || (!mustWait && !reserve(request));
-        if (isLogBehind && request.origin() == Origin.FORWARDED && held.isFull()) {
-            responder.fail(request, ApiError.TOO_MANY_REQUESTS); // a full queue stops clients, but not followers
+                || (!mustWait && !reserve(request))) {
+            held.holdBackPressured(request, nowNs);
             return;
         }
-        if (isLogBehind || mustWait) {
-            held.holdBackPressured(request, nowNs);
+        if (mustWait) {
+            held.holdForLongRequest(request, nowNs);
             return;
         }
         long result = append(request);
@@ -119,6 +118,8 @@ final class Proposals {
             pending.add(result, raft.term(), request, nowNs);
         } else if (result == ProposeResult.TRANSFERRING) {
             held.hold(request, ApiError.NO_LEADER, nowNs);
+        } else if (result == ProposeResult.OVERLOADED) {
+            held.holdBackPressured(request, nowNs);
         } else {
             responder.fail(request, error(result));
         }
@@ -193,9 +194,9 @@ final class Proposals {
      */
     private boolean mustWait(Envelope request) {
         if (request.length() <= RequestLevel.BASE_LENGTH_MAX) {
-            return held.isBackPressured() && request.origin() != Origin.FORWARDED;
+            return held.isAheadOf(request) && request.origin() != Origin.FORWARDED;
         }
-        return held.isBackPressured()
+        return held.isAheadOf(request)
                 || raft.uncommittedBytes() > RequestLevel.BASE_LENGTH_MAX
                 || !log.canAppend(request.length() + PrincipalEntry.OVERHEAD_MAX);
     }

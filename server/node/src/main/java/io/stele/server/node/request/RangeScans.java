@@ -19,7 +19,7 @@ import org.agrona.concurrent.NanoClock;
  * Begins reads. A short one takes one reply; {@link LongReplies} continues the others.
  *
  * <p>A read that arrives while its connection is full, or after the cycle's time is used up, is deferred and reads a
- * later state, which is still linearizable.
+ * later state, which is still linearizable. One that would miss its deadline is refused: see {@link Pace}.
  *
  * <p>While the store is cold, a read runs only once its blocks are cached. A read that has not begun waits for
  * them among the {@link ColdReads}, and is authorized again.
@@ -48,6 +48,8 @@ final class RangeScans {
     /** Whether reads wait for the node's time, so that a new one must not overtake them. */
     private boolean isBehind;
 
+    private final Pace pace = new Pace();
+    private long begunCount;
     private long cycleNs;
     private long beganInCycleNs;
     /** When a dry run last missed, which takes time but sends no reply. */
@@ -66,11 +68,28 @@ final class RangeScans {
         ConnectionReads reads = byConnection.get(request.connectionId());
         if (!hasCapacity(request.connectionId())) {
             defer(request, Stage.SEND, nowNs);
-        } else if ((reads != null && !reads.waiting.isEmpty()) || isBehind || isOverForNewReads(nowNs)) {
-            defer(request, Stage.QUEUE, nowNs);
-        } else {
+        } else if (request.isUrgent() || !mustQueue(reads, nowNs)) {
             begin(request, null, nowNs);
+        } else if (pace.refusesNew(request, countAhead(request, reads), nowNs)) {
+            responder.refuseAsLate(request, nowNs);
+        } else {
+            defer(request, Stage.QUEUE, nowNs);
         }
+    }
+
+    private boolean mustQueue(ConnectionReads reads, long nowNs) {
+        return (reads != null && !reads.waiting.isEmpty()) || isBehind || isOverForNewReads(nowNs);
+    }
+
+    /** The connections take turns, so each has at most as many reads ahead of this one as its own connection. */
+    private long countAhead(Envelope request, ConnectionReads reads) {
+        long turnCount = 1L + (reads == null ? 0 : reads.waiting.count());
+        return Math.min(turnCount * deferring.size(), deferredCount(request));
+    }
+
+    /** An estimate, from reads that are as long as this one. */
+    private long deferredCount(Envelope request) {
+        return account.bytes() / request.footprint();
     }
 
     /** Begins a read that has had its turn here, and has then been among the {@link WaitingReads}. */
@@ -106,6 +125,11 @@ final class RangeScans {
             responder.release(request, ErrorCode.CANCELLED); // a closed connection would apply no back pressure
             return;
         }
+        if (pace.refusesOldest(request, 0, deferredCount(request), nowNs)) {
+            responder.refuseAsLate(request, nowNs);
+            return;
+        }
+        begunCount++;
         if (state.machine().isCold() && !fetchOrPark(parked == null ? cold.open(request) : parked)) {
             return;
         }
@@ -179,6 +203,7 @@ final class RangeScans {
 
     private int beginAllDeferred(long nowNs) {
         int workCount = 0;
+        boolean lacksTime = false;
         int left = deferring.size();
         long beganNs = left == 0 ? nowNs : clock.nanoTime();
         for (; left > 0 && (workCount == 0 || !isOver(beganNs)); left--) {
@@ -194,9 +219,11 @@ final class RangeScans {
                 byConnection.remove(reads.connectionId);
             } else {
                 deferring.add(reads);
+                lacksTime = lacksTime || hasCapacity(reads.connectionId);
             }
         }
         isBehind = left > 0;
+        pace.onCycle(isBehind || lacksTime, begunCount, nowNs);
         return workCount;
     }
 

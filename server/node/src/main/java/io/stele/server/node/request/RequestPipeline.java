@@ -41,7 +41,7 @@ import org.agrona.DirectBuffer;
  * <pre>
  *   envelope → validate → authenticate and authorize → limits and fair share → route
  *       read:   execute, locally or after a read index
- *       write:  forward to the leader, or check the quota → propose → WAL → commit → authorize → apply → reply
+ *       write:  forward to the leader, or check the quota → window → propose → WAL → commit → authorize → apply → reply
  * </pre>
  *
  * <p>Once a caller's read has taken that path, the I/O threads answer its hits: see {@link IoThreadReads}.
@@ -70,6 +70,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     private final ViewPublisher views;
     private final IoThreadReads ioThreads;
+    private final WriteWindow window;
     private final HeldRequests held;
 
     /** Administrative changes can wait for seconds under a healthy leader, and must not delay other requests. */
@@ -126,17 +127,19 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         fairShare = new FairShare(connections, responder, access::limits, this::resume, time.nanoTime());
         responder.meter(fairShare);
         reads = new LinearizableReads(config.bootId());
-        held = new HeldRequests(raft, peers, pending, responder, this::submit);
-        heldChanges = new HeldRequests(raft, peers, pending, responder, this::submit);
+        window = new WriteWindow(raft, pending, config.electionTimeoutNs());
+        held = new HeldRequests(raft, peers, window, responder, this::submit);
+        heldChanges = new HeldRequests(raft, peers, window, responder, this::submit);
         gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder, this::submit);
-        proposals = new Proposals(state, pending, held, responder, config, log);
+        proposals = new Proposals(state, pending, window, held, responder, config, log);
         longReplies = new LongReplies(state, connections, responder, time, fairShare::mustRest);
         delayed = new DelayedReplies(state, responder, longReplies);
         spaceClaims = new SpaceClaims(state, proposals.quota(), delayed);
-        forwarded = new ForwardedRequests(config, raft, peers, responder, this::onArrival, connections, delayed, held);
+        forwarded = new ForwardedRequests(
+                config, raft, peers, responder, this::onArrival, connections, delayed, held, window);
         sendBack = forwarded::sendBack;
         members = new MemberRequests(config, log, state, peers, pending, responder, time.nanoTime());
-        completions = new Completions(raft, pending, members, delayed, responder, counters);
+        completions = new Completions(raft, pending, window, held, members, delayed, responder, counters);
         leaseKeeper = new LeaseKeeper(config, raft, state, this, time);
         keepAlives = new KeepAliveQueue(log, state, config.bootId() ^ Long.MIN_VALUE, leaseKeeper::knows, readServer);
         hasKeepAliveFromBefore = keepAlives::hasOlderThan;
@@ -190,7 +193,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Takes over a new request of a client or a follower. */
     private void onArrival(Envelope request) {
         diagnostics.onArrival(request);
-        submit(request);
+        if (window.isBehind() && admission.isWrite(request) && held.isTooLate(request, time.nanoTime())) {
+            responder.refuseAsLate(request, time.nanoTime()); // before the checks, which cost as much as a small apply
+        } else {
+            submit(request);
+        }
     }
 
     /** Takes over an envelope. A request that had to wait for a leader is submitted, and checked, again. */
@@ -283,7 +290,9 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 }
             }
             case PROPOSE -> {
-                if (raft.isLeader()) {
+                if (held.isTooLate(request, nowNs)) {
+                    responder.refuseAsLate(request, nowNs);
+                } else if (raft.isLeader()) {
                     proposals.propose(request, nowNs);
                 } else if (proposals.exceedsOwnQuota(request)) {
                     responder.fail(request, ApiError.NO_SPACE);
@@ -327,7 +336,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             forwarded.sendBack(request);
             return;
         }
-        ApiError error = held.isBackPressured() && request.type() != RequestType.LEASE_KEEP_ALIVE
+        ApiError error = held.isAheadOf(request) && request.type() != RequestType.LEASE_KEEP_ALIVE
                 ? ApiError.TOO_MANY_REQUESTS
                 : forwarded.forward(request, state.machine().featureLevel(), nowNs);
         if (error == ApiError.TOO_MANY_REQUESTS) {
@@ -347,7 +356,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     // The duty cycle, in order
 
-    /** Polls clients. Under back pressure it does not: the ingress ring fills and clients wait. */
+    /** Polls clients, unless the waiting requests fill their memory: the ingress ring fills and clients wait. */
     public int poll(long nowNs) {
         fairShare.onCycle(nowNs);
         if (!hasCapacity()) {
@@ -359,10 +368,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     private boolean hasCapacity() {
-        return pending.hasCapacityFor(REQUESTS_PER_CYCLE)
-                && raft.uncommittedBytes() <= RaftSetup.UNCOMMITTED_BYTES_MAX
-                && !held.isFull()
-                && !heldChanges.isFull();
+        return !held.isFull() && !heldChanges.isFull();
     }
 
     /** Resubmits waiting requests, and requests one read index for this cycle's linearizable reads. */
@@ -371,7 +377,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         if (!raft.isLeader() || raft.isTransferring()) {
             workCount += held.removeForwarded(sendBack) + heldChanges.removeForwarded(sendBack);
         }
-        workCount += held.doWork(nowNs) + heldChanges.doWork(nowNs) + access.doWork(nowNs) + leases.doWork(nowNs);
+        workCount += held.doWork(REQUESTS_PER_CYCLE, nowNs) + heldChanges.doWork(REQUESTS_PER_CYCLE, nowNs);
+        workCount += access.doWork(nowNs) + leases.doWork(nowNs);
         workCount += fairShare.doWork(hasCapacity, nowNs);
         ioThreads.collectHalfFull();
         ioThreads.removeOldPermits(nowNs);
@@ -392,6 +399,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Acts on what was applied: lease timers, watch events, finished compactions and membership changes. */
     public int afterApply(boolean isNodeBusy, long nowNs) {
+        window.afterApply(held.hasBacklog(), nowNs);
         int workCount = delayed.doWork(nowNs)
                 + leaseKeeper.doWork(polledNs, hasKeepAliveFromBefore)
                 + watches.deliver(isNodeBusy, nowNs);
@@ -533,7 +541,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             Caller caller = clients.caller();
             Origin origin = caller.isPeerPort() ? Origin.PEER_PORT : Origin.CLIENT;
             Envelope request = responder.open(origin, connectionId, buffer, offset, length, time.nanoTime());
-            access.onArrival(request.from(caller, clients.receivedNs()));
+            access.onArrival(request.from(caller, clients.receivedNs()).callerTimeoutNs(clients.timeoutNs()));
             onArrival(request);
         }
 

@@ -50,11 +50,10 @@ final class PendingProposalsTest {
             pending.add(i, 1, TestEnvelopes.envelope(i, i, ""), 0);
         }
         assertTrue(pending.isFull());
-        assertFalse(pending.hasCapacityFor(1));
         for (int i = 0; i < 100; i++) {
             assertTrue(pending.isNext(i, 1));
             assertEquals(i, pending.removeOldest().correlationId());
-            assertTrue(pending.hasCapacityFor(1));
+            assertFalse(pending.isFull());
             pending.add(i + 4, 1, TestEnvelopes.envelope(i + 4, i + 4, ""), 0);
         }
     }

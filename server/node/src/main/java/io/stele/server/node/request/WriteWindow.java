@@ -1,0 +1,111 @@
+package io.stele.server.node.request;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.log.RaftSetup;
+
+/**
+ * Bounds the leader's unapplied entries. A write in the log must be applied even if its caller has left, and later
+ * writes and linearizable reads wait for that. So the log takes what the leader applies in an election timeout, besides
+ * what is on its way to a quorum. Other writes wait among the {@link HeldRequests}, where they can still be refused.
+ *
+ * <p>The time of recent applies bounds a sudden burst. Once there is a backlog, its {@link Pace} also counts the waits
+ * for the disk and the node's other work. A follower measures the pace of its forwarded writes instead, so that it
+ * refuses most of an overload itself.
+ */
+final class WriteWindow {
+    /** Places that only {@linkplain Envelope#isUrgent urgent} requests take. */
+    private static final int RESERVED_COUNT = 512;
+
+    /** One entry is replicated while the other is applied. */
+    private static final int COUNT_MIN = 2;
+
+    /** The entries whose apply time is averaged. */
+    private static final int AVERAGED_COUNT = 64;
+
+    private final RaftStatus raft;
+    private final PendingProposals pending;
+    private final long electionTimeoutNs;
+    private Pace pace = new Pace();
+    private boolean isLeader;
+    private long applyNs;
+
+    // A follower sees the leader's backlog in its own forwarded writes.
+    private long forwardedCount;
+    private long answeredCount;
+    private boolean isLeaderBehind;
+
+    WriteWindow(RaftStatus raft, PendingProposals pending, long electionTimeoutNs) {
+        this.raft = raft;
+        this.pending = pending;
+        this.electionTimeoutNs = electionTimeoutNs;
+    }
+
+    /** A longer apply than an election timeout says nothing more about the next ones. */
+    void onApplied(long durationNs) {
+        applyNs += (Math.min(durationNs, electionTimeoutNs) - applyNs) / AVERAGED_COUNT;
+    }
+
+    /** This follower has forwarded a write. */
+    void onForwarded() {
+        forwardedCount++;
+    }
+
+    /** The wait for a forwarded write has ended. */
+    void onForwardEnded(boolean isAnswered, boolean isOverloaded, long waitedNs) {
+        forwardedCount--;
+        answeredCount += isAnswered && !isOverloaded ? 1 : 0;
+        isLeaderBehind = isOverloaded || waitedNs > electionTimeoutNs;
+    }
+
+    /** {@code hasWaiting}: whether writes wait before the log, or before the link to the leader. */
+    void afterApply(boolean hasWaiting, long nowNs) {
+        if (raft.isLeader() != isLeader) {
+            isLeader = raft.isLeader();
+            pace = new Pace();
+        }
+        if (isLeader) {
+            boolean isSlow = raft.commitIndex() > raft.appliedIndex() || pending.oldestAgeNs(nowNs) > electionTimeoutNs;
+            pace.onCycle(hasWaiting || isSlow, raft.appliedIndex(), nowNs);
+        } else {
+            pace.onCycle(hasWaiting || (forwardedCount > 0 && isLeaderBehind), answeredCount, nowNs);
+        }
+    }
+
+    /** Two commit latencies, so that the window doubles where it limits the pace itself. False unless this leads. */
+    boolean isFullFor(Envelope request) {
+        if (!raft.isLeader()) {
+            return false;
+        }
+        long horizonNs = electionTimeoutNs + 2 * pending.commitLatencyNs();
+        long costNs = Math.max(applyNs, pace.costNs());
+        long count = unappliedCount();
+        boolean isFull = count >= RaftSetup.PENDING_MAX - RESERVED_COUNT
+                || (count - COUNT_MIN) * costNs > horizonNs
+                || raft.uncommittedBytes() > RaftSetup.UNCOMMITTED_BYTES_MAX;
+        return pending.isFull() || (isFull && !request.isUrgent());
+    }
+
+    /** Whether there is a backlog, or was one a moment ago. Otherwise only a write whose deadline has passed is late. */
+    boolean isBehind() {
+        return pace.costNs() != 0;
+    }
+
+    /** See {@link Pace#refusesNew}. The count is that of the writes that wait before the log. */
+    boolean refusesNew(Envelope request, int waitingCount, long nowNs) {
+        return pace.refusesNew(request, begunCount() + waitingCount, nowNs);
+    }
+
+    /** See {@link Pace#refusesOldest}. */
+    boolean refusesOldest(Envelope request, int waitingCount, long nowNs) {
+        return pace.refusesOldest(request, begunCount(), waitingCount, nowNs);
+    }
+
+    private long begunCount() {
+        return raft.isLeader() ? unappliedCount() : forwardedCount;
+    }
+
+    private long unappliedCount() {
+        return raft.lastIndex() - raft.appliedIndex();
+    }
+}

@@ -1,0 +1,228 @@
+package io.stele.server.node.request;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.machine.AuthRequests;
+import io.stele.machine.model.Request;
+import io.stele.machine.model.RequestCodec;
+import io.stele.machine.request.RequestType;
+import io.stele.server.node.SimCluster;
+import io.stele.server.node.SimCluster.Member;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.transport.ApiError;
+import io.stele.transport.ReplySplitter;
+import io.stele.transport.TimingsFlag;
+import io.stele.transport.client.Caller;
+import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.peer.sim.SimPeerFaults;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** More work than the leader does, in simulated time. */
+class OverloadTest {
+    private static final long COST_NS = MILLISECONDS.toNanos(4);
+
+    /** A round of the cluster takes a millisecond more than its one request. */
+    private static final int CAPACITY = 200;
+
+    private static final Request PUT = Request.put("key", "value");
+    private static final Request.Range MISS = Request.get("none");
+
+    private SimCluster cluster =
+            new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.walSegmentBytes = 1024 * 1024);
+    private Member leader = cluster.leader();
+
+    /** JUnit keeps the instance of a parameterized test. */
+    @AfterEach
+    void releaseCluster() {
+        cluster.close();
+        cluster = null;
+        leader = null;
+    }
+
+    /** Callers with one timeout, on enough connections that none reaches its limit of requests in flight. */
+    private final class Load {
+        private final RequestCodec codec = new RequestCodec();
+        private final List<SimClient> clients = new ArrayList<>();
+        private final List<Long> sentNs = new ArrayList<>();
+        private final List<Long> answeredInTime = new ArrayList<>();
+        private final long timeoutNs;
+        private int succeededCount;
+        private int refusedCount;
+
+        Load(Member member, long timeoutNs, boolean tellsTimeout) {
+            this.timeoutNs = timeoutNs;
+            for (int i = 0; i < 64; i++) {
+                clients.add(member.connect()
+                        .caller(new Caller("", "", "10.0.0.1:1", false))
+                        .timeoutNs(tellsTimeout ? timeoutNs : 0));
+            }
+        }
+
+        void send(Request request) {
+            int length = codec.encode(request, sentNs.size());
+            TimingsFlag.set(codec.buffer(), 0); // so that the node thread serves a read
+            clients.get(sentNs.size() % clients.size()).send(codec.buffer(), 0, length);
+            sentNs.add(cluster.nowNs);
+        }
+
+        void round() {
+            cluster.round();
+            for (SimClient client : clients) {
+                for (byte[] frame = client.receive(); frame != null; frame = client.receive()) {
+                    onReply(new UnsafeBuffer(frame));
+                }
+            }
+        }
+
+        private void onReply(DirectBuffer reply) {
+            ApiError error = AuthRequests.error(reply);
+            long beganNs = sentNs.get((int) ReplySplitter.correlationId(reply, 0));
+            if (error == null) {
+                succeededCount++;
+                if (cluster.nowNs - beganNs <= timeoutNs) {
+                    answeredInTime.add(cluster.nowNs);
+                }
+            } else {
+                assertTrue(error == ApiError.OVERLOADED || error == ApiError.NOT_PROPOSED, error.text());
+                refusedCount++;
+            }
+        }
+
+        /** Returns the share of the capacity that was answered in time in the second half. */
+        double offer(Request request, int times, int seconds, Runnable eachRound) {
+            SplittableRandom random = new SplittableRandom(timeoutNs + times);
+            long halfNs = cluster.nowNs + SECONDS.toNanos(seconds) / 2;
+            long endNs = cluster.nowNs + SECONDS.toNanos(seconds);
+            for (long dueNs = cluster.nowNs; cluster.nowNs < endNs; round()) {
+                for (; dueNs <= cluster.nowNs; dueNs += random.nextLong(2 * SECONDS.toNanos(1) / CAPACITY / times)) {
+                    send(request);
+                }
+                eachRound.run();
+            }
+            return answeredInTime.stream().filter(atNs -> atNs >= halfNs).count() * 2.0 / seconds / CAPACITY;
+        }
+
+        /** Returns how long that took. */
+        long drain() {
+            long beganNs = cluster.nowNs;
+            while (succeededCount + refusedCount < sentNs.size()) {
+                assertTrue(cluster.nowNs - beganNs < SECONDS.toNanos(60), "requests have no reply");
+                round();
+            }
+            return cluster.nowNs - beganNs;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 3, 1000", "false, 3, 1000", "true, 10, 500", "true, 3, 150", "false, 2, 300"})
+    void shouldApplyWritesInTimeAtFullSpeedAndNoneThatItRefuses(boolean isAtLeader, int times, int timeoutMs) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        long revision = leader.machine().revision();
+        leader.updateNs = COST_NS;
+        Load load = new Load(isAtLeader ? leader : cluster.follower(), MILLISECONDS.toNanos(timeoutMs), true);
+
+        double useful = load.offer(PUT, times, 6, () -> {});
+
+        assertTrue(useful > 0.9, "useful share " + useful);
+        assertTrue(load.drain() <= load.timeoutNs, "the backlog outlasts a timeout");
+        cluster.rounds(100);
+        assertEquals(revision + load.succeededCount, leader.machine().revision());
+    }
+
+    /** The control: without deadlines, every write waits until its caller has given up. */
+    @Test
+    void shouldDoNoUsefulWorkForCallersThatHideTheirTimeout() {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        assertEquals(0, new Load(leader, SECONDS.toNanos(1), false).offer(PUT, 3, 4, () -> {}));
+    }
+
+    @Test
+    void shouldAnswerReadsInTimeAtFullSpeed() {
+        leader.lookupNs = COST_NS;
+        Load load = new Load(leader, SECONDS.toNanos(1), true);
+
+        double useful = load.offer(MISS, 3, 6, () -> {});
+
+        assertTrue(load.refusedCount > 0);
+        assertTrue(useful > 0.9, "useful share " + useful);
+        assertTrue(load.drain() <= load.timeoutNs, "the backlog outlasts a timeout");
+    }
+
+    @Test
+    void shouldRefuseInTheQueueOfAHeavyUserToo() {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Load heavy = new Load(leader, SECONDS.toNanos(1), true);
+        SimClient light = leader.connect().caller(new Caller("", "", "10.0.0.2:1", false));
+        DirectBuffer get = AuthRequests.of(MISS);
+        int[] rounds = {0};
+
+        double useful = heavy.offer(Request.put("key", "v".repeat(4000)), 3, 6, () -> {
+            if (rounds[0]++ % 20 == 0) {
+                light.send(get, 0, get.capacity());
+            }
+        });
+
+        assertTrue(useful > 0.7, "useful share " + useful);
+        for (byte[] frame = light.receive(); frame != null; frame = light.receive()) {
+            assertNull(AuthRequests.error(new UnsafeBuffer(frame)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldServeABurstOfPatientCallersWholeAndKeepAlivesAtOnce(boolean isAtLeader) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Member member = isAtLeader ? leader : cluster.follower();
+        Load load = new Load(member, SECONDS.toNanos(30), true);
+        load.offer(PUT, 10, 1, () -> {});
+
+        long askedNs = cluster.nowNs;
+        assertEquals("ok", member.sendNow(AuthRequests.blank(RequestType.LEASE_KEEP_ALIVE)));
+        assertTrue(cluster.nowNs - askedNs < SECONDS.toNanos(3), "the keep-alive waited for the writes");
+
+        load.drain();
+        assertTrue(cluster.nowNs - askedNs > Envelope.TIMEOUT_NS, "the burst was short");
+        assertEquals(0, load.refusedCount);
+    }
+
+    @Test
+    void shouldServeABurstWholeThatOnlyJustFitsItsTimeout() {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Load load = new Load(leader, SECONDS.toNanos(5), true);
+        load.offer(PUT, 4, 1, () -> {});
+        load.drain();
+        assertEquals(load.sentNs.size(), load.answeredInTime.size());
+    }
+
+    @Test
+    void shouldDropTheWaitingWritesOfAClientThatHasLeft() {
+        assertEquals("ok", leader.putNow("key", "first"));
+        long revision = leader.machine().revision();
+        leader.updateNs = COST_NS;
+        Load load = new Load(leader, SECONDS.toNanos(30), false);
+        load.offer(PUT, 3, 2, () -> {});
+
+        load.clients.forEach(SimClient::cut);
+        cluster.rounds(1000);
+
+        long lateCount = leader.machine().revision() - revision - load.succeededCount;
+        assertTrue(lateCount < CAPACITY / 2, lateCount + " writes were applied for nobody");
+    }
+}
