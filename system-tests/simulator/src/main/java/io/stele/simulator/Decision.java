@@ -23,7 +23,8 @@ public enum Decision {
     IMAGE(19),
     READ(20),
     LENT_VALUES(21),
-    FEATURE(22);
+    FEATURE(22),
+    OVERLOAD(23);
 
     /** Part of the hash input: changing it changes every run. */
     final long salt;

@@ -194,6 +194,8 @@ public enum Sometimes implements Goal {
     FAULTS_ENDED_WITH_STALLED_DISK(Scope.CLUSTER),
     FAULTS_ENDED_DURING_ELECTION(Scope.CLUSTER),
     FAULTS_ENDED_WITHOUT_LEADER(Scope.CLUSTER),
+    WRITE_REFUSED_AS_LATE(Scope.CLUSTER, Rate.UNCOMMON),
+    READ_REFUSED_AS_LATE(Scope.CLUSTER, Rate.RARE),
     FAULTS_ENDED_DURING_MEMBERSHIP_CHANGE(Scope.CLUSTER, Rate.UNCOMMON);
 
     /** The kind of run that can reach a situation. */

@@ -344,6 +344,7 @@ final class ClusterOptions {
 
     /** Without a quota, each duty cycle takes one step of each kind of work. */
     long cycleQuotaNs(long bootNumber) {
-        return has(Feature.SINGLE_STEP_CYCLES) && bootNumber % 4 == 0 ? 0 : CycleQuota.DEFAULT_NS;
+        boolean isSingleStep = has(Feature.OVERLOAD) || (has(Feature.SINGLE_STEP_CYCLES) && bootNumber % 4 == 0);
+        return isSingleStep ? 0 : CycleQuota.DEFAULT_NS;
     }
 }

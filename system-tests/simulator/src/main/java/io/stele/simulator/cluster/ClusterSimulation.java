@@ -61,6 +61,9 @@ public final class ClusterSimulation {
     }
 
     private void injectFaults() {
+        if (world.options.has(Feature.OVERLOAD)) {
+            new Overloads(world).schedule();
+        }
         world.runTo(world.time.nanoTime() + world.options.agingNs() + world.options.chaosNs);
     }
 

@@ -40,7 +40,9 @@ enum Feature {
     /** Heartbeats may be frequent even in a long run, which can then take many seconds. */
     ANY_HEARTBEAT(8, FULL),
     /** A {@link ProbingClient} and {@link InterleavedReads}. */
-    PROBED_READS(100, FULL);
+    PROBED_READS(100, FULL),
+    /** {@link Overloads}. Every process has the duty cycles of {@link #SINGLE_STEP_CYCLES}. */
+    OVERLOAD(15, FULL);
 
     private final int percent;
     private final ClusterKind kindMin;

@@ -63,6 +63,8 @@ final class SimMember {
     private MemberPageCache pageCache;
 
     private int startsToFail;
+    private long slowCycleNs;
+    private long slowUntilNs;
 
     // The parts of the current process.
     DiskFaultInjector diskFaults;
@@ -256,6 +258,12 @@ final class SimMember {
         threads.pause(untilNs);
     }
 
+    /** Until that time, each duty cycle that has work takes this long. */
+    void slowDown(long cycleNs, long untilNs) {
+        slowCycleNs = cycleNs;
+        slowUntilNs = untilNs;
+    }
+
     /** Ends a pause or a disk stall early. */
     void resume() {
         threads.resume();
@@ -302,6 +310,9 @@ final class SimMember {
         threads.endTurn(SimThread.NODE);
         world.ports.afterTurn(node());
         long nowNs = world.time.nanoTime();
+        if (work > 0 && nowNs < slowUntilNs && !world.run.isFaultPhaseOver) {
+            threads.stallNode(nowNs + slowCycleNs);
+        }
         reportCycle();
         if (pageCache != null) {
             pageCache.afterCycle(node());

@@ -49,6 +49,8 @@ public final class ClusterReplyCheck {
             ApiError.LEADER_CHANGED,
             ApiError.NOT_LEADER,
             ApiError.TOO_MANY_REQUESTS,
+            ApiError.OVERLOADED,
+            ApiError.NOT_PROPOSED,
             ApiError.NO_SPACE,
             ApiError.TIMEOUT,
             ApiError.TIMEOUT_LEADER_LOST,
