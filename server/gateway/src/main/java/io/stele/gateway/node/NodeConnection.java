@@ -262,7 +262,7 @@ public final class NodeConnection implements LocalHandler {
         connection.allow(pace, bytes);
     }
 
-    /** Drops the reply to this request. The node does not begin a write that still waits, nor with {@code isRead} a read. */
+    /** Drops the reply to this request. The node begins no write that still waits, nor with {@code isRead} a read. */
     public void forget(long correlationId, boolean isRead) {
         Pending call = pending.remove(correlationId);
         if (call != null) {

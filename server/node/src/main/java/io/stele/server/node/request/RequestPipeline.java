@@ -41,7 +41,7 @@ import org.agrona.DirectBuffer;
  * <pre>
  *   envelope → validate → authenticate and authorize → limits and fair share → route
  *       read:   execute, locally or after a read index
- *       write:  forward to the leader, or check the quota → window → propose → WAL → commit → authorize → apply → reply
+ *       write:  forward to the leader, or check the quota → window → WAL → commit → authorize → apply → reply
  * </pre>
  *
  * <p>Once a caller's read has taken that path, the I/O threads answer its hits: see {@link IoThreadReads}.

@@ -86,7 +86,7 @@ final class WriteWindow {
         return pending.isFull() || (isFull && !request.isUrgent());
     }
 
-    /** Whether there is a backlog, or was one a moment ago. Otherwise only a write whose deadline has passed is late. */
+    /** Whether there is a backlog or an overload. Otherwise only a write whose deadline has passed is late. */
     boolean isBehind() {
         return pace.costNs() != 0;
     }
