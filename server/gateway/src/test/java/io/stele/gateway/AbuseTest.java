@@ -62,15 +62,25 @@ class AbuseTest {
     }
 
     @Test
-    void shouldCloseAConnectionThatFillsTheHeapWithTokensOfOpenCalls() throws IOException {
+    void shouldRefuseCallsWhoseTokensWouldFillTheHeap() throws IOException {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         block.writeBytes(RawHttp2.REQUEST);
         block.writeBytes(RawHttp2.header("token", "x".repeat(15_000)));
         byte[] headers = block.toByteArray();
-        try (RawHttp2 client = new RawHttp2(node.port())) {
+        try (TestNode small = TestNode.temporary("--max-client-bytes", "1048576");
+                Socket socket = small.connect();
+                RawHttp2 client = new RawHttp2(socket)) {
             client.hello();
-            assertTrue(client.sendUntilHungUp(
-                    9_900, i -> client.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 2 * i + 1, headers)));
+            for (int i = 0; i < 100; i++) {
+                client.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 2 * i + 1, headers);
+            }
+            StringBuilder received = new StringBuilder();
+            while (received.indexOf("too many requests") < 0) {
+                int next = socket.getInputStream().read();
+                assertTrue(next >= 0, "the connection was closed");
+                received.append((char) next);
+            }
+            small.assertServes();
         }
     }
 
