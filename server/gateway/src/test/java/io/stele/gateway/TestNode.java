@@ -1,5 +1,7 @@
 package io.stele.gateway;
 
+import io.stele.server.node.agent.FailStop;
+import io.stele.server.config.LaunchSettings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -64,9 +66,10 @@ final class TestNode implements AutoCloseable {
                 .setOverwrittenOptionsAllowed(true)
                 .setDefaultValueProvider(ServerOptions.defaults(Map.of(), new String[0]))
                 .parseArgs(arguments.toArray(String[]::new));
-        server = Server.launch(options.toConfig(), (agent, cause) -> {
+        FailStop failStop = (agent, cause) -> {
             throw new IllegalStateException(agent + " failed", cause);
-        });
+        };
+        server = Server.launch(options.toConfig(), failStop, options.launchSettings().warmUpTimeoutNs(0));
     }
 
     /** A node in a directory of its own, which {@link #close} deletes. */

@@ -286,7 +286,7 @@ public final class Server implements AutoCloseable {
                 throw e;
             }
             peers = new PeerNetwork(config, tls.peer());
-            listeners = new ClientListeners(config, tls);
+            listeners = new ClientListeners(config, settings, tls);
             try {
                 return Node.open(nodeContext(files));
             } catch (RuntimeException e) {

@@ -1,5 +1,6 @@
 package io.stele.server.network;
 
+import io.stele.server.config.LaunchSettings;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.Version;
@@ -44,9 +45,12 @@ public final class ClientListeners implements AutoCloseable {
     /** A URL, and the position of its socket among those of the link. */
     private record Binding(ListenUrl url, PortUse use, int socket) {}
 
-    public ClientListeners(ServerConfig config, ServerTls tls) {
+    public ClientListeners(ServerConfig config, LaunchSettings settings, ServerTls tls) {
         this.config = config;
         this.tls = tls;
+        if (settings.clientBytesMax() > 0) {
+            context.clientBytesMax(settings.clientBytesMax());
+        }
         if (listensEarly()) {
             for (ListenUrl url : config.listenClientUrls()) {
                 if (url.socketAddress() instanceof InetSocketAddress address && url.port() != 0) {
@@ -70,9 +74,6 @@ public final class ClientListeners implements AutoCloseable {
     /** The settings of the link, with the client, HTTP and metrics listeners. Call it once. */
     public ClientLinkContext context(long clusterId, long memberId) {
         MemoryAccount partial = context.memory().account(MemoryBudget.Use.PARTIAL_FRAMES);
-        if (config.frontEnds().clientBytesMax() > 0) {
-            context.clientBytesMax(config.frontEnds().clientBytesMax());
-        }
         context.identity(clusterId, memberId, config.name(), Version.NUMBER)
                 .requestBytesMax(config.maxRequestBytes())
                 .partial(partial)

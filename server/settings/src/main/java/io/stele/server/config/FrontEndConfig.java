@@ -11,18 +11,14 @@ import java.util.List;
  * @param listenMetricsUrls additional listeners for health checks and metrics
  * @param snapshotFormat what the Snapshot call of etcd's API returns
  * @param connectionsPerAddressMax the limit of client connections from one address
- * @param clientBytesMax the heap for clients' connections, calls and watches; 0 for half of the heap limit
  */
 public record FrontEndConfig(
         FaceSettings settings,
         List<ListenUrl> listenHttpUrls,
         List<ListenUrl> listenMetricsUrls,
         SnapshotFormat snapshotFormat,
-        int connectionsPerAddressMax,
-        long clientBytesMax) {
+        int connectionsPerAddressMax) {
     public static final FrontEndConfig DEFAULT = new FrontEndConfig(FaceSettings.DEFAULT, List.of(), List.of());
-
-    private static final long CLIENT_BYTES_MIN = 1024 * 1024;
 
     static final int BCRYPT_COST_MIN = 4;
     static final int BCRYPT_COST_MAX = 31;
@@ -36,26 +32,18 @@ public record FrontEndConfig(
             List<ListenUrl> listenHttpUrls,
             List<ListenUrl> listenMetricsUrls,
             SnapshotFormat snapshotFormat) {
-        this(settings, listenHttpUrls, listenMetricsUrls, snapshotFormat, Integer.MAX_VALUE);
-    }
-
-    public FrontEndConfig(
-            FaceSettings settings,
-            List<ListenUrl> listenHttpUrls,
-            List<ListenUrl> listenMetricsUrls,
-            SnapshotFormat snapshotFormat,
-            int connectionsPerAddressMax) {
-        this(settings, listenHttpUrls, listenMetricsUrls, snapshotFormat, connectionsPerAddressMax, 0);
+        this(
+                settings,
+                listenHttpUrls,
+                listenMetricsUrls,
+                snapshotFormat,
+                Integer.MAX_VALUE);
     }
 
     public FrontEndConfig {
         if (connectionsPerAddressMax < 1) {
             throw new ConfigException(
                     "--max-connections-per-address must be at least 1, got " + connectionsPerAddressMax);
-        }
-        if (clientBytesMax != 0 && clientBytesMax < CLIENT_BYTES_MIN) {
-            throw new ConfigException(
-                    "--max-client-bytes must be 0 or at least " + CLIENT_BYTES_MIN + ", got " + clientBytesMax);
         }
         listenHttpUrls = List.copyOf(listenHttpUrls);
         listenMetricsUrls = List.copyOf(listenMetricsUrls);

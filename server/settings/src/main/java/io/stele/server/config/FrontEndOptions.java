@@ -148,8 +148,11 @@ final class FrontEndOptions {
                 urls("--listen-client-http-urls", listenHttpUrls),
                 urls("--listen-metrics-urls", listenMetricsUrls),
                 snapshotFormat(),
-                connectionsPerAddressMax == null ? Integer.MAX_VALUE : connectionsPerAddressMax,
-                clientBytesMax);
+                connectionsPerAddressMax == null ? Integer.MAX_VALUE : connectionsPerAddressMax);
+    }
+
+    long clientBytesMax() {
+        return clientBytesMax;
     }
 
     private SnapshotFormat snapshotFormat() {

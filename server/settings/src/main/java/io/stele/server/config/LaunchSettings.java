@@ -5,7 +5,10 @@ import java.util.function.BooleanSupplier;
 
 /** Settings beside {@link ServerConfig}, whose records cannot gain components without gaining constructors. */
 public final class LaunchSettings {
+    private static final long CLIENT_BYTES_MIN = 1024 * 1024;
+
     private long warmUpTimeoutNs;
+    private long clientBytesMax;
     private int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
     private BooleanSupplier inviting = () -> false;
     private Runnable onCatchingUp = () -> {};
@@ -32,6 +35,19 @@ public final class LaunchSettings {
 
     public int leaderPriority() {
         return leaderPriority;
+    }
+
+    /** {@code --max-client-bytes}; 0 for half of the heap limit. */
+    public LaunchSettings clientBytesMax(long value) {
+        if (value != 0 && value < CLIENT_BYTES_MIN) {
+            throw new ConfigException("--max-client-bytes must be 0 or at least 1048576 (1 MiB), got " + value);
+        }
+        clientBytesMax = value;
+        return this;
+    }
+
+    public long clientBytesMax() {
+        return clientBytesMax;
     }
 
     /** Whether the member may still add pods to the cluster that it began. It must not block. */

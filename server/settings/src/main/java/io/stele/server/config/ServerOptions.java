@@ -356,7 +356,10 @@ public final class ServerOptions {
     }
 
     public LaunchSettings launchSettings() {
-        return new LaunchSettings().warmUpTimeoutNs(warmUpTimeoutNs()).leaderPriority(leaderPriority);
+        return new LaunchSettings()
+                .warmUpTimeoutNs(warmUpTimeoutNs())
+                .leaderPriority(leaderPriority)
+                .clientBytesMax(faces.clientBytesMax());
     }
 
     /** As in etcd, 0 or less selects the default. */
