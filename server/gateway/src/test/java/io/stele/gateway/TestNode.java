@@ -1,7 +1,5 @@
 package io.stele.gateway;
 
-import io.stele.server.node.agent.FailStop;
-import io.stele.server.config.LaunchSettings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,6 +17,7 @@ import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.SnapshotRequest;
 import io.stele.server.Server;
 import io.stele.server.config.ServerOptions;
+import io.stele.server.node.agent.FailStop;
 import io.stele.transport.tls.TlsContext;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -69,7 +68,8 @@ final class TestNode implements AutoCloseable {
         FailStop failStop = (agent, cause) -> {
             throw new IllegalStateException(agent + " failed", cause);
         };
-        server = Server.launch(options.toConfig(), failStop, options.launchSettings().warmUpTimeoutNs(0));
+        server = Server.launch(
+                options.toConfig(), failStop, options.launchSettings().warmUpTimeoutNs(0));
     }
 
     /** A node in a directory of its own, which {@link #close} deletes. */

@@ -32,12 +32,7 @@ public record FrontEndConfig(
             List<ListenUrl> listenHttpUrls,
             List<ListenUrl> listenMetricsUrls,
             SnapshotFormat snapshotFormat) {
-        this(
-                settings,
-                listenHttpUrls,
-                listenMetricsUrls,
-                snapshotFormat,
-                Integer.MAX_VALUE);
+        this(settings, listenHttpUrls, listenMetricsUrls, snapshotFormat, Integer.MAX_VALUE);
     }
 
     public FrontEndConfig {
