@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import java.util.function.BooleanSupplier;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -18,9 +19,12 @@ import java.util.concurrent.locks.LockSupport;
  * end when idle; there is nothing to close.
  */
 final class CallbackQueue {
-    private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long TICK_NS = CallbackThreads.TICK_NS;
     private static final int STALL_TICKS = 10;
-    private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The thread is given back as soon as the queue is quiet, because other clients can use it. */
+    private static final long IDLE_NS = 2 * TICK_NS;
+
     private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int THREADS_MAX = 256;
 
@@ -80,13 +84,18 @@ final class CallbackQueue {
     }
 
     private final Executor threads;
-    private final long idleNs;
     private final Runnable flush = this::flush;
+    private final BooleanSupplier tick = this::tick;
     private final ArrayDeque<Task> queue = new ArrayDeque<>();
 
     private long startedCount;
     private int replacedCount;
     private boolean isWatched;
+
+    /** The {@link #startedCount} at the last tick, and for how many ticks it has stood still. */
+    private long seenCount;
+
+    private int stillTicks;
     private long nextWarningNs = System.nanoTime();
 
     /** Null until the client has it. */
@@ -97,10 +106,8 @@ final class CallbackQueue {
     private volatile boolean isBusy;
     private volatile boolean isLate;
 
-    /** A thread that other clients can use is given back as soon as the queue is quiet. */
-    CallbackQueue(Executor threads, boolean isShared) {
+    CallbackQueue(Executor threads) {
         this.threads = threads;
-        idleNs = isShared ? 2 * TICK_NS : IDLE_NS;
     }
 
     void attach(Connector clientsConnector) {
@@ -167,7 +174,8 @@ final class CallbackQueue {
                 parked = worker.thread;
             }
             if (!isWatched) {
-                threads.execute(this::watch);
+                CallbackThreads.watch(tick);
+                seenCount = -1;
                 isWatched = true;
             }
         }
@@ -259,40 +267,20 @@ final class CallbackQueue {
                     return null;
                 }
             }
-            LockSupport.parkNanos(this, idleNs);
+            LockSupport.parkNanos(this, IDLE_NS);
         }
     }
 
-    private void watch() {
-        while (true) {
-            try {
-                watchUntilQuiet();
-                return;
-            } catch (OutOfMemoryError e) {
-                LockSupport.parkNanos(TICK_NS); // no other watchdog would start, so this one begins again
-            }
+    /** Returns false once the queue is quiet. The log may block, so another thread writes a warning. */
+    private synchronized boolean tick() {
+        stillTicks = startedCount == seenCount ? stillTicks + 1 : 0;
+        seenCount = startedCount;
+        isWatched = isBusy || stillTicks == 0;
+        Thread overtaken = isBusy ? check(stillTicks, System.nanoTime()) : null;
+        if (overtaken != null) {
+            threads.execute(() -> warn(overtaken));
         }
-    }
-
-    private void watchUntilQuiet() {
-        long seen = -1;
-        int ticks = 0;
-        while (true) {
-            LockSupport.parkNanos(TICK_NS);
-            Thread overtaken;
-            synchronized (this) {
-                ticks = startedCount == seen ? ticks + 1 : 0;
-                seen = startedCount;
-                if (!isBusy && ticks > 0) {
-                    isWatched = false;
-                    return;
-                }
-                overtaken = isBusy ? check(ticks, System.nanoTime()) : null;
-            }
-            if (overtaken != null) {
-                warn(overtaken);
-            }
-        }
+        return isWatched;
     }
 
     /** Returns the thread of a blocked callback to warn about, or null. */

@@ -25,7 +25,7 @@ final class Callbacks implements Executor {
     private final SerialExecutor stateChanges;
     private final Scheduler scheduler;
 
-    /** Whether the threads are the client's own, which the queue may park. */
+    /** Whether the threads are the {@link CallbackThreads}, which the queue may park. */
     private final boolean hasOwnThreads;
 
     private final Executor executor;
@@ -42,22 +42,11 @@ final class Callbacks implements Executor {
     private ConnectionState state = ConnectionState.DISCONNECTED;
     private ClusterState clusterState = ClusterState.DISCONNECTED;
 
-    private static final class CallbackThread extends Thread {
-        CallbackThread(Runnable task) {
-            super(task, "stele-callback");
-            setDaemon(true);
-        }
-    }
-
     Callbacks(ClientContext context) {
         scheduler = context.scheduler;
         hasOwnThreads = context.threads == null;
-        if (context.resources == null) {
-            threads = hasOwnThreads ? newThreads() : context.threads;
-        } else {
-            threads = context.resources.callbackThreads;
-        }
-        queue = new CallbackQueue(threads, context.resources != null);
+        threads = hasOwnThreads ? CallbackThreads.forNewClient() : context.threads;
+        queue = new CallbackQueue(threads);
         stateChanges = new SerialExecutor(task -> threads.execute(() -> forward(task)));
         executor = context.callbackExecutor;
         isDirect = context.directCallbacks;
@@ -65,12 +54,6 @@ final class Callbacks implements Executor {
         connectionListeners = List.copyOf(context.connectionListeners);
         clusterListeners = List.copyOf(context.clusterListeners);
         requestListeners = List.copyOf(context.requestListeners);
-    }
-
-    /** Threads start on demand, and end when they are idle. */
-    static Executor newThreads() {
-        return new ThreadPoolExecutor(
-                0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), CallbackThread::new);
     }
 
     /** Call before the first request. */
@@ -154,7 +137,7 @@ final class Callbacks implements Executor {
     }
 
     boolean inCallback() {
-        return Thread.currentThread() instanceof CallbackThread || queue.hasTurn();
+        return CallbackThreads.isCurrent() || queue.hasTurn();
     }
 
     /** Reads the state under the lock, so that concurrent changes are reported in order. */

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
- * Threads that several clients in one JVM share; see {@link ClientContext#resources}. Each client keeps its own
+ * Network threads that several clients in one JVM share; see {@link ClientContext#resources}. Each client keeps its own
  * connections, limits and order of callbacks.
  *
  * <p>A watch listener that blocks also delays the listeners of the other clients on its thread. Streamed reads and
@@ -18,7 +18,6 @@ import java.util.concurrent.Executor;
  * @since 0.9.0
  */
 public final class ClientResources implements AutoCloseable {
-    final Executor callbackThreads = Callbacks.newThreads();
     private final int threadCount;
     private final Map<String, DialerThreads> pools = new HashMap<>();
     private boolean isClosed;
