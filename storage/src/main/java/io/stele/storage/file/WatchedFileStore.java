@@ -29,6 +29,7 @@ public final class WatchedFileStore implements FileStore {
     private final Map<String, HeldFile> held = new TreeMap<>();
 
     private volatile List<String> lostNames = List.of();
+    private volatile long freeBytes;
 
     public WatchedFileStore(FileStore files, Predicate<String> isVital) {
         this.files = files;
@@ -216,9 +217,17 @@ public final class WatchedFileStore implements FileStore {
         return checked(files::list);
     }
 
+    /** Once the directory is gone, this is the last value. The caller must not stop, as it may have the last copy. */
     @Override
     public long freeBytes() {
-        return checked(files::freeBytes);
+        try {
+            freeBytes = checked(files::freeBytes);
+        } catch (StorageException e) {
+            if (!isLost()) {
+                throw e;
+            }
+        }
+        return freeBytes;
     }
 
     private void runChecked(Runnable call) {

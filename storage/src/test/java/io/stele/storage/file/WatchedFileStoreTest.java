@@ -59,6 +59,15 @@ class WatchedFileStoreTest {
     }
 
     @Test
+    void shouldReportTheLastFreeSpaceOfADirectoryThatIsGone() throws IOException {
+        long freeBytes = files.freeBytes();
+        Files.move(directory, parent.resolve("trash"));
+
+        assertEquals(freeBytes, files.freeBytes());
+        assertTrue(files.isLost());
+    }
+
+    @Test
     void shouldPutBackAFileThatIsDeletedAgain() throws IOException {
         for (int i = 0; i < 2; i++) {
             Files.delete(directory.resolve("vital1"));
