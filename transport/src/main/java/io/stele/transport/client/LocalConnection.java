@@ -76,15 +76,19 @@ public final class LocalConnection implements Recipient, IoReader.Client {
      * once when it may be tried again.
      */
     public int send(Caller caller, DirectBuffer request, int offset, int length, Runnable whenWritable) {
-        return send(caller, 0, request, offset, length, Ingress.NO_TAIL, whenWritable);
+        return send(caller, request, offset, length, Ingress.NO_TAIL, whenWritable);
     }
 
     /**
      * Likewise for a frame whose last field has its length in {@code request} and its content in {@code tail}. Neither
      * buffer is used after the call.
-     *
-     * @param timeoutNs how much longer the caller waits; 0 without a limit
      */
+    public int send(
+            Caller caller, DirectBuffer request, int offset, int length, DirectBuffer tail, Runnable whenWritable) {
+        return send(caller, 0, request, offset, length, tail, whenWritable);
+    }
+
+    /** Likewise for a caller that waits this much longer; 0 without a limit. */
     public int send(
             Caller caller,
             long timeoutNs,
