@@ -29,6 +29,9 @@ final class Dispatcher {
             new Backoff(TimeUnit.MILLISECONDS.toNanos(2), TimeUnit.MILLISECONDS.toNanos(100));
     private static final long EXPIRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** The same while all requests wait for a connection, and none of them is due sooner. */
+    private static final long PARKED_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final SteleClient client;
     private final ClientContext context;
     private final Connector connector;
@@ -47,6 +50,9 @@ final class Dispatcher {
     private final ConcurrentLinkedQueue<Request> parked = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean isWatching = new AtomicBoolean();
+    /** The last timer for parked requests alone. Only that one counts. */
+    private final AtomicLong parkedTimer = new AtomicLong();
+
     volatile boolean isClosed;
 
     Dispatcher(SteleClient client, ClientContext context, Connector connector, ConnectionSlot[] connectionSlots) {
@@ -248,15 +254,31 @@ final class Dispatcher {
 
     void watchDeadlines() {
         if (isWatching.compareAndSet(false, true)) {
-            connector.schedule(this::checkDeadlines, EXPIRY_INTERVAL_NS);
+            connector.schedule(this::onExpiryTimer, EXPIRY_INTERVAL_NS);
         }
         if (isClosed) { // closed meanwhile, so the timer may never run
             failWaiting();
         }
     }
 
-    private void checkDeadlines() {
+    private void onExpiryTimer() {
         isWatching.set(false);
+        checkDeadlines();
+    }
+
+    /** Thousands of clients lose their member together, and need their time for the handshakes. */
+    private void watchParked(long delayNs) {
+        long timer = parkedTimer.incrementAndGet();
+        connector.schedule(
+                () -> {
+                    if (parkedTimer.get() == timer) {
+                        checkDeadlines();
+                    }
+                },
+                delayNs);
+    }
+
+    private void checkDeadlines() {
         if (isClosed) {
             failWaiting(); // closing waits for listeners, which may wait for these requests
             return;
@@ -264,13 +286,14 @@ final class Dispatcher {
         long nowNs = context.scheduler.nanoTime();
         List<Request> late = new ArrayList<>();
         boolean mustWatch = dedupSessions.expire(nowNs, late);
+        long parkedNs = PARKED_INTERVAL_NS;
         for (int i = parked.size(); i > 0; i--) {
             Request request = parked.poll();
             if (request != null && request.isOver(nowNs)) {
                 late.add(request);
             } else if (request != null) {
                 parked.add(request);
-                mustWatch = true;
+                parkedNs = Math.min(parkedNs, request.deadline.remainingNs(nowNs) + 1);
             }
         }
         for (Request request : late) {
@@ -285,6 +308,8 @@ final class Dispatcher {
         queue.expire(nowNs);
         if (mustWatch || !queue.isEmpty()) {
             watchDeadlines();
+        } else if (!parked.isEmpty()) {
+            watchParked(Math.max(EXPIRY_INTERVAL_NS, parkedNs));
         }
     }
 

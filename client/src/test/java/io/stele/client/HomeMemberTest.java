@@ -292,6 +292,25 @@ final class HomeMemberTest {
     }
 
     @Test
+    void shouldFailARequestOnTimeThatWaitsForAConnection() {
+        forEachSeed(seed -> {
+            SteleClient client = SteleClient.connect(context());
+            cluster.join(client.kv().get("k"));
+            cluster.nodes.forEach(node -> node.isDown = true);
+            cluster.nodes.forEach(cluster::disconnect);
+            requests.add(client.kv().get("patient"));
+            cluster.park(100 * MS);
+
+            long timeoutNs = cluster.random.nextLong(MS, 3 * SECOND);
+            CompletableFuture<?> get = client.kv().withTimeout(Duration.ofNanos(timeoutNs)).get("k");
+            cluster.park(timeoutNs - MS);
+            assertFalse(get.isDone(), name);
+            cluster.park(25 * MS);
+            assertTrue(get.isCompletedExceptionally(), name);
+        });
+    }
+
+    @Test
     void shouldReplaceAForgottenConnectionToASingleEndpoint() {
         forEachSeed(seed -> {
             SteleClient client = SteleClient.connect(cluster.lightContext().cluster(false));
