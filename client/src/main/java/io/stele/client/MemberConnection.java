@@ -285,7 +285,7 @@ final class MemberConnection implements ServerHandler {
             return connection.send(request, offset, length, pending.correlationId);
         }
         long timeoutNs = pending.handler instanceof Request call
-                ? call.deadline.remainingNs(nanoTime())
+                ? call.toldTimeoutNs(nanoTime())
                 : client.context.requestTimeoutNs;
         return parent == null
                 ? connection.send(request, offset, length, pending.correlationId, timeoutNs)
@@ -480,6 +480,7 @@ final class MemberConnection implements ServerHandler {
         errorDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
         ErrorCode code = errorDecoder.code();
         Outcome outcome = pending.isWrite() ? Replies.outcomeOfWrite(errorDecoder) : Outcome.NOT_APPLIED;
+        long sentNs = pending.sentNs;
         boolean isOverloaded = errorDecoder.flags().more();
         String text = errorDecoder.text();
 
@@ -500,7 +501,7 @@ final class MemberConnection implements ServerHandler {
         }
         done(pending);
         if (isOverloaded && handler instanceof Request call) { // a retry would add to the load, and overtake writes
-            client.dispatcher.throttle.onRefused(call);
+            client.dispatcher.throttle.onRefused(call, call.deadline.remainingNs(sentNs));
             call.refuse(code, SteleException.Reason.TOO_MANY_REQUESTS, text);
         } else {
             handler.onFailure(token, code, outcome, text);

@@ -167,6 +167,14 @@ final class Request implements ReplyHandler {
         return deadline.remainingNs(nowNs) < 0 || isSettled();
     }
 
+    /**
+     * The timeout that the member learns. It must not refuse a write whose earlier attempt may have been applied,
+     * because the caller needs the result, nor one with which a closing client gives back what it holds.
+     */
+    long toldTimeoutNs(long nowNs) {
+        return attempts.isUncertain() || client.isClosed() ? Long.MAX_VALUE : deadline.remainingNs(nowNs);
+    }
+
     /** Whether a retry is safe even if an earlier attempt was applied. */
     boolean isRepeatable() {
         return !body.isWrite() || numbering.isNumbered();

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Spares an overloaded member the writes that it would only refuse, because reading them takes the time that the others
  * need. For a moment after each refusal, the client sends a little more than succeeds, and refuses the rest itself.
- * That holds for writes of keys whose callers are not far more patient than the refused ones.
+ * That holds for writes of keys whose callers are hardly more patient than the refused ones.
  */
 final class WriteThrottle {
     private static final long DURATION_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -27,11 +27,12 @@ final class WriteThrottle {
         this.clock = clock;
     }
 
-    /** The member has refused this request for its deadline. */
-    synchronized void onRefused(Request request) {
+    /** The member has refused this request, which had this much time left. */
+    synchronized void onRefused(Request request, long timeoutNs) {
         if (writesKeys(request)) {
-            allowedCount = isActive ? allowedCount : 0;
-            refusedTimeoutNs = request.deadline.timeoutNs();
+            boolean continues = isActive && clock.nanoTime() - refusedNs < DURATION_NS;
+            allowedCount = continues ? allowedCount : 0;
+            refusedTimeoutNs = Math.max(continues ? refusedTimeoutNs : 0, timeoutNs);
             refusedNs = clock.nanoTime();
             isActive = true;
         }
@@ -51,8 +52,9 @@ final class WriteThrottle {
             return false;
         }
         synchronized (this) {
-            isActive = clock.nanoTime() - refusedNs < DURATION_NS;
-            if (!isActive || request.deadline.timeoutNs() / 2 >= refusedTimeoutNs) {
+            long nowNs = clock.nanoTime();
+            isActive = nowNs - refusedNs < DURATION_NS;
+            if (!isActive || request.toldTimeoutNs(nowNs) / 4 * 3 >= refusedTimeoutNs) {
                 return false;
             }
             boolean isAllowed = allowedCount >= 1;
