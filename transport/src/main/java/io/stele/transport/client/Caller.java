@@ -1,5 +1,8 @@
 package io.stele.transport.client;
 
+import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
+import io.stele.transport.RequestFrame;
+import org.agrona.DirectBuffer;
 import io.stele.transport.TraceParent;
 import java.util.Objects;
 
@@ -41,6 +44,11 @@ public record Caller(
 
     public boolean isProbe() {
         return address.equals(PROBE.address) && equals(PROBE); // a quick test first, since this runs for every request
+    }
+
+    /** Whether this caller's request goes ahead of those that wait for the node: a keep-alive or a probe. */
+    public boolean isUrgent(DirectBuffer request, int offset) {
+        return RequestFrame.templateId(request, offset) == LeaseKeepAliveRequestDecoder.TEMPLATE_ID || isProbe();
     }
 
     /** This caller with another token; this instance if the token is the same. */

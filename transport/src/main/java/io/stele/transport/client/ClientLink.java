@@ -100,6 +100,14 @@ public interface ClientLink extends AutoCloseable {
         return ClientBudget.UNCHARGED;
     }
 
+    /**
+     * While true, the link takes only keep-alives and the member's own probes. Other requests wait as they do when the
+     * node does not poll. Returns false if the link cannot tell them apart.
+     */
+    default boolean holdBack(boolean value) {
+        return false;
+    }
+
     /** While true, a client must authenticate before the link buffers a long request from it. */
     default void requireAuthentication(boolean value) {}
 

@@ -63,6 +63,11 @@ final class Ingress implements MessageHandler {
     private final long longFrameBytesMax;
     private final ByteBufAllocator allocator;
 
+    private volatile boolean isHoldingBack;
+
+    /** Whether an event has found no room since the last {@link #mayTakeMore}. */
+    private volatile boolean wasFull;
+
     // The polling thread owns the rest.
     private final Long2ObjectHashMap<Caller> callers = new Long2ObjectHashMap<>();
     private Caller caller = Caller.ANONYMOUS;
@@ -96,6 +101,27 @@ final class Ingress implements MessageHandler {
         return timeoutNs;
     }
 
+    /** See {@link ClientLink#holdBack}. Polling thread. */
+    void holdBack(boolean value) {
+        if (isHoldingBack != value) {
+            isHoldingBack = value;
+        }
+    }
+
+    /** Whether the request has to wait although the ring may have room. */
+    boolean holdsBack(Caller sender, DirectBuffer frame, int offset) {
+        return isHoldingBack && !sender.isUrgent(frame, offset);
+    }
+
+    /** Whether an event that was not taken may be taken now. Polling thread. */
+    boolean mayTakeMore() {
+        boolean hadNoRoom = wasFull;
+        if (hadNoRoom) {
+            wasFull = false;
+        }
+        return hadNoRoom || !isHoldingBack;
+    }
+
     /** Frees the ring and the frames that still wait. Call it after all threads have stopped using it. */
     void free() {
         for (Attachment attachment : attachments.values()) {
@@ -110,6 +136,7 @@ final class Ingress implements MessageHandler {
     boolean offer(int type, long connectionId) {
         int index = ring.tryClaim(type, RECORD_HEADER_LENGTH);
         if (index < 0) {
+            wasFull = true;
             return false;
         }
         ring.buffer().putLong(index, connectionId);
@@ -132,6 +159,7 @@ final class Ingress implements MessageHandler {
             int length,
             DirectBuffer tail) {
         if (newCaller != null && callerBytes.get() > CALLER_BYTES_MAX) {
+            wasFull = true;
             return false;
         }
         if (RECORD_HEADER_LENGTH + length + tail.capacity() <= ring.maxMsgLength()) {
@@ -185,6 +213,7 @@ final class Ingress implements MessageHandler {
             DirectBuffer tail) {
         int index = ring.tryClaim(REQUEST, RECORD_HEADER_LENGTH + length + tail.capacity());
         if (index < 0) {
+            wasFull = true;
             return false;
         }
         long attachmentId = NO_ATTACHMENT;

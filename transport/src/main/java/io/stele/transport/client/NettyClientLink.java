@@ -310,8 +310,10 @@ public final class NettyClientLink implements ClientLink, LocalLink {
             driver.poll();
         }
         int count = ingress.poll(handler, limit);
-        for (NetworkLoop loop : loops) {
-            loop.unblockIngress();
+        if (ingress.mayTakeMore()) {
+            for (NetworkLoop loop : loops) {
+                loop.unblockIngress();
+            }
         }
         return isServedByPoller() ? count + loops[0].takeReadCount() : count;
     }
@@ -348,6 +350,12 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     @Override
     public long receivedNs() {
         return ingress.receivedNs();
+    }
+
+    @Override
+    public boolean holdBack(boolean value) {
+        ingress.holdBack(value);
+        return true;
     }
 
     @Override

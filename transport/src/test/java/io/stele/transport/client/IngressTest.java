@@ -1,5 +1,7 @@
 package io.stele.transport.client;
 
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.LeaseKeepAliveRequestEncoder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -96,6 +98,20 @@ class IngressTest {
         }
         assertEquals(accepted, recorder.correlationIds);
         assertEquals(0, allocator.metric().usedDirectMemory());
+    }
+
+    @Test
+    void shouldHoldBackAllButKeepAlivesAndProbes() {
+        Requests.put(buffer, 0, 1, "key", new byte[1]);
+        ingress.holdBack(true);
+
+        assertTrue(ingress.holdsBack(Caller.ANONYMOUS, buffer, 0));
+        assertFalse(ingress.holdsBack(Caller.PROBE, buffer, 0));
+        new LeaseKeepAliveRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        assertFalse(ingress.holdsBack(Caller.ANONYMOUS, buffer, 0));
+        assertFalse(ingress.mayTakeMore());
+        ingress.holdBack(false);
+        assertTrue(ingress.mayTakeMore());
     }
 
     @Test

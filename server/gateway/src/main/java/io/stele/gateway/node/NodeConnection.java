@@ -172,7 +172,7 @@ public final class NodeConnection implements LocalHandler {
         if (call.pace != null) {
             connection.pace(correlationId, call.pace);
         }
-        ArrayDeque<Waiting> queue = isUrgent(caller, buffer) ? urgent : waiting;
+        ArrayDeque<Waiting> queue = caller.isUrgent(buffer, 0) ? urgent : waiting;
         if (!queue.isEmpty() || !trySend(call, buffer, length, tail)) {
             if (!hold(queue, call, buffer, length, tail)) {
                 connection.unpace(correlationId);
@@ -184,10 +184,6 @@ public final class NodeConnection implements LocalHandler {
         pending.put(correlationId, call);
         connection.flush();
         return correlationId;
-    }
-
-    private static boolean isUrgent(Caller caller, DirectBuffer request) {
-        return caller.isProbe() || RequestFrame.templateId(request, 0) == LeaseKeepAliveRequestDecoder.TEMPLATE_ID;
     }
 
     private boolean trySend(Pending call, DirectBuffer head, int length, DirectBuffer tail) {

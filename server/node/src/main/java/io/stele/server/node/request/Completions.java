@@ -64,6 +64,7 @@ public final class Completions {
     public void afterApply(EntryView entry, long nowNs) {
         counters.onApplied(pending.oldestAgeNs(nowNs));
         Envelope request = pending.removeOldest();
+        window.onAnswered(request, nowNs);
         pending.onProgress(nowNs);
         held.onProgress(nowNs);
 

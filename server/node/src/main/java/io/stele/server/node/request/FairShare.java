@@ -192,7 +192,7 @@ final class FairShare implements ReplyMeter {
 
     private void startOldest(Backlog backlog, long nowNs) {
         Envelope request = backlog.requests.poll();
-        if (backlog.pace.refusesOldest(request, 0, backlog.requests.count(), nowNs)) {
+        if (backlog.pace.refusesOldest(request, 0, nowNs)) {
             responder.refuseAsLate(request, nowNs);
         } else if (!responder.endIfAbandoned(request)) {
             backlog.startedCount++;

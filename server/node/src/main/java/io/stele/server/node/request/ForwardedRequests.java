@@ -158,8 +158,7 @@ final class ForwardedRequests {
             Consumer<Envelope> submit,
             PeerConnections connections,
             DelayedReplies delayed,
-            HeldRequests held,
-            WriteWindow window) {
+            HeldRequests held) {
         this.config = config;
         this.raft = raft;
         this.peers = peers;
@@ -168,7 +167,7 @@ final class ForwardedRequests {
         this.connections = connections;
         this.delayed = delayed;
         this.held = held;
-        this.window = window;
+        window = held.window();
         returned = new ReturnedRequests(connections, responder);
     }
 
@@ -336,7 +335,7 @@ final class ForwardedRequests {
             }
             inOrder.poll();
             if (!answered) {
-                remove(oldest, false, false, nowNs);
+                remove(oldest);
                 oldest.history.release();
                 ApiError error = leaderChanged ? ApiError.TIMEOUT_LEADER_LOST : ApiError.TIMEOUT;
                 repeatOrFail(oldest, error, nowNs);
@@ -346,11 +345,11 @@ final class ForwardedRequests {
         return workCount;
     }
 
-    private void remove(Waiting request, boolean isAnswered, boolean isOverloaded, long nowNs) {
+    private void remove(Waiting request) {
         waiting.remove(request.requestId);
         request.account.add(-request.envelope.footprint());
         if (!isRepeatable(request.envelope)) {
-            window.onForwardEnded(isAnswered, isOverloaded, nowNs - request.sentNs);
+            window.onForwardEnded();
         }
     }
 
@@ -433,15 +432,15 @@ final class ForwardedRequests {
         answered.answeredNs = nowNs;
         if (reply.outcome() == 0 && !isRepeatable(answered.envelope) && !answered.envelope.isUrgent()) {
             held.onProgress(nowNs);
+            window.onForwardAnswered(answered.envelope, isOverloaded(source, frameAt), nowNs - answered.sentNs, nowNs);
         }
         if (isWhole && reply.outcome() == 0 && ReplySplitter.isOutline(source, frameAt)) {
-            remove(answered, true, false, nowNs);
+            remove(answered);
             delayed.holdOutline(answered.envelope, source, frameAt, frameLength, answered.history, nowNs);
             return;
         }
         if (reply.partial() == 0 || reply.outcome() != 0 || !isWhole) {
-            boolean isAnswered = reply.outcome() == 0;
-            remove(answered, isAnswered, isAnswered && isOverloaded(source, frameAt), nowNs);
+            remove(answered);
             answered.history.release();
         }
         if (!isWhole) {

@@ -80,6 +80,11 @@ final class HeldRequests {
         leaderless = new LeaderlessErrors(responder);
     }
 
+    /** The window that the writes wait for. */
+    WriteWindow window() {
+        return window;
+    }
+
     private Line lineOf(Envelope request) {
         return request.isUrgent() ? urgent : ordinary;
     }
@@ -142,13 +147,17 @@ final class HeldRequests {
 
     /** Whether a write, with the requests that wait here, would miss its deadline. */
     boolean isTooLate(Envelope write, long nowNs) {
-        int count = ordinary.requests.count();
-        return write == retried ? window.refusesOldest(write, count, nowNs) : window.refusesNew(write, count, nowNs);
+        return write == retried ? window.refusesOldest(write, nowNs) : window.refusesNew(write, ordinary.requests.count(), nowNs);
     }
 
-    /** Whether the node has to stop polling clients. */
+    /** Whether the clients have to keep their requests. */
     boolean isFull() {
         return stopsClients(ordinary) || stopsClients(urgent);
+    }
+
+    /** Likewise for urgent ones. */
+    boolean isFullForUrgent() {
+        return stopsClients(urgent);
     }
 
     private boolean stopsClients(Line line) {

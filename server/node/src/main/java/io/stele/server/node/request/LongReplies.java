@@ -196,7 +196,7 @@ final class LongReplies {
             waiting.add(request, need, nowNs);
         } else if (!isLong || slice.isCut()) {
             complete(request, false, nowNs);
-        } else if (finishing.refusesNew(request, openCount, nowNs)) { // they share the time, and would all be late
+        } else if (hasOneDeadline(request) && finishing.refusesNew(request, openCount, nowNs)) {
             CloseHelper.close(rest);
             responder.refuseAsLate(request, nowNs);
         } else {
@@ -210,6 +210,11 @@ final class LongReplies {
             open(reply, nowNs);
             onSlice(reply, rest != null);
         }
+    }
+
+    /** Long reads share the time, and so can all be late. But the Java client's timeout applies to each chunk. */
+    private boolean hasOneDeadline(Envelope read) {
+        return responder.isLocal(read.connectionId());
     }
 
     /** What the read whose first slice is in the responder's encoder has to wait for, or null. */
@@ -384,6 +389,9 @@ final class LongReplies {
         Turn turn = turns.poll();
         LongReply first = turn.replies.peek();
         turns.add(turn);
+        if (first.kind == Kind.READ && hasOneDeadline(first.request())) {
+            finishing.observe(first.request(), nowNs);
+        }
         if (first.recipient.hasCancelled()) {
             end(turn, first, ApiError.CANCELLED);
             return 1;

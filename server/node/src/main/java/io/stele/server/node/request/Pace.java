@@ -6,16 +6,16 @@ import java.util.concurrent.TimeUnit;
 /**
  * Measures how fast a backlog of requests is worked off, and tells which of them would miss their callers' deadlines.
  *
- * <p>A request that is begun at the last moment is answered too late, so a queue that only drops expired requests does
- * no useful work under overload. Here a request needs a margin. That is the time that the whole backlog takes, and at
- * most a quarter of its timeout. So nothing is refused while all can be served in time.
+ * <p>No estimate refuses anything until a request has really missed its deadline in a backlog. So a burst, or a loader
+ * that limits itself, is served whole for as long as that is possible.
  *
- * <p>The estimates favour the request. They use the faster of two intervals, so that a pause refuses nothing. And they
- * never exceed the time for which the backlog has lasted, so that the first requests of a burst do not judge the rest.
+ * <p>Such a miss begins an <em>overload</em>, for callers that are no more patient than that one. A queue that only
+ * dropped expired requests would now do no useful work, because a request that is begun at the last moment is answered
+ * too late. A long backlog serves no more callers than a short one, and requests also queue where the member cannot see
+ * them. So a new request needs three quarters of the timeout as a margin, and one whose turn has come a quarter.
  *
- * <p>The first refusal begins an <em>overload</em>. A long backlog then serves no more callers than a short one, and
- * requests also queue where the member cannot see them. So the backlog is kept to a quarter of the refused callers'
- * timeout, and requests that have used up most of that on their way are refused. Far more patient callers still wait.
+ * <p>The margins shrink while no request is late, and the overload ends when none is refused. Otherwise a loader that
+ * replaces each refused request with a new one would keep it going.
  */
 final class Pace {
     /** Many duty cycles, and much shorter than a usual timeout. */
@@ -24,8 +24,13 @@ final class Pace {
     /** An overload outlasts the last refusal by this long, because requests come in waves. */
     private static final long OVERLOAD_NS = 5 * INTERVAL_NS;
 
+    /** The margins are gone after this many timeouts. A lasting overload then costs one round of late requests. */
+    private static final int SHRINKING_TIMEOUTS = 32;
+
+    /** Clients round their timeouts, and requests take time to get here. So this fraction of one tells nothing. */
+    private static final int TOLERANCE = 16;
+
     private boolean hasBacklog;
-    private long backlogBeganNs;
     private long intervalBeganNs;
     private long countAtBegin;
     private long lastCount;
@@ -35,26 +40,30 @@ final class Pace {
 
     private long costNs;
 
-    /** The longest timeout that this overload has refused, and when it last refused a similar one; 0 without one. */
-    private long refusedTimeoutNs;
+    /** The shortest time that a request has taken since the backlog began. Refusing others does not save that. */
+    private long floorNs = Long.MAX_VALUE;
 
+    /** The longest timeout that was missed in this overload; 0 without one. */
+    private long missedTimeoutNs;
+
+    private long missedNs;
     private long refusedNs;
 
     /** {@code doneCount} rises by one with each finished request. */
     void onCycle(boolean isBehind, long doneCount, long nowNs) {
         if (nowNs - refusedNs >= OVERLOAD_NS) {
-            refusedTimeoutNs = 0;
+            missedTimeoutNs = 0;
         }
         if (!isBehind || !hasBacklog) {
             beginInterval(doneCount, nowNs);
-            if (refusedTimeoutNs == 0) {
-                backlogBeganNs = nowNs;
+            if (missedTimeoutNs == 0) {
                 lastCostNs = 0;
                 costNs = 0;
+                floorNs = Long.MAX_VALUE;
             }
         } else if (doneCount > lastCount && nowNs - intervalBeganNs >= INTERVAL_NS) {
             long sampleNs = Math.max(1, (nowNs - intervalBeganNs) / (doneCount - countAtBegin));
-            costNs = Math.min(lastCostNs, sampleNs);
+            costNs = Math.min(lastCostNs, sampleNs); // the faster of two, so that a pause refuses nothing
             lastCostNs = sampleNs;
             beginInterval(doneCount, nowNs);
         }
@@ -72,31 +81,54 @@ final class Pace {
         return costNs;
     }
 
+    /** A request that others have to carry out, such as a quorum, has taken this long there. */
+    void onLatency(long latencyNs) {
+        floorNs = Math.min(floorNs, latencyNs);
+    }
+
+    /** Notes whether a request that has waited or is being served has run out of time. */
+    void observe(Envelope request, long nowNs) {
+        if (request.callerTimeoutNs() != 0 && request.remainingNs(nowNs) <= request.callerTimeoutNs() / TOLERANCE) {
+            onMissed(request, nowNs);
+        }
+    }
+
+    void onMissed(Envelope request, long nowNs) {
+        if (costNs != 0 && !request.isUrgent() && request.callerTimeoutNs() > missedTimeoutNs / 2) {
+            missedTimeoutNs = Math.max(missedTimeoutNs, request.callerTimeoutNs());
+            missedNs = nowNs;
+            refusedNs = nowNs;
+        }
+    }
+
     /** Whether the owner has to refuse a new request that would have so many others ahead of it. */
     boolean refusesNew(Envelope request, long aheadCount, long nowNs) {
-        if (hasBacklog && request.callerTimeoutNs() / 2 < refusedTimeoutNs) {
-            return refuses(request, 2 * durationNs(aheadCount, nowNs) + refusedTimeoutNs / 2, nowNs);
-        }
-        return refusesOldest(request, aheadCount, 0, nowNs);
+        return refuses(request, aheadCount, hasBacklog ? 3 : 1, nowNs);
     }
 
-    /** Likewise for a request whose turn has come, and that has so many others behind it. */
-    boolean refusesOldest(Envelope request, long aheadCount, long behindCount, long nowNs) {
-        long marginNs = Math.min(request.callerTimeoutNs() / 4, durationNs(aheadCount + behindCount, nowNs));
-        return refuses(request, durationNs(aheadCount, nowNs) + Math.max(marginNs, refusedTimeoutNs / 4), nowNs);
+    /** Likewise for a request whose turn has come. */
+    boolean refusesOldest(Envelope request, long aheadCount, long nowNs) {
+        observe(request, nowNs);
+        return refuses(request, aheadCount, 1, nowNs);
     }
 
-    private boolean refuses(Envelope request, long neededNs, long nowNs) {
+    private boolean refuses(Envelope request, long aheadCount, int quarters, long nowNs) {
         long timeoutNs = request.callerTimeoutNs();
-        boolean isLate = timeoutNs != 0 && neededNs >= request.remainingNs(nowNs) && !request.isUrgent();
-        if (isLate && costNs != 0 && timeoutNs > refusedTimeoutNs / 2) {
-            refusedTimeoutNs = Math.max(refusedTimeoutNs, timeoutNs);
+        if (timeoutNs == 0) {
+            return false;
+        }
+        boolean isConcerned = timeoutNs - timeoutNs / TOLERANCE <= missedTimeoutNs;
+        long neededNs = isConcerned ? aheadCount * costNs + quarters * marginNs(nowNs) / 4 : 0;
+        boolean isLate = neededNs >= request.remainingNs(nowNs) && !request.isUrgent();
+        if (isLate && timeoutNs > missedTimeoutNs / 2) {
             refusedNs = nowNs;
         }
         return isLate;
     }
 
-    private long durationNs(long count, long nowNs) {
-        return Math.min(count * costNs, costNs == 0 ? 0 : nowNs - backlogBeganNs);
+    /** A request may have to wait for the batch before its own, so the floor counts twice. */
+    private long marginNs(long nowNs) {
+        long unavoidableNs = floorNs == Long.MAX_VALUE ? 0 : 2 * floorNs;
+        return Math.max(0, missedTimeoutNs - unavoidableNs - (nowNs - missedNs) / SHRINKING_TIMEOUTS);
     }
 }

@@ -81,15 +81,13 @@ final class RangeScans {
         return (reads != null && !reads.waiting.isEmpty()) || isBehind || isOverForNewReads(nowNs);
     }
 
-    /** The connections take turns, so each has at most as many reads ahead of this one as its own connection. */
+    /**
+     * The connections take turns, so each has at most as many reads ahead of this one as its own connection. The total
+     * is estimated from reads that are as long as this one.
+     */
     private long countAhead(Envelope request, ConnectionReads reads) {
         long turnCount = 1L + (reads == null ? 0 : reads.waiting.count());
-        return Math.min(turnCount * deferring.size(), deferredCount(request));
-    }
-
-    /** An estimate, from reads that are as long as this one. */
-    private long deferredCount(Envelope request) {
-        return account.bytes() / request.footprint();
+        return Math.min(turnCount * deferring.size(), account.bytes() / request.footprint());
     }
 
     /** Begins a read that has had its turn here, and has then been among the {@link WaitingReads}. */
@@ -125,7 +123,7 @@ final class RangeScans {
             responder.release(request, ErrorCode.CANCELLED); // a closed connection would apply no back pressure
             return;
         }
-        if (pace.refusesOldest(request, 0, deferredCount(request), nowNs)) {
+        if (pace.refusesOldest(request, 0, nowNs)) {
             responder.refuseAsLate(request, nowNs);
             return;
         }

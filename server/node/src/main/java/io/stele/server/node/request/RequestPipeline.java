@@ -136,7 +136,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         delayed = new DelayedReplies(state, responder, longReplies);
         spaceClaims = new SpaceClaims(state, proposals.quota(), delayed);
         forwarded = new ForwardedRequests(
-                config, raft, peers, responder, this::onArrival, connections, delayed, held, window);
+                config, raft, peers, responder, this::onArrival, connections, delayed, held);
         sendBack = forwarded::sendBack;
         members = new MemberRequests(config, log, state, peers, pending, responder, time.nanoTime());
         completions = new Completions(raft, pending, window, held, members, delayed, responder, counters);
@@ -356,10 +356,12 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     // The duty cycle, in order
 
-    /** Polls clients, unless the waiting requests fill their memory: the ingress ring fills and clients wait. */
+    /** Polls clients. When the waiting requests fill their memory, all but keep-alives and probes wait there. */
     public int poll(long nowNs) {
         fairShare.onCycle(nowNs);
-        if (!hasCapacity()) {
+        boolean isFull = !hasCapacity();
+        boolean isSelective = clients.holdBack(isFull);
+        if (isFull && (!isSelective || held.isFullForUrgent() || heldChanges.isFullForUrgent())) {
             return 0;
         }
         polledNs = nowNs;

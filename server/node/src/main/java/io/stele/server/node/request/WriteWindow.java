@@ -51,11 +51,27 @@ final class WriteWindow {
         forwardedCount++;
     }
 
-    /** The wait for a forwarded write has ended. */
-    void onForwardEnded(boolean isAnswered, boolean isOverloaded, long waitedNs) {
+    /** The wait for a forwarded write has ended, with or without a reply. */
+    void onForwardEnded() {
         forwardedCount--;
-        answeredCount += isAnswered && !isOverloaded ? 1 : 0;
+    }
+
+    /** The leader has answered a forwarded write. */
+    void onForwardAnswered(Envelope write, boolean isOverloaded, long waitedNs, long nowNs) {
         isLeaderBehind = isOverloaded || waitedNs > electionTimeoutNs;
+        if (isOverloaded) {
+            pace.onMissed(write, nowNs);
+        } else {
+            answeredCount++;
+            pace.onLatency(waitedNs);
+            pace.observe(write, nowNs);
+        }
+    }
+
+    /** This leader has applied a write. */
+    void onAnswered(Envelope write, long nowNs) {
+        pace.onLatency(pending.commitLatencyNs());
+        pace.observe(write, nowNs);
     }
 
     /** {@code hasWaiting}: whether writes wait before the log, or before the link to the leader. */
@@ -97,8 +113,8 @@ final class WriteWindow {
     }
 
     /** See {@link Pace#refusesOldest}. */
-    boolean refusesOldest(Envelope request, int waitingCount, long nowNs) {
-        return pace.refusesOldest(request, begunCount(), waitingCount, nowNs);
+    boolean refusesOldest(Envelope request, long nowNs) {
+        return pace.refusesOldest(request, begunCount(), nowNs);
     }
 
     private long begunCount() {

@@ -211,6 +211,32 @@ class OverloadTest {
         assertEquals(load.sentNs.size(), load.answeredInTime.size());
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 300", "true, 500", "false, 500"})
+    void shouldRefuseNothingOfALoaderThatLimitsItself(boolean isAtLeader, int inFlightCount) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Load load = new Load(isAtLeader ? leader : cluster.follower(), SECONDS.toNanos(3), true);
+        while (load.sentNs.size() < 2000) {
+            while (load.sentNs.size() - load.succeededCount - load.refusedCount < inFlightCount) {
+                load.send(PUT);
+            }
+            load.round();
+        }
+        load.drain();
+        assertEquals(load.sentNs.size(), load.answeredInTime.size());
+    }
+
+    @Test
+    void shouldRefuseNothingForASlowDiskThatIsInTime() {
+        assertEquals("ok", leader.putNow("key", "first"));
+        cluster.members.forEach(member -> member.fsyncNs = MILLISECONDS.toNanos(150));
+        Load load = new Load(leader, MILLISECONDS.toNanos(400), true);
+        load.offer(PUT, 1, 5, () -> {});
+        load.drain();
+        assertEquals(0, load.refusedCount);
+    }
+
     @Test
     void shouldDropTheWaitingWritesOfAClientThatHasLeft() {
         assertEquals("ok", leader.putNow("key", "first"));
