@@ -29,7 +29,7 @@
  *   <li>Shared watch events and their encodings ({@code SharedPool}): One share. Long events wait. A stream that holds
  *       some and takes no response meanwhile is disconnected.
  *   <li>Partly received requests ({@code PartialBudget}): One share and half of the reserve, and at least five shares.
- *       From a quarter of that, only the oldest few connections are read; requests that arrive whole are not delayed.
+ *       Beyond the share, only the oldest few connections are read; requests that arrive whole are not delayed.
  *       Then the largest holder's requests are refused. A connection that sends under 16 KB in 30 s is closed, and so
  *       is the oldest unauthenticated one if those hold half a share.
  *   <li>Open calls and watch streams, the requests of paused streams, the decoded size of requests that a call keeps,

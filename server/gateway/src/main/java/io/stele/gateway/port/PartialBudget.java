@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * Limits the memory of partly received requests. Each thread has one of these for its connections, and all go by the
  * member's one account. Not thread-safe.
  *
- * <p>Up to a quarter of the limit, all connections are read. Beyond it, only each thread's oldest few holders are read,
+ * <p>Up to the account's share, all connections are read. Beyond it, only each thread's oldest few holders are read,
  * and connections that hold nothing: a request that arrives in one read is not delayed. No connection waits forever,
  * because one that is read but makes no progress is closed.
  *
@@ -31,7 +31,9 @@ public final class PartialBudget {
     /** In a small container, the limit is this many shares: one client's dozens of concurrent long requests. */
     private static final int SHARES_MIN = 5;
 
-    private static final int WAITING_PARTS = 4;
+    /** The limit has room for at least this many of the longest requests. */
+    private static final int REQUESTS_MIN = 4;
+
     private static final int CONNECTION_MULTIPLE = 3;
 
     /** Connections that are read beyond the budget. More than one, so that a stalled client does not block all. */
@@ -45,6 +47,7 @@ public final class PartialBudget {
     private final MemoryAccount account;
     private final LimitLog limits;
     private final long bytesMax;
+    private final long waitingBytes;
     private final int readMax;
     private final LongSupplier clockNs;
     /** The connections that hold memory, oldest first. */
@@ -62,8 +65,9 @@ public final class PartialBudget {
         this.account = account;
         this.limits = limits;
         long accountBytes = Math.max(account.limitBytes(), SHARES_MIN * account.shareBytes());
-        bytesMax = Math.max(accountBytes, WAITING_PARTS * requestBytesMax);
-        readMax = (int) Math.min(READ_MAX, bytesMax / WAITING_PARTS / requestBytesMax);
+        bytesMax = Math.max(accountBytes, REQUESTS_MIN * requestBytesMax);
+        waitingBytes = Math.max(account.shareBytes(), requestBytesMax);
+        readMax = (int) Math.min(READ_MAX, waitingBytes / requestBytesMax);
         this.clockNs = clockNs;
     }
 
@@ -121,7 +125,7 @@ public final class PartialBudget {
     }
 
     private boolean isShort() {
-        return account.bytes() > bytesMax / WAITING_PARTS;
+        return account.bytes() > waitingBytes;
     }
 
     void shrunk(PartialRequests requests, long length) {
