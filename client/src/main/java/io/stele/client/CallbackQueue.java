@@ -1,11 +1,11 @@
 package io.stele.client;
 
-import java.util.function.BooleanSupplier;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs a client's callbacks one at a time and in order, away from the network threads.

@@ -6,7 +6,6 @@ import io.stele.transport.dial.DialerContext;
 import io.stele.transport.dial.DialerThreads;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Executor;
 
 /**
  * Network threads that several clients in one JVM share; see {@link ClientContext#resources}. Each client keeps its own

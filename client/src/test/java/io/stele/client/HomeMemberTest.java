@@ -302,7 +302,8 @@ final class HomeMemberTest {
             cluster.park(100 * MS);
 
             long timeoutNs = cluster.random.nextLong(MS, 3 * SECOND);
-            CompletableFuture<?> get = client.kv().withTimeout(Duration.ofNanos(timeoutNs)).get("k");
+            CompletableFuture<?> get =
+                    client.kv().withTimeout(Duration.ofNanos(timeoutNs)).get("k");
             cluster.park(timeoutNs - MS);
             assertFalse(get.isDone(), name);
             cluster.park(25 * MS);

@@ -1,10 +1,10 @@
 package io.stele.transport.client;
 
-import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.RequestFrame;
-import org.agrona.DirectBuffer;
 import io.stele.transport.TraceParent;
+import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import java.util.Objects;
+import org.agrona.DirectBuffer;
 
 /**
  * What the transport knows about the sender of a request. Absent values are empty strings.

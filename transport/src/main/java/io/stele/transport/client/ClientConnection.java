@@ -490,7 +490,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             return true; // the client is gone
         }
         Caller newCaller = sender == queuedCaller ? null : sender;
-        if (link.ingress().holdsBack(sender, frame, 0) || !link.ingress().offerRequest(id, newCaller, receivedNs, timeoutNs, frame, 0, length, Ingress.NO_TAIL)) {
+        if (link.ingress().holdsBack(sender, frame, 0)
+                || !link.ingress()
+                        .offerRequest(id, newCaller, receivedNs, timeoutNs, frame, 0, length, Ingress.NO_TAIL)) {
             loop.onIngressFull();
             return false;
         }

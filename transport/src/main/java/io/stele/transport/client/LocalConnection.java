@@ -124,7 +124,8 @@ public final class LocalConnection implements Recipient, IoReader.Client {
             int length,
             DirectBuffer tail) {
         Caller newCaller = caller.equals(lastCaller) ? null : caller;
-        if (link.ingress().holdsBack(caller, request, offset) || !link.ingress().offerRequest(id, newCaller, nowNs, timeoutNs, request, offset, length, tail)) {
+        if (link.ingress().holdsBack(caller, request, offset)
+                || !link.ingress().offerRequest(id, newCaller, nowNs, timeoutNs, request, offset, length, tail)) {
             loop.onIngressFull();
             return false;
         }

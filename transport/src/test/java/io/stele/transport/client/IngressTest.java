@@ -1,13 +1,13 @@
 package io.stele.transport.client;
 
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.LeaseKeepAliveRequestEncoder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.stele.transport.Requests;
+import io.stele.transport.codec.LeaseKeepAliveRequestEncoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -25,7 +25,6 @@ import io.stele.transport.client.SharedBytes;
 import io.stele.transport.codec.CancelRequestEncoder;
 import io.stele.transport.codec.ContinuationDecoder;
 import io.stele.transport.codec.ErrorReplyDecoder;
-import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.RangeReplyDecoder;

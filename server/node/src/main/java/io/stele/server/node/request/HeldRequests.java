@@ -147,7 +147,9 @@ final class HeldRequests {
 
     /** Whether a write, with the requests that wait here, would miss its deadline. */
     boolean isTooLate(Envelope write, long nowNs) {
-        return write == retried ? window.refusesOldest(write, nowNs) : window.refusesNew(write, ordinary.requests.count(), nowNs);
+        return write == retried
+                ? window.refusesOldest(write, nowNs)
+                : window.refusesNew(write, ordinary.requests.count(), nowNs);
     }
 
     /** Whether the clients have to keep their requests. */

@@ -135,8 +135,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         longReplies = new LongReplies(state, connections, responder, time, fairShare::mustRest);
         delayed = new DelayedReplies(state, responder, longReplies);
         spaceClaims = new SpaceClaims(state, proposals.quota(), delayed);
-        forwarded = new ForwardedRequests(
-                config, raft, peers, responder, this::onArrival, connections, delayed, held);
+        forwarded = new ForwardedRequests(config, raft, peers, responder, this::onArrival, connections, delayed, held);
         sendBack = forwarded::sendBack;
         members = new MemberRequests(config, log, state, peers, pending, responder, time.nanoTime());
         completions = new Completions(raft, pending, window, held, members, delayed, responder, counters);
