@@ -35,14 +35,25 @@ final class RequestBuffer {
             int needed = bytes.readableBytes() + data.readableBytes();
             long announced = MessageDecoder.frameLength(bytes);
             long capacity = Math.min((long) GROWTH * needed, announced >= needed ? announced : Integer.MAX_VALUE);
-            bytes.capacity((int) Math.max(bytes.capacity(), capacity));
+            grow((int) Math.max(bytes.capacity(), capacity));
         }
         return bytes.writeBytes(data);
     }
 
+    /** A pool would keep the outgrown buffers of many stalled requests, so it is left alone once memory is short. */
+    private void grow(int capacity) {
+        if (bytes.isDirect() && partial.isMemoryShort()) {
+            ByteBuf outgrown = bytes;
+            bytes = Unpooled.directBuffer(capacity).writeBytes(outgrown);
+            outgrown.release();
+        } else {
+            bytes.capacity(capacity);
+        }
+    }
+
     /**
      * The client has yet to send the rest of a message. It is disconnected if it makes no progress. False: the call
-     * must be refused.
+     * must be refused. The charge includes the buffers that it has outgrown, which a pool keeps.
      */
     boolean chargeAsPartial() {
         int more = bytes.readableBytes() - partialLength;
@@ -50,7 +61,7 @@ final class RequestBuffer {
         if (more <= 0) {
             return true;
         }
-        long charge = partial.tryHold(more, Math.max(0, bytes.capacity() - partialCapacity));
+        long charge = partial.tryHold(more, GROWTH * Math.max(0, bytes.capacity() - partialCapacity));
         if (charge == PartialRequests.REFUSED) {
             return false;
         }

@@ -124,7 +124,7 @@ public final class PartialBudget {
         }
     }
 
-    private boolean isShort() {
+    boolean isShort() {
         return account.bytes() > waitingBytes;
     }
 

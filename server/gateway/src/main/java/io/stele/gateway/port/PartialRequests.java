@@ -53,6 +53,11 @@ public final class PartialRequests {
         return charge(length, counted);
     }
 
+    /** Whether the member's partly received requests take more than their share. */
+    public boolean isMemoryShort() {
+        return budget.isShort();
+    }
+
     private long charge(int length, long counted) {
         if (isOver) {
             return 0;
