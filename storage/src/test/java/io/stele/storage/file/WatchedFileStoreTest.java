@@ -106,7 +106,7 @@ class WatchedFileStoreTest {
     void shouldCreateADeletedDirectoryOnlyIfAllowed() throws IOException {
         IoUtil.delete(directory.toFile(), false);
 
-        assertThrows(StorageException.class, files::freeBytes);
+        assertThrows(StorageException.class, files::list);
         assertTrue(files.isLost());
         assertThrows(StorageException.class, () -> files.restore(false, Comparator.naturalOrder()));
         assertFalse(Files.exists(directory));
