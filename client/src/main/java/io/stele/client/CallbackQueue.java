@@ -92,7 +92,7 @@ final class CallbackQueue {
     private int replacedCount;
     private boolean isWatched;
 
-    /** The {@link #startedCount} at the last tick, and for how many ticks it has stood still. */
+    /** The {@link #startedCount} at the last tick, and for how many ticks no task has started. */
     private long seenCount;
 
     private int stillTicks;

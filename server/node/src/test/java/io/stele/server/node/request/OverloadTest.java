@@ -249,6 +249,6 @@ class OverloadTest {
         cluster.rounds(1000);
 
         long lateCount = leader.machine().revision() - revision - load.succeededCount;
-        assertTrue(lateCount < CAPACITY / 2, lateCount + " writes were applied for nobody");
+        assertTrue(lateCount < CAPACITY / 2, lateCount + " writes were applied after their client had left");
     }
 }
