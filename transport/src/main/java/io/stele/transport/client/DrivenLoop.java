@@ -1,5 +1,6 @@
 package io.stele.transport.client;
 
+import io.stele.transport.socket.LastWait;
 import io.netty.channel.ManualIoEventLoop;
 import java.util.concurrent.TimeUnit;
 
@@ -12,6 +13,7 @@ final class DrivenLoop {
     private static final long TASKS_NS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final ManualIoEventLoop loop;
+    private final LastWait lastWait = new LastWait();
 
     /** Remembers a wake-up, because a poll may consume its task after the duty cycle has already checked for work. */
     private boolean isWoken;
@@ -26,21 +28,31 @@ final class DrivenLoop {
     }
 
     void poll() {
-        loop.runNow(TASKS_NS_MAX);
+        if (lastWait.replacesPoll()) {
+            loop.runNonBlockingTasks(TASKS_NS_MAX);
+        } else {
+            loop.runNow(TASKS_NS_MAX);
+        }
         hasWork = false;
     }
 
     /**
      * Serves the sockets until there is work for the node, or for at most this long. Hits and probes do not end the
      * wait. It does not begin if there was a {@link #wake} since the last call.
+     *
+     * @return whether it has asked the kernel for the ready sockets
      */
-    void await(long timeoutNs) {
+    boolean await(long timeoutNs) {
+        boolean hasWaited = false;
         long deadlineNs = System.nanoTime() + timeoutNs;
         for (long leftNs = timeoutNs; leftNs > 0 && mayWait(); leftNs = deadlineNs - System.nanoTime()) {
             loop.run(leftNs, TASKS_NS_MAX);
+            lastWait.onEnded();
+            hasWaited = true;
         }
         isWoken = false;
         hasWork = false;
+        return hasWaited;
     }
 
     private boolean mayWait() {

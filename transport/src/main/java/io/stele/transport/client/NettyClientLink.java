@@ -92,6 +92,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     private volatile boolean isQueueShort;
     private volatile boolean isLongReplyWaiting;
+    private Runnable afterWait = () -> {};
     private long acceptedBytes;
     private boolean isOwned;
     private boolean isClosed;
@@ -321,7 +322,14 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     /** Driven links only: serves the sockets until the node has work, a {@link #wakeup} or the timeout. */
     public void await(long timeoutNs) {
         own();
-        driver.await(timeoutNs);
+        if (driver.await(timeoutNs)) {
+            afterWait.run();
+        }
+    }
+
+    /** Driven links only: sets what runs after an {@link #await} that has reported each readable watched socket. */
+    public void afterWait(Runnable value) {
+        afterWait = value;
     }
 
     /** Driven links only: ends an {@link #await}; from any thread. */

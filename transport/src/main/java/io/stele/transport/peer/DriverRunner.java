@@ -29,7 +29,7 @@ interface DriverRunner extends AutoCloseable {
     record Inline(AgentInvoker driver, DatagramLayer layer, DriverSockets sockets) implements DriverRunner {
         @Override
         public void poll() {
-            if (sockets.await(0) || layer.sleepNs() <= 0) {
+            if (sockets.poll() || layer.sleepNs() <= 0) {
                 layer.run(driver);
             }
             layer.takeHasNews(); // no wake-up is needed, since the caller polls next

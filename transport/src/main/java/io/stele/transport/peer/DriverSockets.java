@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 final class DriverSockets implements AutoCloseable {
     private final Selector selector;
     private final SocketWatcher watcher;
+    private boolean wasReported;
 
     /** One endpoint's socket. */
     static final class Socket {
@@ -59,7 +60,17 @@ final class DriverSockets implements AutoCloseable {
         } catch (ClosedChannelException e) {
             throw new UncheckedIOException(e);
         }
-        socket.endWatch = watcher.watch(channel);
+        socket.endWatch = watcher.watch(channel, () -> {
+            socket.isReadable = true;
+            wasReported = true;
+        });
+    }
+
+    /** Returns whether a socket may be readable. Only for a driver that runs on the polling thread. */
+    boolean poll() {
+        boolean mayRead = watcher.replacesPoll() ? wasReported : await(0);
+        wasReported = false;
+        return mayRead;
     }
 
     /** Returns whether a socket is readable, after waiting for that, for a {@link #wake} or for the timeout. */

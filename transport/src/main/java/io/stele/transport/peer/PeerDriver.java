@@ -108,7 +108,7 @@ final class PeerDriver implements AutoCloseable {
         PrivateFiles.createDirectory(context.directory); // fails if another user has created it meanwhile
         Map<Integer, DatagramChannel> wildcards = new HashMap<>();
         EpochClock clock = steadyClock();
-        DriverSockets sockets = new DriverSockets(context.hasPeerThread() ? channel -> () -> {} : context.sockets);
+        DriverSockets sockets = new DriverSockets(context.hasPeerThread() ? (channel, onReadable) -> () -> {} : context.sockets);
         layer.sockets(sockets);
         MediaDriver driver = null;
         DriverRunner runner = null;

@@ -45,7 +45,7 @@ public final class PeerLinkContext {
     Consumer<String> log = line -> {};
     Consumer<String> info = line -> {};
     UdpOffload offload = UdpOffload.NONE;
-    SocketWatcher sockets = channel -> () -> {};
+    SocketWatcher sockets = (channel, onReadable) -> () -> {};
 
     public PeerLinkContext identity(PeerIdentity value) {
         identity = value;

@@ -1,5 +1,6 @@
 package io.stele.transport.client;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -61,10 +62,36 @@ final class DrivenLoopTest {
                 for (int i = 0; i < 20 && reports.get() == 0; i++) {
                     driven.await(TimeUnit.SECONDS.toNanos(1));
                 }
-                driven.poll();
+                driven.await(TimeUnit.MILLISECONDS.toNanos(100));
                 assertTrue(reports.get() > 1, "watch " + watch);
                 end.run();
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldPollOnlyIfTheThreadStaysBusyAfterAWait(boolean useEpoll) throws IOException {
+        DrivenLoop driven = open(useEpoll);
+        try (DatagramChannel socket = DatagramChannel.open()) {
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .configureBlocking(false);
+            socket.send(ByteBuffer.allocate(1), socket.getLocalAddress());
+            AtomicInteger reports = new AtomicInteger();
+            Runnable end = SocketWatch.begin(loop, socket, () -> {
+                reports.incrementAndGet();
+                driven.onWork();
+            });
+            assertTrue(driven.await(HOUR_NS));
+            AtomicInteger tasks = new AtomicInteger();
+            loop.execute(tasks::incrementAndGet);
+            driven.poll();
+            driven.poll();
+            assertEquals(1, reports.get());
+            assertEquals(1, tasks.get(), "a task, such as a flush, does not wait for the next poll");
+            driven.poll();
+            assertEquals(2, reports.get());
+            end.run();
         }
     }
 

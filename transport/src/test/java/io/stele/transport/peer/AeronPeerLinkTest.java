@@ -221,7 +221,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
         List<DatagramChannel> watched = new ArrayList<>();
         PeerAddress address = freeAddress();
         PeerLinkContext context = context(new PeerIdentity(CLUSTER, 1, 11), address)
-                .sockets(socket -> {
+                .sockets((socket, onReadable) -> {
                     watched.add(socket);
                     return () -> assertTrue(socket.isOpen() && watched.remove(socket), "closed before its watch");
                 });

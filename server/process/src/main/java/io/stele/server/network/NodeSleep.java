@@ -32,7 +32,8 @@ public final class NodeSleep {
                 ? new ParkingIdleStrategy(yieldNs, SLEEP_NS_MAX, ns -> link().await(ns), () -> link().wakeup())
                 : new ParkingIdleStrategy(yieldNs, SLEEP_NS_MAX);
         link = new NettyClientLink(context.driven(servesSockets));
-        peers.watchWith(channel -> link.watch(channel, () -> {})); // the event itself ends the sleep
+        link.afterWait(peers::onWaitEnded);
+        peers.watchWith(link::watch);
         peers.wakeWith(idle::wake);
     }
 

@@ -1,21 +1,26 @@
 package io.stele.server.network;
 
+import io.stele.transport.socket.LastWait;
 import io.stele.transport.peer.SocketWatcher;
 import java.nio.channels.DatagramChannel;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
 
 /** Connects the peer link to the node thread's sleep, in whichever order the two appear. Thread-safe. */
 final class PeerSockets implements SocketWatcher {
     private final boolean hasPeerThread;
 
     /** Sockets that have no watcher yet. */
-    private final Set<DatagramChannel> waiting = new LinkedHashSet<>();
+    private final Map<DatagramChannel, Runnable> waiting = new LinkedHashMap<>();
 
     /** The actions that cancel the active watches. */
     private final Map<DatagramChannel, Runnable> ends = new LinkedHashMap<>();
+
+    /** Used by the node thread only. */
+    private final LastWait lastWait = new LastWait();
+
+    /** Likewise. A platform on which the event loop cannot watch the sockets never reports one. */
+    private boolean hasReported;
 
     private SocketWatcher watcher;
     private volatile Runnable waker = () -> {};
@@ -30,13 +35,26 @@ final class PeerSockets implements SocketWatcher {
     }
 
     @Override
-    public synchronized Runnable watch(DatagramChannel channel) {
+    public synchronized Runnable watch(DatagramChannel channel, Runnable onReadable) {
+        Runnable report = () -> {
+            hasReported = true;
+            onReadable.run();
+        };
         if (watcher == null) {
-            waiting.add(channel);
+            waiting.put(channel, report);
         } else {
-            ends.put(channel, watcher.watch(channel));
+            ends.put(channel, watcher.watch(channel, report));
         }
         return () -> end(channel);
+    }
+
+    void onWaitEnded() {
+        lastWait.onEnded();
+    }
+
+    @Override
+    public boolean replacesPoll() {
+        return hasReported && lastWait.replacesPoll();
     }
 
     void wakeWith(Runnable value) {
@@ -58,7 +76,7 @@ final class PeerSockets implements SocketWatcher {
 
     synchronized void watchWith(SocketWatcher newWatcher) {
         watcher = newWatcher;
-        waiting.forEach(channel -> ends.put(channel, newWatcher.watch(channel)));
+        waiting.forEach((channel, report) -> ends.put(channel, newWatcher.watch(channel, report)));
         waiting.clear();
     }
 }
