@@ -132,6 +132,7 @@
         <field name="lossToken" id="5" type="int64"/>
         <field name="refused" id="6" type="int8"/>
         <field name="needsSnapshot" id="7" type="int8"/>
+        <field name="commitMayWait" id="8" type="int8" sinceVersion="8" description="1: no client of the sender waits for the commit index; absent: 0"/>
     </sbe:message>
 
     <sbe:message name="RaftHeartbeat" id="54" sinceVersion="7" description="The sender still leads">

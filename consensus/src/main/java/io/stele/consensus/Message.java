@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
  *   VOTE             sender's last entry   commit, commitTerm, byTransfer
  *   their replies                          commit, commitTerm, refused
  *   APPEND           the previous entry    commit, lossToken, wantsReply, entries
- *   APPEND_REPLY     acknowledged index    lossToken
+ *   APPEND_REPLY     acknowledged index    lossToken, commitMayWait
  *     if refused     the append's index    lossToken, retryIndex, retryTerm, needsSnapshot
  *   HEARTBEAT                              commit, round, roundTripTicks, cannotCommit
  *   HEARTBEAT_REPLY                        commit, round, syncTicks, delayTicks, leaderPriority, lowPriority,
@@ -59,6 +59,7 @@ public final class Message {
     private boolean wantsReply;
     private boolean needsSnapshot;
     private boolean cannotCommit;
+    private boolean commitMayWait;
     private int entryCount;
 
     /** Resets the message, giving all other fields their defaults. */
@@ -88,6 +89,7 @@ public final class Message {
         wantsReply = false;
         needsSnapshot = false;
         cannotCommit = false;
+        commitMayWait = false;
         entryCount = 0;
         entries.clear();
         return this;
@@ -115,6 +117,7 @@ public final class Message {
         wantsReply = other.wantsReply;
         needsSnapshot = other.needsSnapshot;
         cannotCommit = other.cannotCommit;
+        commitMayWait = other.commitMayWait;
         return this;
     }
 
@@ -347,6 +350,16 @@ public final class Message {
         return this;
     }
 
+    /** Whether no client of the follower waits for the commit index. The node sets and reads this. */
+    public boolean commitMayWait() {
+        return commitMayWait;
+    }
+
+    public Message commitMayWait(boolean value) {
+        commitMayWait = value;
+        return this;
+    }
+
     /** Whether the leader's writes are stuck. The node sets and reads this for its health checks. */
     public boolean cannotCommit() {
         return cannotCommit;
@@ -439,6 +452,7 @@ public final class Message {
                 .append(wantsReply ? " wantsReply" : "")
                 .append(needsSnapshot ? " needsSnapshot" : "")
                 .append(cannotCommit ? " cannotCommit" : "")
+                .append(commitMayWait ? " commitMayWait" : "")
                 .toString();
     }
 

@@ -210,6 +210,7 @@ public final class NodeAgent implements Agent {
         long earliestNs = dueNs(Math.min(tickDueNs, peers.sleepNs()));
         earliestNs = earlier(state.backgroundDelayNs(), earliestNs);
         earliestNs = earlier(indexBuilder.delayNs(nowNs), earliestNs);
+        earliestNs = earlier(sender.delayNs(nowNs), earliestNs);
         return Math.max(1, earliestNs);
     }
 
@@ -502,6 +503,8 @@ public final class NodeAgent implements Agent {
             if (message.type() == MessageType.HEARTBEAT) {
                 message.cannotCommit(diagnostics.cannotCommit());
                 hasSentHeartbeat = true;
+            } else if (message.type() == MessageType.APPEND_REPLY) {
+                message.commitMayWait(!pipeline.hasWaitingClient());
             }
             hasUrgentOutput |= message.type() != MessageType.APPEND || message.entryCount() > 0;
             sender.send(message, time.nanoTime());

@@ -145,7 +145,7 @@ final class PeerTraffic implements PeerHandler {
      */
     private int sendWaiting(long nowNs) {
         int replyCount = areRepliesFirst ? pipeline.retryReplies() : 0;
-        int replicationCount = sender.doWork() + snapshots.doWork(nowNs);
+        int replicationCount = sender.doWork(nowNs) + snapshots.doWork(nowNs);
         if (replyCount + replicationCount > 0) {
             areRepliesFirst = replicationCount > 0;
         }
@@ -190,8 +190,10 @@ final class PeerTraffic implements PeerHandler {
             return;
         }
         switch (templateId) {
-            case ForwardedRequestDecoder.TEMPLATE_ID ->
+            case ForwardedRequestDecoder.TEMPLATE_ID -> {
+                sender.onRequest(from);
                 pipeline.onForwardedRequest(from, buffer, offset, length, nowNs);
+            }
             case ForwardedReplyDecoder.TEMPLATE_ID -> pipeline.onForwardedReply(from, buffer, offset, length, nowNs);
             case SnapshotChunkDecoder.TEMPLATE_ID -> {
                 recovery.onChunk(nowNs);
@@ -267,6 +269,10 @@ final class PeerTraffic implements PeerHandler {
     private void step(Message message, int entryLimit, long nowNs) {
         if (message.type() == MessageType.HEARTBEAT_REPLY) {
             roundTrips.onReply(message.from(), message.term(), message.round(), nowNs);
+        } else if (message.type() == MessageType.APPEND_REPLY) {
+            sender.onAppendReply(message);
+        } else if (message.type() == MessageType.READ) {
+            sender.onRequest(message.from());
         }
         leadership.onMessage(message, nowNs);
         log.step(message, entryLimit);

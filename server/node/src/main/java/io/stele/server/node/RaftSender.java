@@ -1,5 +1,6 @@
 package io.stele.server.node;
 
+import io.stele.server.node.peer.CommitNotice;
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.log.Entry;
@@ -22,7 +23,8 @@ import org.agrona.collections.LongArrayList;
 
 /**
  * Sends Raft messages to peers. Messages that the link refuses are dropped, as Raft allows. Appends are queued instead:
- * losing one costs a round trip, and queueing is cheap because the entries stay in the WAL.
+ * losing one costs a round trip, and queueing is cheap because the entries stay in the WAL. A {@link CommitNotice} may
+ * wait in that queue for the next append.
  */
 final class RaftSender {
     /** Appends queued for one peer; Raft keeps fewer in flight. */
@@ -31,6 +33,7 @@ final class RaftSender {
     private static final class Outbox {
         private final long memberId;
         private final ArrayDeque<PendingAppend> appends = new ArrayDeque<>();
+        private final CommitNotice notice = new CommitNotice();
         private int lastFrameLength;
 
         Outbox(long memberId) {
@@ -69,16 +72,37 @@ final class RaftSender {
     }
 
     /** Sends the queued appends. */
-    int doWork() {
+    int doWork(long nowNs) {
         int workCount = 0;
         for (int i = 0; i < outboxes.size(); i++) {
-            workCount += drain(outboxes.get(i));
+            workCount += drain(outboxes.get(i), nowNs);
         }
         for (int i = 0; i < unreachable.size(); i++) {
             log.onPeerUnreachable(unreachable.getLong(i));
         }
         unreachable.clear();
         return workCount;
+    }
+
+    /** The time until a waiting commit notice is due; 0 if there is none. */
+    long delayNs(long nowNs) {
+        long earliestNs = 0;
+        for (int i = 0; i < outboxes.size(); i++) {
+            long delayNs = outboxes.get(i).notice.delayNs(nowNs);
+            if (delayNs > 0 && (earliestNs == 0 || delayNs < earliestNs)) {
+                earliestNs = delayNs;
+            }
+        }
+        return earliestNs;
+    }
+
+    /** A follower has sent a request, for which it will need the commit index. */
+    void onRequest(long memberId) {
+        outbox(memberId).notice.onRequest(log.status().lastIndex());
+    }
+
+    void onAppendReply(Message reply) {
+        outbox(reply.from()).notice.onAcknowledged(reply.logIndex(), reply.commitMayWait());
     }
 
     void send(Message message, long nowNs) {
@@ -92,7 +116,7 @@ final class RaftSender {
             return;
         }
         if (message.type() == MessageType.APPEND) {
-            append(message, version.diskLevel());
+            append(message, version.diskLevel(), nowNs);
             return;
         }
         if (message.type() == MessageType.SNAPSHOT) {
@@ -106,7 +130,7 @@ final class RaftSender {
         peers.send(message.to(), StreamKind.URGENT, writer.buffer(), 0, writer.length());
     }
 
-    private void append(Message message, int receiverLevel) {
+    private void append(Message message, int receiverLevel, long nowNs) {
         if (isTooNewForReceiver(message)) {
             unreachable.addLong(message.to());
             return;
@@ -116,12 +140,21 @@ final class RaftSender {
             return;
         }
         // Raft repeats an empty append until the follower answers, and a full link may take none for a long time.
-        if (!outbox.appends.isEmpty() && outbox.appends.peekLast().isRepeatedBy(message)) {
+        PendingAppend last = outbox.appends.peekLast();
+        if (last != null && (last.isCommitNotice() || last.isRepeatedBy(message))) {
             spare.add(outbox.appends.pollLast());
         }
         PendingAppend append = spare.isEmpty() ? new PendingAppend() : spare.poll();
         outbox.appends.add(append.set(message, receiverLevel));
-        drain(outbox);
+        if (append.isCommitNotice()) {
+            outbox.notice.onNotice(nowNs);
+        } else if (message.entryCount() > 0) {
+            outbox.notice.onEntries(nowNs);
+        }
+        if (log.status().isMembershipChangePending()) { // the commit index decides who may campaign and vote
+            onRequest(message.to());
+        }
+        drain(outbox, nowNs);
     }
 
     /** The first release skips entries that it does not know, so it must never receive one. */
@@ -144,9 +177,9 @@ final class RaftSender {
     }
 
     private Outbox outbox(long memberId) {
-        for (Outbox outbox : outboxes) {
-            if (outbox.memberId == memberId) {
-                return outbox;
+        for (int i = 0; i < outboxes.size(); i++) {
+            if (outboxes.get(i).memberId == memberId) {
+                return outboxes.get(i);
             }
         }
         Outbox made = new Outbox(memberId);
@@ -154,10 +187,13 @@ final class RaftSender {
         return made;
     }
 
-    private int drain(Outbox outbox) {
+    private int drain(Outbox outbox, long nowNs) {
         int workCount = 0;
         while (!outbox.appends.isEmpty() && !isBlocked(outbox)) {
             PendingAppend append = outbox.appends.peek();
+            if (append.isCommitNotice() && outbox.notice.delayNs(nowNs) > 0) {
+                break;
+            }
             boolean wanted = append.term() == log.status().term() && writer.writeAppend(append, log.reader());
             if (wanted) {
                 outbox.lastFrameLength = writer.length();

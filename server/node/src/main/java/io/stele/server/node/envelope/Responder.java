@@ -47,6 +47,7 @@ public final class Responder {
 
     private final ReplySplitter splitter = new ReplySplitter();
     private ErrorCode streamOutcome = ErrorCode.OK;
+    private int openCount;
     private long lastReplyNs;
     private long replyBeganNs;
     private ReplyMeter meter = (request, executionNs, length, isLast, nowNs) -> {};
@@ -75,11 +76,17 @@ public final class Responder {
 
     public Envelope open(Origin origin, long connectionId, DirectBuffer buffer, int offset, int length, long nowNs) {
         Envelope envelope = pool.isEmpty() ? new Envelope() : pool.pollLast();
+        openCount++;
         return envelope.open(origin, connectionId, buffer, offset, length, nowNs);
     }
 
     public Envelope openInternal(DirectBuffer buffer, int length, long nowNs) {
         return open(Origin.INTERNAL, PeerConnections.INTERNAL, buffer, 0, length, nowNs);
+    }
+
+    /** Whether a request has yet to get its last reply. */
+    public boolean hasOpenRequest() {
+        return openCount > 0;
     }
 
     /** The term for reply headers. */
@@ -361,6 +368,7 @@ public final class Responder {
         }
         observer.onCompleted(request, outcome, nowNs);
         request.close();
+        openCount--;
         if (pool.size() < POOLED_MAX) {
             pool.addLast(request);
         }

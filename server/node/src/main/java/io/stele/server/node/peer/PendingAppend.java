@@ -34,6 +34,11 @@ public final class PendingAppend {
                 && wantsReply == message.wantsReply();
     }
 
+    /** Whether it has only a commit index, which any later append carries too. */
+    public boolean isCommitNotice() {
+        return entryCount == 0 && !wantsReply;
+    }
+
     public long term() {
         return term;
     }

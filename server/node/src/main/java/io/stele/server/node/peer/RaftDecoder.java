@@ -94,14 +94,16 @@ final class RaftDecoder {
     }
 
     private void decodeAppendReply() {
-        appendReply.wrap(frame, blockAt, blockLength(RaftAppendReplyDecoder.BLOCK_LENGTH), header.version());
+        int requiredLength = RaftAppendReplyDecoder.commitMayWaitEncodingOffset();
+        appendReply.wrap(frame, blockAt, blockLength(requiredLength), header.version());
         reset(MessageType.APPEND_REPLY, appendReply.term())
                 .log(appendReply.logIndex(), 0)
                 .retryIndex(appendReply.retryIndex())
                 .retryTerm(appendReply.retryTerm())
                 .lossToken(appendReply.lossToken())
                 .refused(appendReply.refused() != 0)
-                .needsSnapshot(appendReply.needsSnapshot() != 0);
+                .needsSnapshot(appendReply.needsSnapshot() != 0)
+                .commitMayWait(header.blockLength() > requiredLength && appendReply.commitMayWait() == 1);
     }
 
     private void decodeHeartbeat() {

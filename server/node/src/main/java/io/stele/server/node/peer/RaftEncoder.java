@@ -65,6 +65,7 @@ final class RaftEncoder {
                         .lossToken(message.lossToken())
                         .refused(bit(message.refused()))
                         .needsSnapshot(bit(message.needsSnapshot()))
+                        .commitMayWait(bit(message.commitMayWait()))
                         .limit();
             case HEARTBEAT ->
                 heartbeat

@@ -507,6 +507,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return !raft.isLeader() && raft.leaderId() != 0 && (pending.count() > 0 || forwarded.isReturning());
     }
 
+    /** Whether a request or a watch of this member may be waiting for an entry to be applied. */
+    public boolean hasWaitingClient() {
+        return responder.hasOpenRequest() || reads.waitingCount() > 0 || watches.hub().watchCount() > 0;
+    }
+
     public int openScanCount() {
         return handlers.openScanCount();
     }

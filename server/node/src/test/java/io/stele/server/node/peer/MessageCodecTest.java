@@ -124,6 +124,16 @@ final class MessageCodecTest {
     }
 
     @Test
+    void shouldReadAnAcknowledgementWithAndWithoutTheFieldOfSchema8() {
+        Message reply = new Message().reset(MessageType.APPEND_REPLY, 5, 6, 9).log(3, 0);
+        String current = write(reply.commitMayWait(true), NEW);
+        assertTrue(read(current).commitMayWait());
+
+        String ofSchema7 = "2a00" + current.substring(4, 12) + "0700" + current.substring(16, current.length() - 2);
+        assertEquals(reply.commitMayWait(false).toString(), read(ofSchema7).toString());
+    }
+
+    @Test
     void shouldDropTheSaveReportsOfOldReleases() {
         assertNull(read("37000100d41c0600010000000000000000000000000000000000000000000000"
                 + "0000000000000000010000000000000000000000000000000000000002010000000000"));
