@@ -1,7 +1,7 @@
 package io.stele.transport.client;
 
-import io.stele.transport.socket.LastWait;
 import io.netty.channel.ManualIoEventLoop;
+import io.stele.transport.socket.LastWait;
 import java.util.concurrent.TimeUnit;
 
 /** Runs an event loop on the node thread. */

@@ -290,7 +290,8 @@ public final class AeronPeerLink implements PeerLink {
             return 0;
         }
         flush();
-        int workCount = driver.poll();
+        // A long apply polls for heartbeats long after the wait. The periodic poll covers a socket without a watch.
+        int workCount = driver.poll(last == StreamKind.BULK && nowNs - nextCareNs < 0);
         driver.runner().awaitsCapacity(isAnyStreamFull()); // before this cycle tries those streams again
         handler = newHandler;
         int fragmentCount = listeners.poll(last, limit);

@@ -7,8 +7,12 @@ import org.agrona.concurrent.AgentInvoker;
  * thread does that itself, or a {@link PeerThread} does it for the whole life of the driver.
  */
 interface DriverRunner extends AutoCloseable {
-    /** Call before each poll of the streams. */
-    void poll();
+    /**
+     * Call before each poll of the streams.
+     *
+     * @param mayRelyOnWait whether the reports of the thread's last wait may stand in for a poll of the sockets
+     */
+    void poll(boolean mayRelyOnWait);
 
     /** Call after frames were offered, or were polled so that a sender's window may have opened. */
     void flush();
@@ -28,8 +32,8 @@ interface DriverRunner extends AutoCloseable {
     /** On the polling thread. */
     record Inline(AgentInvoker driver, DatagramLayer layer, DriverSockets sockets) implements DriverRunner {
         @Override
-        public void poll() {
-            if (sockets.poll() || layer.sleepNs() <= 0) {
+        public void poll(boolean mayRelyOnWait) {
+            if (sockets.poll(mayRelyOnWait) || layer.sleepNs() <= 0) {
                 layer.run(driver);
             }
             layer.takeHasNews(); // no wake-up is needed, since the caller polls next

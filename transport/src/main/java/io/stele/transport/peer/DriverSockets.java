@@ -67,8 +67,8 @@ final class DriverSockets implements AutoCloseable {
     }
 
     /** Returns whether a socket may be readable. Only for a driver that runs on the polling thread. */
-    boolean poll() {
-        boolean mayRead = watcher.replacesPoll() ? wasReported : await(0);
+    boolean poll(boolean mayRelyOnWait) {
+        boolean mayRead = watcher.replacesPoll() && mayRelyOnWait ? wasReported : await(0);
         wasReported = false;
         return mayRead;
     }

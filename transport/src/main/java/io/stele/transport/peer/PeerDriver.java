@@ -108,7 +108,8 @@ final class PeerDriver implements AutoCloseable {
         PrivateFiles.createDirectory(context.directory); // fails if another user has created it meanwhile
         Map<Integer, DatagramChannel> wildcards = new HashMap<>();
         EpochClock clock = steadyClock();
-        DriverSockets sockets = new DriverSockets(context.hasPeerThread() ? (channel, onReadable) -> () -> {} : context.sockets);
+        DriverSockets sockets =
+                new DriverSockets(context.hasPeerThread() ? (channel, onReadable) -> () -> {} : context.sockets);
         layer.sockets(sockets);
         MediaDriver driver = null;
         DriverRunner runner = null;
@@ -258,8 +259,8 @@ final class PeerDriver implements AutoCloseable {
     }
 
     /** Call before each poll of the streams. Returns the work count of Aeron's client. */
-    int poll() {
-        runner.poll();
+    int poll(boolean mayRelyOnWait) {
+        runner.poll(mayRelyOnWait);
         return aeron.conductorAgentInvoker().invoke();
     }
 

@@ -50,7 +50,7 @@ final class PeerThread implements DriverRunner {
 
     /** Rethrows the failure that has ended the thread, if any. */
     @Override
-    public void poll() {
+    public void poll(boolean mayRelyOnWait) {
         if (failure != null) {
             LangUtil.rethrowUnchecked(failure);
         }

@@ -1,7 +1,7 @@
 package io.stele.server.network;
 
-import io.stele.transport.socket.LastWait;
 import io.stele.transport.peer.SocketWatcher;
+import io.stele.transport.socket.LastWait;
 import java.nio.channels.DatagramChannel;
 import java.util.LinkedHashMap;
 import java.util.Map;
