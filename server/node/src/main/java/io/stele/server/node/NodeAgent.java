@@ -360,6 +360,7 @@ public final class NodeAgent implements Agent {
         long nowNs = time.advance();
         tick(nowNs);
         traffic.pollControlMessages();
+        sender.doWork(nowNs);
         advanceDurableIndex(nowNs);
         reportHealth(nowNs);
         drainLog();
@@ -504,7 +505,7 @@ public final class NodeAgent implements Agent {
                 message.cannotCommit(diagnostics.cannotCommit());
                 hasSentHeartbeat = true;
             } else if (message.type() == MessageType.APPEND_REPLY) {
-                message.commitMayWait(!pipeline.hasWaitingClient());
+                message.commitMayWait(!pipeline.servesClients());
             }
             hasUrgentOutput |= message.type() != MessageType.APPEND || message.entryCount() > 0;
             sender.send(message, time.nanoTime());

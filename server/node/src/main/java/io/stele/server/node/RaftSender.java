@@ -1,6 +1,5 @@
 package io.stele.server.node;
 
-import io.stele.server.node.peer.CommitNotice;
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.log.Entry;
@@ -8,6 +7,7 @@ import io.stele.server.node.counters.RoundTrips;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
+import io.stele.server.node.peer.CommitNotice;
 import io.stele.server.node.peer.MessageWriter;
 import io.stele.server.node.peer.PendingAppend;
 import io.stele.server.node.read.ViewPublisher;

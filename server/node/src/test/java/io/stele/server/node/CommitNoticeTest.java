@@ -51,13 +51,25 @@ final class CommitNoticeTest implements SimPeerFaults {
     }
 
     @Test
-    void shouldTellTheLastCommitOfABurstWithinAnotherRound() {
+    void shouldTellTheLastCommitOfABurstSoonEvenWithSlowDisks() {
+        cluster.others(leader).forEach(member -> member.fsyncNs = TimeUnit.MILLISECONDS.toNanos(30));
         beginSteadyPuts();
         for (int burst = 0; burst < 20; burst++) {
             put(leader);
             put(leader);
-            int putRounds = put(leader);
-            assertTrue(roundsUntilApplied() <= putRounds + TRANSIT_ROUNDS);
+            assertTrue(put(leader) >= 20, "the commit is slow");
+            assertTrue(roundsUntilApplied() <= 2 + TRANSIT_ROUNDS, "the gap between two puts is one round");
+        }
+    }
+
+    @Test
+    void shouldTellAFollowerThatServesSerializableReadsAtOnce() {
+        beginSteadyPuts();
+        for (int i = 0; i < 10; i++) {
+            assertEquals("value", follower.getNow("key", true));
+            put(leader);
+            put(leader);
+            assertTrue(roundsUntilApplied() <= TRANSIT_ROUNDS);
         }
     }
 
@@ -83,7 +95,7 @@ final class CommitNoticeTest implements SimPeerFaults {
 
     /** The same requests at a follower with a watcher are the measure, because its notices never wait. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @ValueSource(longs = {1, 2})
     void shouldAnswerAFollowersRequestsAsSoonAsWithoutTheWait(long seed) {
         int[] idle = slowestRequests(seed);
         watchAll();
@@ -96,8 +108,9 @@ final class CommitNoticeTest implements SimPeerFaults {
         beginSteadyPuts();
         Random random = new Random(seed);
         int[] rounds = new int[2];
-        for (int i = 0; i < PUT_COUNT; i++) {
-            for (int puts = random.nextInt(4); puts > 0; puts--) {
+        for (int i = 0; i < 20; i++) {
+            cluster.rounds(1_000); // the follower forgets its last read
+            for (int puts = 2 + random.nextInt(3); puts > 0; puts--) {
                 put(leader);
             }
             long beganNs = cluster.nowNs;

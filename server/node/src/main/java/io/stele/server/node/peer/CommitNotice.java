@@ -4,9 +4,9 @@ package io.stele.server.node.peer;
  * Decides when the leader sends one follower an append that has only a new commit index. Such a notice costs the
  * follower a wake-up, and the next append with entries carries the index too.
  *
- * <p>A notice waits only if no client of the follower does, and if the last one was soon followed by entries. "Soon" is
- * the time that the commit itself has taken, and a notice waits no longer than that. So the follower is at most twice
- * as late as without the wait, on any disk and network, and occasional writes are not delayed at all.
+ * <p>A notice waits only if the follower serves no client, and if entries followed the last notice sooner than the
+ * commit itself has taken. It then waits for twice that gap, and no longer than the commit. So occasional writes are
+ * not delayed, and a slow disk or network does not lengthen the wait at the end of a burst.
  */
 public final class CommitNotice {
     private boolean isAwaited = true;
@@ -52,7 +52,7 @@ public final class CommitNotice {
             hasNotice = true;
             noticeNs = nowNs;
             long roundNs = nowNs - entriesNs;
-            dueNs = gapNs <= roundNs ? nowNs + roundNs : nowNs;
+            dueNs = gapNs <= roundNs ? nowNs + Math.min(roundNs, 2 * gapNs) : nowNs;
         }
     }
 

@@ -58,6 +58,7 @@ final class IoThreadReads implements IoReader.Factory {
     private UserLimits limits;
     private long prefixesTakenNs;
     private long sweptNs;
+    private long readNs;
 
     IoThreadReads(
             HitReader.Context context,
@@ -80,6 +81,7 @@ final class IoThreadReads implements IoReader.Factory {
         takePrefixes = fairShare.accounts()::takePrefixes;
         sweptNs = time.nanoTime();
         prefixesTakenNs = sweptNs;
+        readNs = sweptNs - PERMIT_NS;
     }
 
     @Override
@@ -96,6 +98,7 @@ final class IoThreadReads implements IoReader.Factory {
         if (read.origin() != Origin.CLIENT || caller.isProbe() || caller.token().length() > TOKEN_LENGTH_MAX) {
             return;
         }
+        readNs = nowNs;
         views.publishState();
         ReadPermit permit = views.permitOf(caller);
         if (permit == null && views.takesPermit() && !read.account().isLimited(access.limits(), nowNs)) {
@@ -108,6 +111,11 @@ final class IoThreadReads implements IoReader.Factory {
         if (permit != null && permit.isExpired(nowNs)) {
             renew(permit, read.account(), nowNs);
         }
+    }
+
+    /** Whether a client has read within the life of a permit, on the node thread or on an I/O thread. */
+    boolean hasReadLately(long nowNs) {
+        return nowNs - readNs < PERMIT_NS;
     }
 
     private void renew(ReadPermit permit, Account account, long nowNs) {
@@ -150,6 +158,7 @@ final class IoThreadReads implements IoReader.Factory {
     }
 
     private void onCaller(CallerHits hits) {
+        readNs = time.nanoTime();
         Account account = fairShare.onHits(hits, time.nanoTime());
         if (state.serves()) {
             renew(hits.permit(), account, time.nanoTime());

@@ -507,9 +507,12 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return !raft.isLeader() && raft.leaderId() != 0 && (pending.count() > 0 || forwarded.isReturning());
     }
 
-    /** Whether a request or a watch of this member may be waiting for an entry to be applied. */
-    public boolean hasWaitingClient() {
-        return responder.hasOpenRequest() || reads.waitingCount() > 0 || watches.hub().watchCount() > 0;
+    /** Whether a client waits for an entry to be applied here, or has read lately and would notice a stale state. */
+    public boolean servesClients() {
+        return responder.hasOpenRequest()
+                || reads.waitingCount() > 0
+                || watches.hub().watchCount() > 0
+                || ioThreads.hasReadLately(time.nanoTime());
     }
 
     public int openScanCount() {
