@@ -68,7 +68,7 @@ final class DriverSockets implements AutoCloseable {
 
     /** Returns whether a socket may be readable. Only for a driver that runs on the polling thread. */
     boolean poll(boolean mayRelyOnWait) {
-        boolean mayRead = watcher.replacesPoll() && mayRelyOnWait ? wasReported : await(0);
+        boolean mayRead = (watcher.replacesPoll() && mayRelyOnWait) ? wasReported : await(0);
         wasReported = false;
         return mayRead;
     }
