@@ -31,11 +31,11 @@ class NodeSleepTest {
                 DatagramChannel peer = DatagramChannel.open()) {
             early.configureBlocking(false);
             late.configureBlocking(false);
-            Runnable earlyEnd = sockets.watch(early);
+            Runnable earlyEnd = sockets.watch(early, () -> {});
             NodeSleep sleep = new NodeSleep(context(), ioThreads, 0, sockets);
             Runnable lateEnd;
             try (NettyClientLink link = sleep.link()) {
-                lateEnd = sockets.watch(late);
+                lateEnd = sockets.watch(late, () -> {});
                 for (DatagramChannel socket : List.of(early, late, early)) {
                     peer.send(ByteBuffer.allocate(1), socket.getLocalAddress());
                     sleep.idle().idle();
