@@ -71,7 +71,10 @@ final class RaftSender {
         writer = new MessageWriter(log::verifyCopy);
     }
 
-    /** Sends the queued appends. */
+    /**
+     * Sends the queued appends. The count leaves out commit notices: they wait for time and not for capacity, and one
+     * for an idle follower must not use up the turn of a follower whose stream is full.
+     */
     int doWork(long nowNs) {
         int workCount = 0;
         for (int i = 0; i < outboxes.size(); i++) {
@@ -208,7 +211,7 @@ final class RaftSender {
                 }
             }
             spare.add(outbox.appends.poll());
-            workCount++;
+            workCount += append.isCommitNotice() ? 0 : 1;
         }
         return workCount;
     }
