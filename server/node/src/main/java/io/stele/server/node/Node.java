@@ -265,6 +265,11 @@ public final class Node implements AutoCloseable {
         nodeAgent.inviteMember(peerUrls);
     }
 
+    /** Like {@link #inviteMember}, for a read replica. */
+    public void inviteReplica(String peerUrls) {
+        pipeline.inviteReplica(peerUrls);
+    }
+
     /** How long a leadership transfer may take on this cluster's disks and network; any thread. */
     public long transferTimeoutNs() {
         return nodeAgent.transferTimeoutNs();
