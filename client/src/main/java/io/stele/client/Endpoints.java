@@ -102,7 +102,7 @@ final class Endpoints {
                 .toList();
     }
 
-    /** Whether the client was given a read replica, and so keeps away from the voters however busy it is. */
+    /** Whether the client was given a read replica, so that being busy is no reason to go to the leader. */
     boolean prefersReplicas() {
         return prefersReplicas;
     }
@@ -293,8 +293,7 @@ final class Endpoints {
             }
         }
         all.forEach(known -> known.memberId = advertised.getOrDefault(known.endpoint, known.memberId));
-        prefersReplicas = ranksForRequests
-                && all.stream().anyMatch(known -> known.isConfigured && replicaIds.contains(known.memberId));
+        prefersReplicas = all.stream().anyMatch(known -> known.isConfigured && replicaIds.contains(known.memberId));
         advertised.values().removeIf(memberId -> replicaIds.contains(memberId) != prefersReplicas);
         all.removeIf(known -> !known.isConfigured && !advertised.containsKey(known.endpoint));
         advertised.forEach(this::add);

@@ -330,6 +330,11 @@ public final class Node implements AutoCloseable {
         return state.isClusterCorrupt();
     }
 
+    /** Whether this is a read replica that is behind or cut off; for the thread that runs the agents. */
+    public boolean isBehind() {
+        return pipeline.isBehind();
+    }
+
     /** Whether writes that add data are refused because the disk is full; any thread. */
     public boolean isOutOfSpace() {
         return state.isDiskFull();

@@ -148,6 +148,19 @@ class JoinAdmissionTest {
     }
 
     @Test
+    void shouldAddAReplicaOnlyWhereTheHostAndTheTokenAgree() throws IOException {
+        JoinAdmission admission = new JoinAdmission(tokens, members);
+        JoinAdmission.Applicant replacing =
+                new JoinAdmission.Applicant(issue(2).secret(), "a", "host", false, url(3), true);
+        assertThrows(JoinRefusedException.class, () -> admission.admit(replacing, NOW));
+
+        JoinAdmission.Applicant adding =
+                new JoinAdmission.Applicant(issue(0).secret(), "a", "host", false, url(3), true);
+        assertTrue(admission.admit(adding, NOW).added().isReplica());
+        assertRefused("with --replica", issue(0), 3, NOW);
+    }
+
+    @Test
     void shouldNameHostsApartBeforeTheyHaveStarted() throws IOException {
         assertEquals("host", admit(issue(0), "a", 3, NOW).name());
         assertEquals("host-2", admit(issue(0), "b", 4, NOW).name());

@@ -40,22 +40,26 @@ public final class ClusterSimulation {
 
     /** Runs a seed; {@code listener} takes a readable trace and may be null. */
     public static Verdict run(long seed, ClusterPorts ports, Consumer<String> listener) {
-        return run(seed, ports, listener, ClusterSimulation::injectFaults);
+        return run(seed, ports, listener, true, ClusterSimulation::injectFaults);
     }
 
     /** Runs a seed's cluster and clients with a script in place of the random faults, and then recovers as usual. */
     static Verdict runScript(long seed, ClusterPorts ports, Consumer<ClusterWorld> script) {
-        return run(seed, ports, null, simulation -> {
+        return run(seed, ports, null, false, simulation -> {
             simulation.nemesis.end();
             script.accept(simulation.world);
         });
     }
 
     private static Verdict run(
-            long seed, ClusterPorts ports, Consumer<String> listener, Consumer<ClusterSimulation> faultPhase) {
+            long seed,
+            ClusterPorts ports,
+            Consumer<String> listener,
+            boolean mayHaveReplicas,
+            Consumer<ClusterSimulation> faultPhase) {
         NodeLogs.silence();
         ClusterSimulation simulation = new ClusterSimulation(seed, ports, listener);
-        Violation violation = Violation.of(() -> simulation.run(faultPhase), simulation.world.trace);
+        Violation violation = Violation.of(() -> simulation.run(mayHaveReplicas, faultPhase), simulation.world.trace);
         simulation.world.noteRun();
         return new Verdict("cluster seed " + seed, violation, simulation.world.trace.hash(), simulation.world.coverage);
     }
@@ -67,7 +71,7 @@ public final class ClusterSimulation {
         world.runTo(world.time.nanoTime() + world.options.agingNs() + world.options.chaosNs);
     }
 
-    private void run(Consumer<ClusterSimulation> faultPhase) {
+    private void run(boolean mayHaveReplicas, Consumer<ClusterSimulation> faultPhase) {
         world.log("cluster of " + world.options);
         for (SimMember member : world.members) {
             member.boot();
@@ -81,7 +85,10 @@ public final class ClusterSimulation {
         if (world.options.has(Feature.PROBED_READS)) {
             new ProbingClient(world).schedule();
         }
-        Administrator administrator = world.options.membershipChangeIntervalNs == 0 ? null : new Administrator(world);
+        int replicaCount = mayHaveReplicas ? world.options.replicaCount : 0;
+        Administrator administrator = world.options.membershipChangeIntervalNs == 0 && replicaCount == 0
+                ? null
+                : new Administrator(world, replicaCount);
         faultPhase.accept(this);
         nemesis.end();
         world.endEnvironment();

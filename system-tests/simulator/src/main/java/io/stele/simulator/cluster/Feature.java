@@ -41,8 +41,8 @@ enum Feature {
     ANY_HEARTBEAT(8, FULL),
     /** A {@link ProbingClient} and {@link InterleavedReads}. */
     PROBED_READS(100, FULL),
-    /** {@link Replicas} join, and then have the same faults and clients as the other members. */
-    REPLICAS(30, FULL),
+    /** The {@link Administrator} adds read replicas, which then have the same faults and clients as other members. */
+    REPLICAS(50, FULL),
     /** {@link Overloads}. Every process has the duty cycles of {@link #SINGLE_STEP_CYCLES}. */
     OVERLOAD(15, FULL);
 

@@ -524,6 +524,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 || ioThreads.hasReadLately(time.nanoTime());
     }
 
+    /** See {@link ReplicaLag}. */
+    public boolean isBehind() {
+        return replica.isBehind();
+    }
+
     public int openScanCount() {
         return handlers.openScanCount();
     }
