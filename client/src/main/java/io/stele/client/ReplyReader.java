@@ -305,14 +305,14 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
         return new Permission(type, key, rangeEnd);
     }
 
-    MemberListResult members(MessageSequence reply) {
-        return members(reply, new HashSet<>());
-    }
-
     Set<Long> replicaIds(MessageSequence reply) {
         Set<Long> replicaIds = new HashSet<>();
         members(reply, replicaIds);
         return Set.copyOf(replicaIds);
+    }
+
+    MemberListResult members(MessageSequence reply) {
+        return members(reply, new HashSet<>());
     }
 
     /** Also adds the IDs of the read replicas to the set. */

@@ -196,7 +196,7 @@ final class LeaderRole {
         return alive;
     }
 
-    /** Starts a heartbeat round, which will confirm all waiting reads. Learners confirm none, so they get no extra round. */
+    /** Starts a heartbeat round, which will confirm all waiting reads. Reads cause no extra round for learners. */
     private void broadcastHeartbeat() {
         boolean includesLearners =
                 ticksUntilHeartbeat() <= 0 || !raft.membership().hasLearners();

@@ -64,7 +64,7 @@ final class JoinAdmission {
         if (host.isReplica()
                 && others.stream().anyMatch(each -> each.memberId() == token.replacedId() && !each.isReplica())) {
             throw new JoinRefusedException(
-                    "this token replaces a member that is no replica; leave out --replica, or get a token with 'stele token'");
+                    "this token replaces a member that is no replica; leave out --replica, or run 'stele token'");
         }
         boolean replaces = others.removeIf(member -> member.memberId() == token.replacedId());
         MemberRecord added = MemberLists.at(others, host.peerUrl());

@@ -130,7 +130,8 @@ public final class SnapshotSenders {
                 onEnd(sender, nowNs);
             } else if (isOvertaken(sender)) {
                 LOG.warn(
-                        "aborted the snapshot for replica {}: the cluster writes faster than it is received; retrying with backoff",
+                        "aborted the snapshot for replica {}: the cluster writes faster than it is received;"
+                                + " retrying with backoff",
                         peers.describe(sender.memberId()));
                 remove(sender);
                 rest(sender.memberId(), nowNs);

@@ -9,8 +9,8 @@ import org.agrona.collections.LongHashSet;
 
 /**
  * A learner that was added for automatic promotion keeps its mark until it is a voter, and so does a read replica. Any
- * learner but the first kind becomes a voter only on request.
- * The peer port tells what the administrator asked for, also if the reply was lost.
+ * learner but the first kind becomes a voter only on request. The peer port tells what the administrator asked for,
+ * also if the reply was lost.
  */
 public final class PromotionCheck {
     public static final int AUTO_PROMOTED_PORT = 2381;
