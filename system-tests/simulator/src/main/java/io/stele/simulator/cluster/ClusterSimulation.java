@@ -9,6 +9,7 @@ import io.stele.simulator.Rot;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.Violation;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -22,6 +23,8 @@ public final class ClusterSimulation {
             Stream.<Goal[]>of(ClusterFault.values(), BackgroundFault.values(), Rot.Kind.values(), Unfitness.values())
                     .flatMap(Stream::of)
                     .filter(fault -> fault != ClusterFault.CALM));
+
+    private static final long JOIN_NS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final ClusterWorld world;
     private final Nemesis nemesis;
@@ -65,6 +68,10 @@ public final class ClusterSimulation {
     }
 
     private void injectFaults() {
+        // A replica needs the newest feature level, which few clusters reach under faults.
+        if (world.options.replicaCount > 0 && world.options.rolloutNs == 0) {
+            nemesis.holdBackUntil(() -> world.members.stream().anyMatch(each -> each.joinedAsReplica), JOIN_NS_MAX);
+        }
         if (world.options.has(Feature.OVERLOAD)) {
             new Overloads(world).schedule();
         }
