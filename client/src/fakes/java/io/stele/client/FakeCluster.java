@@ -10,9 +10,7 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.OpenSessionReplyEncoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -23,7 +21,6 @@ final class FakeCluster {
 
     private final Map<Long, String> endpoints = new TreeMap<>();
     private final Map<Long, Map<Long, byte[]>> sessions = new HashMap<>();
-    private final Set<Long> replicaIds = new HashSet<>();
     private long leaderId;
     private final long id;
     private long term = 2;
@@ -43,10 +40,6 @@ final class FakeCluster {
 
     synchronized void add(long memberId, String endpoint) {
         endpoints.put(memberId, endpoint);
-    }
-
-    synchronized void markReplica(long memberId) {
-        replicaIds.add(memberId);
     }
 
     /** Makes this member the leader, in a new term. */
@@ -81,8 +74,7 @@ final class FakeCluster {
         int[] end = {reply.limit()};
         endpoints.forEach((memberId, endpoint) -> {
             MemberItemEncoder item = new MemberItemEncoder().wrapAndApplyHeader(buffer, end[0], header);
-            short isReplica = (short) (replicaIds.contains(memberId) ? 1 : 0);
-            item.memberId(memberId).learner(isReplica).replica(isReplica);
+            item.memberId(memberId).learner((short) 0);
             item.name("m" + memberId).peerUrls("http://unused:1").clientUrls("http://" + endpoint);
             end[0] = item.limit();
         });

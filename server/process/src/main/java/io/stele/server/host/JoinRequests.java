@@ -88,8 +88,7 @@ final class JoinRequests {
                 request.text("host-id"),
                 request.text("name"),
                 request.flag("name-is-fixed"),
-                peerUrl,
-                request.flag("replica"));
+                peerUrl);
     }
 
     private Fields plan(JoinAdmission.Applicant applicant) throws IOException {
@@ -99,7 +98,7 @@ final class JoinRequests {
             plan = admission.plan(applicant, Instant.now());
         }
         List<MemberRecord> started = plan.others().stream()
-                .filter(member -> !member.name().isEmpty() && !member.isReplica())
+                .filter(member -> !member.name().isEmpty())
                 .toList();
         Map<Boolean, List<InitialMember>> byAnswer = MemberLists.of(host.self(), started).stream()
                 .collect(Collectors.partitioningBy(member -> member.equals(host.self())
@@ -107,7 +106,6 @@ final class JoinRequests {
         return ClusterSettings.addForJoin(ticket(host, applicant.peerUrl()), host)
                 .with("only-adds", plan.replacedId() == 0)
                 .with("name", plan.name())
-                .with("replica", applicant.isReplica())
                 .with("running", MemberLists.format(byAnswer.get(true)))
                 .with("down", MemberLists.format(byAnswer.get(false)))
                 .with("certificate-seconds", host.certificateValidity().toSeconds());

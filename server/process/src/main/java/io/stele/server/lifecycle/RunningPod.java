@@ -107,10 +107,7 @@ public final class RunningPod {
         ChangeLog log = new ChangeLog();
         int[] attemptCount = {0};
         Set<Integer> missing = new TreeSet<>();
-        IntStream.range(0, roster.pods().size())
-                .filter(pod -> pod != self
-                        && (pod < roster.replicas() || roster.replicaPods().wants(pod)))
-                .forEach(missing::add);
+        IntStream.range(0, roster.replicas()).filter(pod -> pod != self).forEach(missing::add);
         repeat("invitations", INVITE_INTERVAL_MS, log, () -> {
             if (volume.isBootstrapping()) {
                 if (!node.isPublished() || !node.areMembersDurable()) {
@@ -119,11 +116,6 @@ public final class RunningPod {
                 volume.endBootstrap();
             }
             node.others().forEach(member -> missing.remove(roster.podOf(member.peerUrls())));
-            if (attemptCount[0] >= INVITATIONS_BEFORE_WARNING && missing.removeIf(roster.replicaPods()::contains)) {
-                log.log(
-                        Level.WARN,
-                        "cannot add the read replicas, which need feature level 6; the next resize tries again");
-            }
             // No pod joins before the invitations end. So if another member has started, the mark is left from a failed
             // recovery.
             if (missing.isEmpty()
@@ -141,13 +133,7 @@ public final class RunningPod {
                         "still trying to add " + String.join(", ", names) + "; that needs a quorum, feature level 3"
                                 + " and a free place under --max-learners");
             }
-            for (int pod : missing) {
-                if (roster.replicaPods().contains(pod)) {
-                    node.inviteReplica(roster.url(pod).toString());
-                } else {
-                    node.inviteMember(roster.url(pod).toString());
-                }
-            }
+            missing.forEach(pod -> node.inviteMember(roster.url(pod).toString()));
             return false;
         });
     }

@@ -47,9 +47,6 @@ public final class Surveyor {
     /** For all requests to one pod. It also bounds the name lookup, which has no timeout of its own. */
     private static final long POD_TIMEOUT_MS = 12_000;
 
-    /** How much longer than for the voters' pods a survey waits for those of the read replicas, beside a quorum. */
-    private static final long REPLICA_GRACE_MS = 500;
-
     /** The sender of a query that comes from no member. */
     private static final MemberTimeline NO_MEMBER = MemberTimeline.of(0, ClusterOrigin.UNDRAWN, 0);
 
@@ -111,21 +108,7 @@ public final class Surveyor {
                                             POD_TIMEOUT_MS,
                                             TimeUnit.MILLISECONDS));
         }
-        List<PodStatus> ofVoters = statuses.stream()
-                .limit(roster.replicaPods().first())
-                .map(CompletableFuture::join)
-                .toList();
-        if (ofVoters.stream().anyMatch(status -> status.state() == State.QUORUM)) {
-            for (int pod = ofVoters.size(); pod < statuses.size(); pod++) {
-                var unused = statuses.get(pod)
-                        .completeOnTimeout(
-                                PodStatus.without(roster.name(pod), State.SILENT, "timed out"),
-                                REPLICA_GRACE_MS,
-                                TimeUnit.MILLISECONDS);
-            }
-        }
-        return new Survey(
-                statuses.stream().map(CompletableFuture::join).toList(), roster.replicas(), roster.replicaPods());
+        return new Survey(statuses.stream().map(CompletableFuture::join).toList(), roster.replicas());
     }
 
     /** Asks a pod's member for its timeline, as the {@code sender}'s own process would. */
@@ -183,8 +166,7 @@ public final class Surveyor {
                     listedPod,
                     list.voterIds().contains(id),
                     !record.name().isEmpty(),
-                    PrintableText.of(record.name()),
-                    record.isReplica()));
+                    PrintableText.of(record.name())));
             if (id == member.memberId()) {
                 isOwn &= listedPod == pod;
                 clientUrls.put(id, record.clientUrls());

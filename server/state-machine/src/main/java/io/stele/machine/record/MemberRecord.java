@@ -21,22 +21,14 @@ import org.agrona.MutableDirectBuffer;
  * @param name empty until the member has started for the first time
  * @param autoPromotes whether it is a learner that the leader promotes once it has caught up; if so, a byte 1 follows
  *     the client URLs, which needs feature level 3
- * @param isReplica whether it is a learner that serves clients; if so, a byte 2 follows instead, which needs level 6
  */
 public record MemberRecord(
-        long memberId,
-        String name,
-        List<String> peerUrls,
-        List<String> clientUrls,
-        boolean autoPromotes,
-        boolean isReplica) {
+        long memberId, String name, List<String> peerUrls, List<String> clientUrls, boolean autoPromotes) {
     private static final int PART_LENGTH_MAX = 16 * 1024;
     private static final int ABSENT = -1;
     private static final byte AUTO_PROMOTES = 1;
-    private static final byte REPLICA = 2;
 
     public MemberRecord {
-        assert !(autoPromotes && isReplica) : "nothing promotes a replica by itself";
         peerUrls = peerUrls == null ? null : List.copyOf(peerUrls);
         clientUrls = clientUrls == null ? null : List.copyOf(clientUrls);
     }
@@ -45,17 +37,8 @@ public record MemberRecord(
         this(memberId, name, peerUrls, clientUrls, false);
     }
 
-    public MemberRecord(
-            long memberId, String name, List<String> peerUrls, List<String> clientUrls, boolean autoPromotes) {
-        this(memberId, name, peerUrls, clientUrls, autoPromotes, false);
-    }
-
-    public MemberRecord withReplicaMark(boolean value) {
-        return new MemberRecord(memberId, name, peerUrls, clientUrls, autoPromotes, value);
-    }
-
     public MemberRecord withAutoPromotion(boolean value) {
-        return new MemberRecord(memberId, name, peerUrls, clientUrls, value, isReplica);
+        return new MemberRecord(memberId, name, peerUrls, clientUrls, value);
     }
 
     /** This record with the parts that a change brings. */
@@ -65,8 +48,7 @@ public record MemberRecord(
                 change.name == null ? name : change.name,
                 change.peerUrls == null ? peerUrls : change.peerUrls,
                 change.clientUrls == null ? clientUrls : change.clientUrls,
-                autoPromotes || change.autoPromotes,
-                isReplica || change.isReplica);
+                autoPromotes || change.autoPromotes);
     }
 
     /** Whether {@link #decode} would accept it. Every member must always be able to decode a committed record. */
@@ -86,8 +68,8 @@ public record MemberRecord(
         int at = putText(buffer, offset + Long.BYTES, name);
         at = putText(buffer, at, peerUrls == null ? null : String.join(",", peerUrls));
         at = putText(buffer, at, clientUrls == null ? null : String.join(",", clientUrls));
-        if (autoPromotes || isReplica) {
-            buffer.putByte(at++, isReplica ? REPLICA : AUTO_PROMOTES);
+        if (autoPromotes) {
+            buffer.putByte(at++, AUTO_PROMOTES);
         }
         return at - offset;
     }
@@ -106,11 +88,8 @@ public record MemberRecord(
     /** Reads what {@link #encode} has written; throws on anything else. */
     public static MemberRecord decode(DirectBuffer buffer, int offset, int length) {
         Reader reader = new Reader(buffer, offset, offset + length);
-        MemberRecord plain =
-                new MemberRecord(reader.memberId(), reader.text(), split(reader.text()), split(reader.text()));
-        MemberRecord record = reader.takes(REPLICA)
-                ? plain.withReplicaMark(true)
-                : plain.withAutoPromotion(reader.takes(AUTO_PROMOTES));
+        MemberRecord record = new MemberRecord(
+                reader.memberId(), reader.text(), split(reader.text()), split(reader.text()), reader.autoPromotes());
         if (reader.at != reader.limit) {
             throw new IllegalArgumentException("bytes are left over behind a member");
         }
@@ -158,8 +137,8 @@ public record MemberRecord(
             return new String(bytes, StandardCharsets.UTF_8);
         }
 
-        boolean takes(byte mark) {
-            boolean isMarked = at < limit && buffer.getByte(at) == mark;
+        boolean autoPromotes() {
+            boolean isMarked = at < limit && buffer.getByte(at) == AUTO_PROMOTES;
             at += isMarked ? 1 : 0;
             return isMarked;
         }

@@ -99,8 +99,7 @@ function statusLink(member) {
 
 function memberRow(data, member) {
   const state = member.active ? badge('good', 'connected') : badge('bad', 'unreachable');
-  const follows = member.learner ? 'learner' : 'follower';
-  const role = member.replica ? 'replica' : follows;
+  const role = member.learner ? 'learner' : 'follower';
   return [
     member.name || muted('not started'),
     element('code', {}, member.id),

@@ -80,31 +80,26 @@ public final class LogSurvey {
 
     private Membership seedMembership() {
         LongStream others = peers.others().stream().mapToLong(MemberRecord::memberId);
-        long[] replicaIds =
-                peers.replicaIds().stream().mapToLong(Long::longValue).toArray();
-        return Membership.of(
-                LongStream.concat(others, LongStream.of(raft.memberId()))
-                        .sorted()
-                        .toArray(),
-                replicaIds);
+        return Membership.ofVoters(LongStream.concat(others, LongStream.of(raft.memberId()))
+                .sorted()
+                .toArray());
     }
 
-    /** Sends the query to each member that has not answered, and returns whether all have. A claim needs no replica. */
+    /** Sends the query to each member that has not answered, and returns whether all have. */
     boolean ask() {
         LogQueryEncoder query = new LogQueryEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .roundId(round.roundId())
                 .claimedTerm(round.claimedTerm());
-        boolean isAdmitted = admit(round);
-        boolean haveAllAnswered = true;
+        boolean isComplete = admit(round);
         peers.unlistedIds().forEach(this::alsoAsk);
         for (long memberId : result().memberIds().toArray()) {
             if (memberId != raft.memberId() && !reports.containsKey(memberId)) {
                 send(memberId, query.limit());
-                haveAllAnswered = false;
+                isComplete = false;
             }
         }
-        return isAdmitted && (round.claimedTerm() == NO_CLAIM ? haveAllAnswered : result().isComplete());
+        return isComplete;
     }
 
     private void alsoAsk(long memberId) {
@@ -121,9 +116,7 @@ public final class LogSurvey {
     ContinueRule result() {
         List<MemberReport> all = new ArrayList<>(List.of(ownReport()));
         reports.values().forEach(all::add);
-        List<Long> replicaIds =
-                peers.replicaIds().stream().filter(asked::isLearner).toList();
-        return new ContinueRule(asked, replicaIds, List.copyOf(unlistedIds), all);
+        return new ContinueRule(asked, List.copyOf(unlistedIds), all);
     }
 
     /** Takes the query's claim if it can, and returns whether the query may be answered now. */

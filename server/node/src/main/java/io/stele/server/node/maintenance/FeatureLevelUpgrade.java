@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the cluster's feature level once every member, learners included, offers a higher one. Read replicas are
- * left out: one that is too old stops when it learns the level.
+ * Raises the cluster's feature level once every member, learners included, offers a higher one.
  *
  * <ol>
  *   <li>The leader records the level in its superblock, and each follower does so when it sees that.
@@ -90,7 +89,7 @@ public final class FeatureLevelUpgrade {
         int target = level.offered();
         int onAllDisks = target;
         for (long memberId : raft.membership().memberIds()) {
-            if (memberId == raft.memberId() || state.machine().members().isReplica(memberId)) {
+            if (memberId == raft.memberId()) {
                 continue;
             }
             PeerVersion version = peers.version(memberId);

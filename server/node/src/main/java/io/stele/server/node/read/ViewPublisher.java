@@ -7,7 +7,6 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.read.PublishedView.Standing;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.client.Caller;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -22,7 +21,6 @@ public final class ViewPublisher {
     private final ReplicatedLog log;
     private final RaftStatus raft;
     private final StateView state;
-    private final BooleanSupplier servesAsFollower;
 
     private volatile PublishedView view;
     private MachineView machine;
@@ -30,8 +28,7 @@ public final class ViewPublisher {
     private long accessChangeCount;
     private boolean mayPermit;
 
-    public ViewPublisher(ReplicatedLog log, StateView state, BooleanSupplier servesAsFollower) {
-        this.servesAsFollower = servesAsFollower;
+    public ViewPublisher(ReplicatedLog log, StateView state) {
         this.log = log;
         this.state = state;
         raft = log.status();
@@ -58,7 +55,7 @@ public final class ViewPublisher {
                 && was.origin() == origin()
                 && was.confirms() == confirms()
                 && was.voters() == raft.readVoters()
-                && was.refusesReadIndex() == refusesReadIndex()) {
+                && was.isLearner() == isLearner()) {
             current.onCommitted(raft.commitIndex());
         } else {
             replace(standing(), current.appliedIndex(), current.revision());
@@ -116,7 +113,7 @@ public final class ViewPublisher {
     }
 
     private Standing standing() {
-        return new Standing(raft.term(), origin(), confirms(), raft.readVoters(), refusesReadIndex());
+        return new Standing(raft.term(), origin(), confirms(), raft.readVoters(), isLearner());
     }
 
     private long origin() {
@@ -127,7 +124,7 @@ public final class ViewPublisher {
         return raft.confirmsReads() && !log.awaitsOrigin();
     }
 
-    private boolean refusesReadIndex() {
-        return !servesAsFollower.getAsBoolean();
+    private boolean isLearner() {
+        return raft.membership().isLearner(raft.memberId());
     }
 }

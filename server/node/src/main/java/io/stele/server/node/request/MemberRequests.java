@@ -14,7 +14,6 @@ import io.stele.server.node.envelope.InternalRequests;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.log.ReplicatedLog;
-import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
@@ -45,14 +44,11 @@ public final class MemberRequests {
 
     private static final long PUBLISH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private record Invitation(MemberOperation operation, String peerUrls) {}
-
     private final NodeConfig config;
     private final StateView state;
     private final Peers peers;
     private final PendingProposals pending;
     private final Responder responder;
-    private final ReplicaLag replica;
     private final ReplicatedLog log;
     private final Proposer raft;
     private final Leadership leadership;
@@ -61,7 +57,7 @@ public final class MemberRequests {
     private final ExpandableArrayBuffer context = new ExpandableArrayBuffer();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
-    private final Queue<Invitation> invited = new ConcurrentLinkedQueue<>();
+    private final Queue<String> invited = new ConcurrentLinkedQueue<>();
     private long addedCount;
     private long nextPublishNs;
 
@@ -76,10 +72,8 @@ public final class MemberRequests {
             Peers peers,
             PendingProposals pending,
             Responder responder,
-            ReplicaLag replica,
             long nowNs) {
         this.config = config;
-        this.replica = replica;
         this.state = state;
         this.peers = peers;
         this.pending = pending;
@@ -104,15 +98,14 @@ public final class MemberRequests {
                 .raftTerm(raft.term())
                 .memberCount(members.size())
                 .memberId(memberId)
-                .leaderId(replica.isBehind() ? 0 : raft.leaderId()); // a client leaves a member that names no leader
+                .leaderId(raft.leaderId());
         reply.flags().clear();
         int at = reply.limit();
         MemberItemEncoder item = new MemberItemEncoder();
         for (MemberRecord member : members) {
             item.wrapAndApplyHeader(buffer, at, headerEncoder)
                     .memberId(member.memberId())
-                    .learner((short) (membership.isLearner(member.memberId()) ? 1 : 0))
-                    .replica((short) (member.isReplica() ? 1 : 0));
+                    .learner((short) (membership.isLearner(member.memberId()) ? 1 : 0));
             item.name(member.name())
                     .peerUrls(String.join(",", member.peerUrls()))
                     .clientUrls(String.join(",", member.clientUrls()));
@@ -207,8 +200,7 @@ public final class MemberRequests {
     private static boolean isAddition(MemberOperation operation) {
         return operation == MemberOperation.ADD
                 || operation == MemberOperation.ADD_LEARNER
-                || operation == MemberOperation.ADD_AUTO_PROMOTED
-                || operation == MemberOperation.ADD_REPLICA;
+                || operation == MemberOperation.ADD_AUTO_PROMOTED;
     }
 
     private static boolean isRemoval(MemberOperation operation) {
@@ -244,10 +236,7 @@ public final class MemberRequests {
         return switch (operation) {
             case ADD, ADD_LEARNER -> new MemberRecord(memberId, "", peerUrls, List.of());
             case ADD_AUTO_PROMOTED -> new MemberRecord(memberId, "", peerUrls, List.of(), true);
-            case ADD_REPLICA -> new MemberRecord(memberId, "", peerUrls, List.of()).withReplicaMark(true);
-            case REPLACE ->
-                new MemberRecord(newMemberId(), "", peerUrls, clientUrls, isOrBecomesVoter(memberId))
-                        .withReplicaMark(state.machine().members().isReplica(memberId));
+            case REPLACE -> new MemberRecord(newMemberId(), "", peerUrls, clientUrls, isOrBecomesVoter(memberId));
             case UPDATE -> new MemberRecord(memberId, null, peerUrls, null);
             case PUBLISH -> new MemberRecord(memberId, name, null, clientUrls);
             default -> new MemberRecord(memberId, null, null, null);
@@ -268,7 +257,7 @@ public final class MemberRequests {
     private static MembershipChange toChange(MemberOperation operation, long memberId, MemberRecord record) {
         return switch (operation) {
             case ADD, PROMOTE -> MembershipChange.addVoter(memberId);
-            case ADD_LEARNER, ADD_AUTO_PROMOTED, ADD_REPLICA -> MembershipChange.addLearner(memberId);
+            case ADD_LEARNER, ADD_AUTO_PROMOTED -> MembershipChange.addLearner(memberId);
             case REPLACE -> MembershipChange.addLearner(record.memberId()).and(MembershipChange.Kind.REMOVE, memberId);
             case REMOVE -> MembershipChange.remove(memberId);
             default -> MembershipChange.update(memberId);
@@ -304,9 +293,8 @@ public final class MemberRequests {
         ApiError error = switch (operation) {
             case ADD -> check.addVoter();
             case ADD_LEARNER, ADD_AUTO_PROMOTED -> check.addLearner();
-            case ADD_REPLICA -> check.addReplica();
             case REPLACE -> check.replace(memberId);
-            case PROMOTE -> lacksLevel(memberId) ? ApiError.LEARNER_NOT_READY : check.promote(memberId);
+            case PROMOTE -> check.promote(memberId);
             case UPDATE ->
                 memberId != raft.memberId() || peers.listedAddresses().mayUpdateSelf()
                         ? null
@@ -318,13 +306,6 @@ public final class MemberRequests {
         return error == null && bringsMember && !peers.listedAddresses().admitsMembers()
                 ? ApiError.NOT_AT_LISTED_URL
                 : error;
-    }
-
-    /** The feature level rises without the replicas, and a voter that cannot follow it would cost the quorum. */
-    private boolean lacksLevel(long memberId) {
-        PeerVersion version = peers.version(memberId);
-        return state.machine().members().isReplica(memberId)
-                && (version == null || version.diskLevel() < log.level().onDisk());
     }
 
     private static boolean areClientUrls(List<String> urls) {
@@ -383,21 +364,21 @@ public final class MemberRequests {
     }
 
     /** Any thread. */
-    void invite(MemberOperation operation, String peerUrls) {
-        invited.add(new Invitation(operation, peerUrls));
+    void invite(String peerUrls) {
+        invited.add(peerUrls);
     }
 
     private int addInvited(InternalRequests requests) {
-        Invitation next = invited.poll();
-        if (next == null) {
+        String peerUrls = invited.poll();
+        if (peerUrls == null) {
             return 0;
         }
         MemberChangeRequestEncoder request = new MemberChangeRequestEncoder();
         request.wrapAndApplyHeader(buffer, 0, headerEncoder)
                 .correlationId(0)
                 .memberId(0)
-                .operation(next.operation());
-        request.name("").peerUrls(next.peerUrls()).clientUrls("");
+                .operation(MemberOperation.ADD_AUTO_PROMOTED);
+        request.name("").peerUrls(peerUrls).clientUrls("");
         requests.submit(buffer, request.limit());
         return 1;
     }

@@ -29,7 +29,6 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.MemberOperation;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -60,7 +59,6 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final NodeCounters counters;
 
     private final Responder responder;
-    private final ReplicaLag replica;
     private final Admission admission;
 
     private final AccessControl access;
@@ -123,8 +121,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 config.frameLengthMax(),
                 time.source(),
                 diagnostics.requestObserver(connections));
-        replica = new ReplicaLag(config, raft, state, new ReadBarrier(responder, this::submit), time.source());
-        admission = new Admission(raft, state, config.server().maxRequestBytes(), responder, replica);
+        admission = new Admission(raft, state, config.server().maxRequestBytes(), responder);
 
         access = new AccessControl(config, clients::onAuthenticated, log, state, responder, time, this::submit);
         fairShare = new FairShare(connections, responder, access::limits, this::resume, time.nanoTime());
@@ -140,13 +137,13 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         spaceClaims = new SpaceClaims(state, proposals.quota(), delayed);
         forwarded = new ForwardedRequests(config, raft, peers, responder, this::onArrival, connections, delayed, held);
         sendBack = forwarded::sendBack;
-        members = new MemberRequests(config, log, state, peers, pending, responder, replica, time.nanoTime());
+        members = new MemberRequests(config, log, state, peers, pending, responder, time.nanoTime());
         completions = new Completions(raft, pending, window, held, members, delayed, responder, counters);
         leaseKeeper = new LeaseKeeper(config, raft, state, this, time);
         keepAlives = new KeepAliveQueue(log, state, config.bootId() ^ Long.MIN_VALUE, leaseKeeper::knows, readServer);
         hasKeepAliveFromBefore = keepAlives::hasOlderThan;
         leases = new LeaseRequests(state, leaseKeeper, keepAlives, responder, counters, this::submit);
-        watches = new WatchRequests(config, raft, state, responder, replica, time.source());
+        watches = new WatchRequests(config, raft, state, responder, time.source());
         handlers = new Handlers(
                 new Handlers.Shared(
                         watches,
@@ -160,13 +157,13 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                         fairShare,
                         longReplies,
                         new LineageRequests(lineage, responder)),
-                diagnostics.reports(responder, watches.hub(), pending::count, replica::isBehind),
+                diagnostics.reports(responder, watches.hub(), pending::count),
                 responder,
                 counters,
                 config,
                 state,
                 time);
-        views = new ViewPublisher(log, state, admission::servesAsFollower);
+        views = new ViewPublisher(log, state);
         ioThreads = new IoThreadReads(readerContext(config), state, access, fairShare, connections, diagnostics, time);
         clients.readOnIoThreads(ioThreads);
     }
@@ -260,12 +257,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Any thread. */
     public void inviteMember(String peerUrls) {
-        members.invite(MemberOperation.ADD_AUTO_PROMOTED, peerUrls);
-    }
-
-    /** Any thread. */
-    public void inviteReplica(String peerUrls) {
-        members.invite(MemberOperation.ADD_REPLICA, peerUrls);
+        members.invite(peerUrls);
     }
 
     private void route(Envelope request, long nowNs) {
@@ -446,8 +438,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 + committedReads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)
                 + ioThreads.wakeReaders(true)
                 + keepAlives.expire(nowNs)
-                + leases.expire(nowNs)
-                + replica.onTick(nowNs);
+                + leases.expire(nowNs);
     }
 
     public void flush() {
@@ -522,11 +513,6 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 || reads.waitingCount() > 0
                 || watches.hub().watchCount() > 0
                 || ioThreads.hasReadLately(time.nanoTime());
-    }
-
-    /** See {@link ReplicaLag}. */
-    public boolean isBehind() {
-        return replica.isBehind();
     }
 
     public int openScanCount() {

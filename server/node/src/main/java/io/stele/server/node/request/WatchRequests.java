@@ -42,7 +42,6 @@ final class WatchRequests implements WatchOutput {
     private final RaftStatus raft;
     private final StateView state;
     private final Responder responder;
-    private final ReplicaLag replica;
     private final WatchLimits limits;
     private final WatchHub hub;
     private final WatchCharges charges = new WatchCharges();
@@ -59,14 +58,7 @@ final class WatchRequests implements WatchOutput {
     private long ledNs;
     private long restingNs;
 
-    WatchRequests(
-            NodeConfig config,
-            RaftStatus raft,
-            StateView state,
-            Responder responder,
-            ReplicaLag replica,
-            NanoClock clock) {
-        this.replica = replica;
+    WatchRequests(NodeConfig config, RaftStatus raft, StateView state, Responder responder, NanoClock clock) {
         this.clock = clock;
         pace = new WatchPace(clock.nanoTime());
         this.config = config;
@@ -179,7 +171,7 @@ final class WatchRequests implements WatchOutput {
     /** Delivers the events that were applied. */
     int deliver(boolean isNodeBusy, long nowNs) {
         restingNs = 0;
-        boolean staysBehind = (state.areFilesLost() && !raft.isLeader()) || replica.isBehind();
+        boolean staysBehind = state.areFilesLost() && !raft.isLeader();
         if (!state.serves() || staysBehind) {
             if (hub.watchCount() > 0) {
                 hub.endAll(state.isFencedOrLost() || staysBehind ? ApiError.UNHEALTHY : ApiError.CORRUPT);

@@ -9,15 +9,11 @@ import java.util.function.Predicate;
 /**
  * What all pods of the roster showed at about the same time.
  *
- * @param replicas how many of them, from the first, should be voters
+ * @param replicas how many of them, from the first, should be members
  */
-public record Survey(List<PodStatus> pods, int replicas, ReplicaPods replicaPods) {
+public record Survey(List<PodStatus> pods, int replicas) {
     public Survey {
         pods = List.copyOf(pods);
-    }
-
-    public Survey(List<PodStatus> pods, int replicas) {
-        this(pods, replicas, ReplicaPods.NONE);
     }
 
     public PodStatus pod(int pod) {
