@@ -187,7 +187,7 @@ final class Waits {
                 "",
                 null,
                 false,
-                lostWrites);
+                lostWrites, null);
     }
 
     private static Survivor survivor(Host host) {
