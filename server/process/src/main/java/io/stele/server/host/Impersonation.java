@@ -75,7 +75,8 @@ public final class Impersonation implements Closeable {
                 cause.addSuppressed(new FileAccess.Note(
                         "\\z",
                         "; root works there as the user " + FileIdentity.ofThread().uid() + ", who may not use "
-                                + denied.getFile() + ": remove any link to a file of root, or give that user the files"));
+                                + denied.getFile()
+                                + ": remove any link to a file of root, or give that user the files"));
             }
         } catch (IOException e) {
             failure.addSuppressed(e);

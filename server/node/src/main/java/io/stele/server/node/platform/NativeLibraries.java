@@ -45,7 +45,8 @@ public final class NativeLibraries {
     static void bindForRoot(Class<?> functions) throws IOException {
         chooseDirectory(Path.of("/root"));
         String problem = "root needs JNA's libjnidispatch.so, on x86-64 or 64-bit Arm Linux, to work safely in another"
-                + " user's directory, and cannot load it; install Stele from a package, or run the command as that user";
+                + " user's directory, and cannot load it; install Stele from a package, or run the command as"
+                + " that user";
         if (!LinuxPageCache.INSTANCE.load(true)) {
             throw new IOException(problem);
         }
