@@ -116,10 +116,6 @@ public final class HostLifecycle implements HostStop.Site {
         }
     }
 
-    boolean hasQuorum() {
-        return survey().quorum() != null;
-    }
-
     /** See {@link HostStop#await}. */
     public HostStop.Outcome awaitTurn(Duration patience, boolean mayRefuse, Consumer<String> progress)
             throws IOException, InterruptedException {
@@ -199,7 +195,7 @@ public final class HostLifecycle implements HostStop.Site {
                 : survey();
     }
 
-    private Survey survey() {
+    Survey survey() {
         return surveyor(host, members).survey();
     }
 

@@ -148,7 +148,7 @@ public final class SystemdUnit {
             return Condition.DOWN;
         }
         MemberStatus status = MemberStatus.read(host.records());
-        if (Files.exists(host.records().status()) ? !status.isReady() : !new HostLifecycle(host).hasQuorum()) {
+        if (Files.exists(host.records().status()) ? !status.isReady() : new HostLifecycle(host).survey().quorum() == null) {
             return Condition.RUNNING;
         }
         return status.backupProblem().isEmpty() ? Condition.HEALTHY : Condition.SERVING;
