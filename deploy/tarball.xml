@@ -54,7 +54,6 @@
       <directoryMode>0755</directoryMode>
       <includes>
         <include>.launch.sh</include>
-        <include>.service.sh</include>
         <include>stele</include>
         <include>stelectl</include>
         <include>stele-bench</include>
@@ -103,18 +102,6 @@
     <fileSet>
       <directory>${project.build.directory}/notices</directory>
       <outputDirectory></outputDirectory>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-    <fileSet>
-      <directory>${project.build.directory}/native/META-INF/native</directory>
-      <outputDirectory>lib/native</outputDirectory>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-    <fileSet>
-      <directory>${project.build.directory}/native/com/sun/jna</directory>
-      <outputDirectory>lib/native</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

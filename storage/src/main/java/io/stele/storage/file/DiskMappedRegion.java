@@ -1,6 +1,5 @@
 package io.stele.storage.file;
 
-import io.stele.storage.platform.Mincore;
 import java.io.UncheckedIOException;
 import java.nio.MappedByteBuffer;
 import org.agrona.IoUtil;
@@ -39,10 +38,11 @@ final class DiskMappedRegion implements MappedRegion {
         return length;
     }
 
+    /** {@code mincore}. */
     @Override
     public boolean isCached(int offset, int count) {
         buffer.boundsCheck(offset, count);
-        return Mincore.isCached(mapped.slice(offset, count));
+        return mapped.slice(offset, count).isLoaded();
     }
 
     @Override

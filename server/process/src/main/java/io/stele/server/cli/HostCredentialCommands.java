@@ -191,9 +191,6 @@ final class HostCredentialCommands {
                                     FileAccess.use(directory, path -> Logins.with(filesIn(path), members))
                                             .requireNoRefusal(description);
                                 }
-                                host.directory()
-                                        .addClient(OldClients.line(
-                                                ca.pin(), Instant.now().plus(lifetime), user));
                             },
                             () -> kept.writeTo(directory))
                     .run();

@@ -112,7 +112,8 @@ final class JoinCommand implements Callable<Integer> {
                     preflight.attempt(() -> tryOut(wanted, service));
                 }
                 if (cluster.mayReplace() && mustStop) {
-                    preflight.awaitStop(former);
+                    preflight.checkStop(former);
+                    preflight.conclude();
                 }
             };
             HostChange.Step change = () -> {

@@ -22,11 +22,6 @@ final class Readiness {
         }
     }
 
-    /** Whether systemd runs the member. */
-    boolean isSupervised() {
-        return socket != null;
-    }
-
     void onLeader() {
         ledNs = System.nanoTime();
     }

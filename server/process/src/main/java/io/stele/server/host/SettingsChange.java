@@ -60,11 +60,7 @@ public final class SettingsChange {
         setUp = adoption == null ? null : planned.directory().keepSetUp();
     }
 
-    /** {@code isForced}: whether the member restarts even if it runs with these settings. */
-    public Host run(boolean isForced) throws IOException {
-        if (isForced) {
-            Owner.delete(planned.directory().startedWith());
-        }
+    public Host run() throws IOException {
         new HostChange(this::tryOut, this::change, this::verify, this::goBack).run();
         return planned;
     }
@@ -93,7 +89,7 @@ public final class SettingsChange {
             checks.checkMove(present);
             checks.checkPeerTls(present);
             if (restarts) {
-                checks.awaitStop(present);
+                checks.checkStop(present);
             }
             checks.conclude();
         }

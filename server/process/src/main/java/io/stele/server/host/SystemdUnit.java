@@ -33,6 +33,11 @@ public final class SystemdUnit {
     /** Long enough for the member to try a destination again that has just been repaired. */
     private static final Duration BACKUP_TIMEOUT = Duration.ofSeconds(5);
 
+    /** Returns why the command's purpose is not met yet, or null. */
+    private interface Obstacle {
+        String find() throws IOException;
+    }
+
     /** How well the member runs, from worst to best. */
     enum Condition {
         /** The service is stopped, or fails. */
@@ -148,7 +153,9 @@ public final class SystemdUnit {
             return Condition.DOWN;
         }
         MemberStatus status = MemberStatus.read(host.records());
-        if (Files.exists(host.records().status()) ? !status.isReady() : new HostLifecycle(host).survey().quorum() == null) {
+        if (Files.exists(host.records().status())
+                ? !status.isReady()
+                : OtherVoters.of(host).voterCount() == 0) {
             return Condition.RUNNING;
         }
         return status.backupProblem().isEmpty() ? Condition.HEALTHY : Condition.SERVING;
@@ -170,7 +177,6 @@ public final class SystemdUnit {
             return false;
         }
         hasStopped = true;
-        skipTurn();
         systemctl("stop", NAME);
         return true;
     }
@@ -293,15 +299,7 @@ public final class SystemdUnit {
         hasStarted = true;
         Owner.delete(host.records().startedWith());
         journalFrom = Instant.now();
-        skipTurn();
         systemctl(isRestart ? "restart" : "start", "--no-block", NAME);
-    }
-
-    /** A command has taken the member's turn to stop, or needs none. So this run of the unit must not wait again. */
-    private void skipTurn() throws IOException {
-        if (hasUnit()) {
-            Owner.CALLER.write(Path.of("/run/stele-may-stop"), state().text("InvocationID"), Owner.PUBLIC);
-        }
     }
 
     private String obstacleToServing(Host host) throws IOException {
@@ -334,14 +332,13 @@ public final class SystemdUnit {
         return status.backupProblem();
     }
 
-    /** {@code purpose} returns why it is not met yet, or null. */
-    private void await(Owner.Work<String> purpose) throws IOException, InterruptedException {
+    private void await(Obstacle purpose) throws IOException, InterruptedException {
         long startNs = System.nanoTime();
         long earlierRestarts = Long.MAX_VALUE;
         long reportedNs = startNs;
         while (true) {
             Fields state = state();
-            String obstacle = purpose.call();
+            String obstacle = purpose.find();
             if (obstacle == null) {
                 return;
             }
@@ -411,7 +408,7 @@ public final class SystemdUnit {
         return Fields.parse(programs.run(List.of(
                 "systemctl",
                 "show",
-                "--property=ActiveState,InvocationID,Job,NRestarts,NeedDaemonReload,UnitFileState,User",
+                "--property=ActiveState,Job,NRestarts,NeedDaemonReload,UnitFileState,User",
                 NAME)));
     }
 

@@ -4,18 +4,14 @@ import io.stele.machine.cluster.StopQueue.Entry;
 import io.stele.server.lifecycle.rules.StopPlace;
 import io.stele.server.node.Node;
 import io.stele.server.node.maintenance.StopQueueKeeper;
-import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,20 +20,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a command without credentials put the member of its host or pod into the stop queue. The member's process
- * listens on a loopback port, which it writes to a private file with a secret.
+ * Lets {@code wait-to-stop}, which has no credentials, put its pod's member into the stop queue. The member's process
+ * listens on a loopback port, which it writes to the volume with a secret.
  *
  * <pre>
  *  request:  SECRET join | SECRET leave        reply:  pending | place IDS_AHEAD/IDS_BEHIND
  * </pre>
  */
-public final class StopRequests implements AutoCloseable {
+final class StopRequests {
     private static final Logger LOG = LoggerFactory.getLogger(StopRequests.class);
 
     /** A member that still runs this long after the last request was not stopped after all. */
     private static final long HOLD_NS = TimeUnit.MINUTES.toNanos(2);
 
-    private static final String FILE = ".stop-contact";
     private static final Pattern CONTACT = Pattern.compile("(\\S+) ([0-9]{1,5}) (\\S+)");
     private static final Pattern PLACE = Pattern.compile("place ([0-9a-f,]*)/([0-9a-f,]*)");
     private static final String PENDING = "pending";
@@ -45,60 +40,37 @@ public final class StopRequests implements AutoCloseable {
     private final String secret = UUID.randomUUID().toString();
     private Node node;
     private long requestId = StopQueueKeeper.NO_REQUEST;
-    private CompletableFuture<Void> expiry;
-    private LineServer server;
-    private Path file;
+    private long deadlineNs;
 
-    /** Leaves its contact in a pod's volume, or a host's data directory. A member must start without it, too. */
-    public synchronized void listen(Path directory) {
+    /** Listens until the process ends. Returns the contact for {@link #join} and {@link #leave}. */
+    String listen() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        try {
-            server = new LineServer(new InetSocketAddress(loopback, 0), this::onRequest);
-            file = directory.resolve(FILE);
-            Files.deleteIfExists(file);
-            Files.writeString(
-                    Files.createFile(file, PrivateFiles.fileMode(file)),
-                    loopback.getHostAddress() + " " + server.port() + " " + secret);
-        } catch (IOException e) {
-            LOG.warn("this member will not take turns with others that stop at the same time: {}", e.toString());
-        }
+        LineServer server = new LineServer(new InetSocketAddress(loopback, 0), this::onRequest);
+        return loopback.getHostAddress() + " " + server.port() + " " + secret;
     }
 
-    public synchronized void onLaunched(Node launched) {
+    synchronized void onLaunched(Node launched) {
         node = launched;
     }
 
-    @Override
-    public synchronized void close() {
-        try {
-            if (server != null) {
-                server.close();
-                Files.deleteIfExists(file);
-            }
-        } catch (IOException e) {
-            LOG.warn("cannot remove {}: {}", file, e.toString());
-        }
-    }
-
-    private synchronized void expire(long id) {
-        if (requestId == id) {
+    synchronized void expire() {
+        if (requestId != StopQueueKeeper.NO_REQUEST && System.nanoTime() - deadlineNs >= 0) {
             LOG.info("leaving the stop queue, because this member was not stopped");
             want(StopQueueKeeper.NO_REQUEST);
         }
     }
 
     /** Takes a place in the queue, or keeps it. */
-    static StopPlace join(Path directory) throws IOException {
-        return send(directory, "join");
+    static StopPlace join(String contact) {
+        return send(contact, "join");
     }
 
-    static void leave(Path directory) throws IOException {
-        send(directory, "leave");
+    static void leave(String contact) {
+        send(contact, "leave");
     }
 
-    private static StopPlace send(Path directory, String verb) throws IOException {
-        Path contact = directory.resolve(FILE);
-        Matcher member = CONTACT.matcher(Files.isRegularFile(contact) ? Files.readString(contact) : "");
+    private static StopPlace send(String contact, String verb) {
+        Matcher member = CONTACT.matcher(contact);
         if (!member.matches()) {
             return StopPlace.ALONE;
         }
@@ -109,7 +81,7 @@ public final class StopRequests implements AutoCloseable {
                     ? new StopPlace(false, parse(reply.group(1)), parse(reply.group(2)))
                     : StopPlace.PENDING;
         } catch (IOException e) {
-            LOG.debug("no reply from the member: {}", e.toString());
+            LOG.debug("no reply from this pod's member: {}", e.toString());
             return e instanceof ConnectException ? StopPlace.ALONE : StopPlace.PENDING;
         }
     }
@@ -124,12 +96,7 @@ public final class StopRequests implements AutoCloseable {
         if (requestId == StopQueueKeeper.NO_REQUEST) {
             want(new SecureRandom().nextLong(1, Long.MAX_VALUE));
         }
-        if (expiry != null) {
-            expiry.cancel(false);
-        }
-        long id = requestId;
-        expiry = CompletableFuture.runAsync(
-                () -> expire(id), CompletableFuture.delayedExecutor(HOLD_NS, TimeUnit.NANOSECONDS, Runnable::run));
+        deadlineNs = System.nanoTime() + HOLD_NS;
         List<Entry> queue = node.nodeAgent().stopQueue().entries();
         if (queue == null) {
             return "place /";

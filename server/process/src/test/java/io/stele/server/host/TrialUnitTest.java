@@ -29,8 +29,6 @@ class TrialUnitTest {
             # /etc/systemd/system/stele.service.d/override.conf
             [Service]
             ReadWritePaths=
-            EnvironmentFile=/etc/default/%p
-            StandardOutput=truncate:/var/log/stele.log
             ExecStartPre=/usr/bin/prepare
             ExecStopPost = /usr/bin/umount \\
                 /srv/data
@@ -44,9 +42,7 @@ class TrialUnitTest {
                         "ExecStart=/opt/stele/bin/stele",
                         "Nice=1",
                         "ReadWritePaths=/srv/new",
-                        "ReadWritePaths=",
-                        "EnvironmentFile=/etc/default/stele",
-                        "BindReadOnlyPaths=-/run/credentials/stele-trial.service:/run/credentials/stele.service"),
+                        "ReadWritePaths="),
                 copiedLines(true));
     }
 

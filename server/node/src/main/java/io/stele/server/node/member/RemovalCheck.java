@@ -75,8 +75,7 @@ public final class RemovalCheck {
         return new MemberFacts(
                 isWitness && hasRemoved(senderId),
                 metadata.incarnation(),
-                peers.unlistedIds().sorted().boxed().toList(),
-                peers.linkedIds());
+                peers.unlistedIds().sorted().boxed().toList());
     }
 
     /** The answer to a query of an address in this member's list. */

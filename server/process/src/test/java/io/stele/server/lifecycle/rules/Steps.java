@@ -156,7 +156,7 @@ final class Steps {
                 pod.failure(),
                 pod.volume(),
                 pod.isInviting(),
-                pod.lostWrites(), null);
+                pod.lostWrites());
     }
 
     private Action action(World world, int self, Survey survey) {

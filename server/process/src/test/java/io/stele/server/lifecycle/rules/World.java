@@ -412,7 +412,7 @@ final class World {
                 "",
                 null,
                 pod.invites,
-                LostWrites.NONE, null);
+                LostWrites.NONE);
     }
 
     /** Equal for two states if they are the same, except in the values of boot IDs and rounds. */

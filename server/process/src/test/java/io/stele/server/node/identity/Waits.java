@@ -187,7 +187,7 @@ final class Waits {
                 "",
                 null,
                 false,
-                lostWrites, null);
+                lostWrites);
     }
 
     private static Survivor survivor(Host host) {
