@@ -12,7 +12,7 @@ groups:
           runbook_url: "file:///opt/stele/docs/runbook.md#stelememberdown"
 
       - alert: SteleNoLeader
-        expr: etcd_server_has_leader{job=~".*stele.*"} == 0
+        expr: etcd_server_has_leader{job=~".*stele.*"} == 0 unless on (job, instance) stele_is_replica == 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -20,7 +20,7 @@ groups:
           runbook_url: "file:///opt/stele/docs/runbook.md#stelenoleader"
 
       - alert: SteleCannotCommit
-        expr: stele_commit_stalled{job=~".*stele.*"} == 1
+        expr: stele_commit_stalled{job=~".*stele.*"} == 1 unless on (job, instance) stele_is_replica == 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -43,12 +43,28 @@ groups:
           runbook_url: "file:///opt/stele/docs/runbook.md#stelepeerunreachable"
 
       - alert: SteleFollowerLagging
-        expr: stele_follower_lag_entries{job=~".*stele.*"} > 10000
+        expr: stele_follower_lag_entries{job=~".*stele.*"} > 10000 unless on (job, instance, To) stele_replica_connected
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} leads member {{ $labels.To }} by {{ $value }} entries."
           runbook_url: "file:///opt/stele/docs/runbook.md#stelefollowerlagging"
+
+      - alert: SteleReplicaBehind
+        expr: stele_replica_behind{job=~".*stele.*"} == 1
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "The read replica {{ $labels.instance }} is behind or cut off, and serves only serializable reads."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelereplicabehind"
+
+      - alert: SteleReplicaUnreachable
+        expr: stele_replica_connected{job=~".*stele.*"} == 0 and on (job, instance) etcd_server_is_leader == 1
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach the read replica {{ $labels.To }}. The voters are not affected."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelereplicaunreachable"
 
       - alert: SteleFrequentElections
         expr: increase(etcd_server_leader_changes_seen_total{job=~".*stele.*"}[30m]) > 5
@@ -88,6 +104,7 @@ groups:
         expr: |
           sum without (type, result) (rate(stele_requests_total{job=~".*stele.*", result=~"Unavailable|DeadlineExceeded|Internal|DataLoss"}[5m]))
           > 0.02 * sum without (type, result) (rate(stele_requests_total{job=~".*stele.*"}[5m]))
+          unless on (job, instance) stele_replica_behind == 1
         for: 5m
         labels: {severity: critical}
         annotations:

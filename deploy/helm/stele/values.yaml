@@ -14,6 +14,11 @@ image:
 # A removed member's volume claim stays until you delete it.
 replicas: 3
 
+# 0 to 16 further pods that serve clients but never vote, behind the Service NAME-replica: see docs/replicas.md.
+# Change it like `replicas`. With TLS, both certificates must also be valid for
+# *.NAME-replica-headless.NAMESPACE.svc.cluster.local.
+readReplicas: 0
+
 # What may bootstrap a new, empty cluster, provided that all volumes are empty. A rollback never does.
 #   install   `helm install`
 #   always    also the one `helm upgrade` that changes the value to "always", to complete an installation that failed

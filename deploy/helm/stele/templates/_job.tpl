@@ -41,6 +41,9 @@ spec:
         - --peer-trusted-ca-file=/etc/stele/peer/ca.crt
         {{- end }}
       {{- include "stele.container" (list .root .command) | nindent 6 }}
+        {{- /* All pods that the value allows, so that the Job finds the read replicas to remove. */}}
+        - {name: STELE_REPLICA_ROSTER, value: {{ include "stele.replicaRoster" (list .root 16) | quote }}}
+        - {name: STELE_READ_REPLICAS, value: {{ include "stele.readReplicas" .root | quote }}}
         {{- with .env }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

@@ -47,6 +47,9 @@ spec:
         - name: STELE_REPLICAS
           valueFrom:
             configMapKeyRef: {name: {{ $name }}, key: replicas}
+        - name: STELE_REPLICA_ROSTER
+          valueFrom:
+            configMapKeyRef: {name: {{ $name }}, key: replicaRoster, optional: true}
         - name: STELE_VOLUME
           value: /var/lib/stele
         {{- with .Values.extraEnv }}

@@ -9,6 +9,7 @@ metadata:
   labels: {{- include "stele.labels" (list . "member") | nindent 4 }}
 data:
   replicas: {{ quote .Values.replicas }}
+  replicaRoster: {{ include "stele.replicaRoster" (list . (include "stele.readReplicas" .)) | quote }}
   podTemplate: {{ include "stele.memberPodHash" . | quote }}
   bootstrap: {{ .Values.bootstrap }}
 ---

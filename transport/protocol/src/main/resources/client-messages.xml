@@ -223,6 +223,7 @@
             <validValue name="DISK_STALLED" description="The member has waited for its disk for seconds, without progress">2</validValue>
             <validValue name="DISK_HUNG" description="It has waited so long that a restart may help">3</validValue>
             <validValue name="DECLARED_LOST" description="A recovery or restore has left the member behind">4</validValue>
+            <validValue name="REPLICA_BEHIND" description="The read replica lags its cluster, or is cut off from it">5</validValue>
         </enum>
         <enum name="WatchCancelCause" encodingType="uint8" description="Why the server has ended a watch">
             <validValue name="OTHER" description="See compactRevision, and etcd's error text in reason">0</validValue>
@@ -294,6 +295,7 @@
             <validValue name="PUBLISH" description="Sets the member's name and client URLs">6</validValue>
             <validValue name="ADD_AUTO_PROMOTED" description="From feature level 3: adds a learner that the leader promotes once it has caught up">7</validValue>
             <validValue name="REPLACE" description="From feature level 3: replaces the member with a learner, whose ID the reply has">8</validValue>
+            <validValue name="ADD_REPLICA" description="From feature level 6: adds a read replica, a learner that serves clients">9</validValue>
         </enum>
         <enum name="AlarmAction" encodingType="uint8" description="What an AlarmRequest does; etcd's numbers">
             <validValue name="LIST" description="Lists the alarms">0</validValue>
@@ -739,6 +741,7 @@
     <sbe:message name="MemberItem" id="53" semanticType="REPLY_PART" description="One member of a MemberListReply">
         <field name="memberId" id="1" type="int64" description="Member"/>
         <field name="learner" id="2" type="uint8" description="1: it has no vote"/>
+        <field name="replica" id="6" type="uint8" sinceVersion="6" description="1: it is a learner that serves clients"/>
         <data name="name" id="3" type="varText" description="Empty: it has not started yet"/>
         <data name="peerUrls" id="4" type="varText" description="Comma-separated"/>
         <data name="clientUrls" id="5" type="varText" description="Comma-separated"/>
@@ -861,6 +864,7 @@
         <field name="problem" id="27" type="MemberProblem" sinceVersion="5" description="Why writes through this member fail"/>
         <field name="problemLine" id="28" type="uint16" sinceVersion="5" description="The line of errors, from 1, that describes the problem; 0: none"/>
         <field name="lostWritesLine" id="29" type="uint16" sinceVersion="5" description="The line that says why the cluster waits for lost writes; 0: it does not"/>
+        <field name="replica" id="30" type="uint8" sinceVersion="6" description="1: the member is a learner that serves clients"/>
         <data name="serverVersion" id="13" type="varText" description="Version of the server"/>
         <data name="storageVersion" id="14" type="varText" description="Version of the data directory's layout"/>
         <data name="errors" id="15" type="varText" description="Alarms and other problems, one line each"/>

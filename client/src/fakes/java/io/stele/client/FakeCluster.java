@@ -10,7 +10,9 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.OpenSessionReplyEncoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -21,6 +23,7 @@ final class FakeCluster {
 
     private final Map<Long, String> endpoints = new TreeMap<>();
     private final Map<Long, Map<Long, byte[]>> sessions = new HashMap<>();
+    private final Set<Long> replicaIds = new HashSet<>();
     private long leaderId;
     private final long id;
     private long term = 2;
@@ -40,6 +43,10 @@ final class FakeCluster {
 
     synchronized void add(long memberId, String endpoint) {
         endpoints.put(memberId, endpoint);
+    }
+
+    synchronized void markReplica(long memberId) {
+        replicaIds.add(memberId);
     }
 
     /** Makes this member the leader, in a new term. */
@@ -74,7 +81,8 @@ final class FakeCluster {
         int[] end = {reply.limit()};
         endpoints.forEach((memberId, endpoint) -> {
             MemberItemEncoder item = new MemberItemEncoder().wrapAndApplyHeader(buffer, end[0], header);
-            item.memberId(memberId).learner((short) 0);
+            short isReplica = (short) (replicaIds.contains(memberId) ? 1 : 0);
+            item.memberId(memberId).learner(isReplica).replica(isReplica);
             item.name("m" + memberId).peerUrls("http://unused:1").clientUrls("http://" + endpoint);
             end[0] = item.limit();
         });

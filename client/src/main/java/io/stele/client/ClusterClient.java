@@ -3,6 +3,7 @@ package io.stele.client;
 import io.stele.transport.codec.MemberOperation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -59,9 +60,30 @@ public final class ClusterClient {
     }
 
     /**
+     * Adds a read replica: a learner that serves clients as a follower does, and that nothing promotes by itself. Start
+     * its process afterwards. Needs feature level 6.
+     *
+     * @since 0.9.0
+     */
+    public CompletableFuture<MemberListResult> addReplica(List<String> peerUrls) {
+        return change(MemberOperation.ADD_REPLICA, 0, peerUrls);
+    }
+
+    /**
+     * The IDs of the learners that are read replicas, from the connected member's state.
+     *
+     * @since 0.9.0
+     */
+    public CompletableFuture<Set<Long>> replicaIds() {
+        return client.start(
+                Call.of(client, client.writer().memberList(false), false, ReplyReader::replicaIds), callOptions);
+    }
+
+    /**
      * Removes a member and adds a learner, atomically; start its process afterwards, with an empty data directory. The
-     * leader promotes it once it has caught up, unless the old member was an ordinary learner. Fails without a change
-     * unless a majority of the other voters is running. Needs feature level 3.
+     * leader promotes it once it has caught up, unless the old member was an ordinary learner or a replica, which
+     * the new one then is too. Fails without a change unless a majority of the other voters is running. Needs feature
+     * level 3.
      *
      * @param peerUrls of the new member; may be those of the old one
      * @param clientUrls listed for the new member until it has started and published its own; may be empty

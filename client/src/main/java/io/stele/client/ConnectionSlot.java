@@ -472,6 +472,7 @@ final class ConnectionSlot implements ConnectionOwner {
         if (context.isCluster()
                 && count > 0
                 && context.followsLeaderWhileBusy()
+                && !endpoints.prefersReplicas()
                 && activity.add(count, nowNs)
                 && becomeDirect()) {
             client.schedule(this::checkActivity, activity.leftNs(nowNs));

@@ -21,6 +21,9 @@ import java.util.concurrent.TimeUnit;
  * <p>In cluster mode, each client ranks them in a random order of its own, which a change of the members does not
  * upset. The first voter is its <em>home</em>. So a fleet spreads evenly, and the clients of a lost member do so too.
  *
+ * <p>A client that was given a read replica has its home among the given ones, and discovers only replicas. Any other
+ * client discovers none.
+ *
  * <p>A member list is ignored if one from a later term has been seen.
  */
 final class Endpoints {
@@ -30,12 +33,21 @@ final class Endpoints {
     private static final int SUSPICIONS_MAX = 5;
     private static final long SUSPICION_DURATION_NS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The best come first. */
+    private enum Tier {
+        HOME,
+        /** A replica that the client was not given, which may be at another site. */
+        OTHER_REPLICA,
+        VOTER_BESIDE_REPLICAS,
+        /** An ordinary learner, or a member that was removed. */
+        NOT_SERVING
+    }
+
     private static final class Known {
         private final Endpoint endpoint;
         private final boolean isConfigured;
         private long memberId;
-        /** False if its member is known to be a learner, or to have been removed. */
-        private boolean isVoter = true;
+        private Tier tier = Tier.HOME;
 
         private boolean hasFailed;
         private long failedNs;
@@ -59,6 +71,7 @@ final class Endpoints {
     private long clusterId;
     private long leaderId;
     private long term;
+    private volatile boolean prefersReplicas;
 
     /** Null if no configured endpoint uses TLS. */
     private final Dialer.Security tls;
@@ -84,9 +97,14 @@ final class Endpoints {
 
     private List<Known> ranked() {
         return all.stream()
-                .sorted(Comparator.comparing((Known known) -> !known.isVoter)
+                .sorted(Comparator.comparing((Known known) -> known.tier)
                         .thenComparingLong(known -> rank(known.endpoint)))
                 .toList();
+    }
+
+    /** Whether the client was given a read replica, so that being busy is no reason to go to the leader. */
+    boolean prefersReplicas() {
+        return prefersReplicas;
     }
 
     synchronized Endpoint home() {
@@ -260,7 +278,7 @@ final class Endpoints {
     }
 
     /** Updates the endpoints and the leader from a member list. */
-    synchronized void learn(List<Member> members, long newLeaderId, Header header) {
+    synchronized void learn(List<Member> members, Set<Long> replicaIds, long newLeaderId, Header header) {
         boolean isSameCluster = header.clusterId() == clusterId;
         if (isSameCluster && header.raftTerm() < term) {
             return;
@@ -274,12 +292,22 @@ final class Endpoints {
                 collectUsable(url, member.id(), advertised);
             }
         }
+        all.forEach(known -> known.memberId = advertised.getOrDefault(known.endpoint, known.memberId));
+        prefersReplicas = all.stream().anyMatch(known -> known.isConfigured && replicaIds.contains(known.memberId));
+        advertised.values().removeIf(memberId -> replicaIds.contains(memberId) != prefersReplicas);
         all.removeIf(known -> !known.isConfigured && !advertised.containsKey(known.endpoint));
         advertised.forEach(this::add);
-        for (Known known : all) {
-            known.isVoter = known.memberId == 0
-                    || members.stream().anyMatch(member -> member.id() == known.memberId && !member.isLearner());
+        all.forEach(known -> known.tier = tierOf(known, members, replicaIds));
+    }
+
+    private Tier tierOf(Known known, List<Member> members, Set<Long> replicaIds) {
+        if (replicaIds.contains(known.memberId)) {
+            return known.isConfigured ? Tier.HOME : Tier.OTHER_REPLICA;
         }
+        if (members.stream().anyMatch(member -> member.id() == known.memberId && !member.isLearner())) {
+            return prefersReplicas ? Tier.VOTER_BESIDE_REPLICAS : Tier.HOME;
+        }
+        return known.memberId == 0 ? Tier.HOME : Tier.NOT_SERVING;
     }
 
     /** A TLS client never follows a plaintext URL, and a plaintext client has no settings for a TLS one. */
@@ -296,10 +324,7 @@ final class Endpoints {
 
     /** Adds an advertised endpoint, unless the member is already reachable at a configured one. */
     private void add(Endpoint endpoint, long memberId) {
-        Known known = find(endpoint);
-        if (known != null) {
-            known.memberId = memberId;
-        } else if (all.stream().noneMatch(other -> other.memberId == memberId && !other.hasFailed)) {
+        if (find(endpoint) == null && all.stream().noneMatch(other -> other.memberId == memberId && !other.hasFailed)) {
             all.add(new Known(endpoint, false, memberId));
         }
     }

@@ -5,6 +5,8 @@ import io.stele.transport.ErrorTexts;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.ErrorCode;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
@@ -84,8 +86,9 @@ final class LeaderLookups {
             ReplyReader reader = new ReplyReader(client.headers);
             MessageSequence reply = reader.begin(queried.identity(), buffer, offset, length);
             long leaderId = reader.leaderId(reply);
-            MemberListResult result = reader.members(reply);
-            client.endpoints.learn(result.members(), leaderId, result.header());
+            Set<Long> replicaIds = new HashSet<>();
+            MemberListResult result = reader.members(reply, replicaIds);
+            client.endpoints.learn(result.members(), replicaIds, leaderId, result.header());
 
             if (leaderId != 0) {
                 queried.heard();

@@ -37,8 +37,10 @@ import io.stele.transport.dial.ServerIdentity;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 
 /**
@@ -303,7 +305,18 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
         return new Permission(type, key, rangeEnd);
     }
 
+    Set<Long> replicaIds(MessageSequence reply) {
+        Set<Long> replicaIds = new HashSet<>();
+        members(reply, replicaIds);
+        return Set.copyOf(replicaIds);
+    }
+
     MemberListResult members(MessageSequence reply) {
+        return members(reply, new HashSet<>());
+    }
+
+    /** Also adds the IDs of the read replicas to the set. */
+    MemberListResult members(MessageSequence reply, Set<Long> replicaIds) {
         var decoder = decode(reply, MemberListReplyDecoder.TEMPLATE_ID, new MemberListReplyDecoder()::wrap);
         Header header = header(decoder.revision(), decoder.raftTerm());
         long changedId = decoder.memberId();
@@ -312,6 +325,9 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
         for (long remaining = decoder.memberCount(); remaining > 0; remaining--) {
             reply.next(MemberItemDecoder.TEMPLATE_ID);
             item.wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+            if (item.replica() == 1) {
+                replicaIds.add(item.memberId());
+            }
             String name = item.name();
             List<String> peerUrls = urls(item.peerUrls());
             members.add(new Member(item.memberId(), name, peerUrls, urls(item.clientUrls()), item.learner() != 0));

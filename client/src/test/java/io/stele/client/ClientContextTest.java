@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.client.ClientContext.Endpoint;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class ClientContextTest {
@@ -49,7 +50,7 @@ final class ClientContextTest {
         context.conclude();
         Endpoints endpoints = new Endpoints(context, context.loadTls());
         Member leader = new Member(2, "b", List.of(), List.of("http://b:1", "b:2", "https://b:3"), false);
-        endpoints.learn(List.of(leader), 2, new Header(1, 1, 1, 1));
+        endpoints.learn(List.of(leader), Set.of(), 2, new Header(1, 1, 1, 1));
         assertEquals(2, endpoints.count());
         assertEquals(new Endpoint("b", 3, true), endpoints.leader(0));
 

@@ -103,6 +103,64 @@ final class HomeMemberTest {
         });
     }
 
+    /** The first two members, which the clients are given, and the last one are replicas. */
+    private void makeReplicas(int seed) {
+        cluster = new ModelCluster(6, seed);
+        cluster.elect(2);
+        cluster.nodes.forEach(cluster::heal);
+        Stream.of(0, 1, 5).forEach(index -> cluster.nodes.get(index).isReplica = true);
+    }
+
+    @Test
+    void shouldKeepAFleetOnItsReplicasAndAwayFromTheVoters() {
+        forEachSeed(seed -> {
+            makeReplicas(seed);
+            for (int i = 0; i < FLEET_SIZE; i++) {
+                SteleClient client = SteleClient.connect(cluster.lightContext().memoryMax(1 << 30));
+                leases.add(client.lease().keepAlive(1, why -> {}));
+                readNowAndThen(client);
+            }
+            cluster.park(30 * SECOND);
+            List<Long> before = connections();
+            assertTrue(
+                    before.get(0) > 0 && before.get(1) > 0 && before.get(0) + before.get(1) == FLEET_SIZE,
+                    name + ": " + before);
+
+            cluster.nodes.get(0).isCutOff = true;
+            cluster.park(30 * SECOND);
+            assertEquals(0, connections().get(0), name);
+            cluster.heal(cluster.nodes.get(0));
+            cluster.park(180 * SECOND);
+
+            assertTrue(leases.stream().allMatch(LeaseKeeping::isLive), name);
+            assertEquals(before, connections(), name);
+            assertEquals(
+                    0,
+                    cluster.nodes.subList(2, 5).stream()
+                            .mapToInt(node -> node.dialCount)
+                            .sum(),
+                    name);
+        });
+    }
+
+    @Test
+    void shouldDialVotersOnlyIfABusyClientWasGivenNoReplica() {
+        forEachSeed(seed -> {
+            makeReplicas(seed);
+            boolean hasReplicas = seed % 2 == 0;
+            cluster.nodes.get(0).isReplica = hasReplicas;
+            cluster.nodes.get(1).isReplica = hasReplicas;
+            SteleClient client = SteleClient.connect(cluster.lightContext().memoryMax(1 << 30));
+            for (int i = 0; i < 3_000; i++) {
+                requests.add(client.kv().get("k"));
+                cluster.park(MS);
+            }
+            assertNothingWasLost();
+            assertEquals(hasReplicas, cluster.leader.dialCount == 0, name);
+            assertEquals(0, cluster.nodes.get(5).dialCount, name);
+        });
+    }
+
     @Test
     void shouldStayWithMembersThatAreSlowButInTime() {
         forEachSeed(seed -> {

@@ -34,6 +34,7 @@ final class LeaderRole {
     private long round;
     private long confirmedRound;
     private int heartbeatElapsed;
+    private int learnerHeartbeatElapsed;
     private int checkElapsed;
 
     LeaderRole(RaftState raft) {
@@ -62,6 +63,7 @@ final class LeaderRole {
         round = 0;
         confirmedRound = 0;
         heartbeatElapsed = 0;
+        learnerHeartbeatElapsed = 0;
         checkElapsed = -raft.candidate().ticksSinceVoteRequests(); // no heartbeat has measured the round trip yet
         transfer.end();
         firstOwnIndex = append(Entry.NOOP, null, 0, 0);
@@ -156,6 +158,7 @@ final class LeaderRole {
 
     void tick() {
         heartbeatElapsed++;
+        learnerHeartbeatElapsed++;
         checkElapsed++;
         transfer.tick();
         for (int i = 0; i < progress.count(); i++) {
@@ -172,13 +175,13 @@ final class LeaderRole {
             raft.becomeFollower(raft.term(), 0); // removed, and the leadership transfer has ended
             return;
         }
-        if (heartbeatElapsed >= config.heartbeatTicks()) {
+        if (ticksUntilHeartbeat() <= 0) {
             broadcastHeartbeat();
         }
     }
 
     int ticksUntilHeartbeat() {
-        return config.heartbeatTicks() - heartbeatElapsed;
+        return config.heartbeatTicks() - (raft.membership().hasLearners() ? learnerHeartbeatElapsed : heartbeatElapsed);
     }
 
     private boolean quorumIsAlive() {
@@ -193,8 +196,11 @@ final class LeaderRole {
         return alive;
     }
 
-    /** Starts a heartbeat round, which will confirm all waiting reads. */
+    /** Starts a heartbeat round, which will confirm all waiting reads. Reads cause no extra round for learners. */
     private void broadcastHeartbeat() {
+        boolean includesLearners =
+                ticksUntilHeartbeat() <= 0 || !raft.membership().hasLearners();
+        learnerHeartbeatElapsed = includesLearners ? 0 : learnerHeartbeatElapsed;
         heartbeatElapsed = 0;
         round++;
         if (hasCommittedInTerm()) {
@@ -204,7 +210,7 @@ final class LeaderRole {
             Progress member = progress.at(i);
             if (member.memberId() == config.memberId()) {
                 member.onOwnRound(round);
-            } else {
+            } else if (includesLearners || !member.isLearner()) {
                 member.roundTrip().onSent(round, raft.ticks());
                 raft.send(MessageType.HEARTBEAT, member.memberId())
                         .roundTripTicks(member.roundTrip().ticks())

@@ -310,7 +310,8 @@ final class CommandTable {
                                 .flags(
                                         Flag.bool("auto-promote", "with --learner: promote it once it has caught up"),
                                         Flag.bool("learner", "indicates if the new member is raft learner"),
-                                        Flag.string("peer-urls", "", "comma separated peer URLs for the new member."))
+                                        Flag.string("peer-urls", "", "comma separated peer URLs for the new member."),
+                                        Flag.bool("replica", "add a read replica: a learner that serves clients"))
                                 .does(MemberCommands::add),
                         new Command("list", "Lists all members in the cluster")
                                 .flags(Flag.string("consistency", "l", "Linearizable(l) or Serializable(s)"))

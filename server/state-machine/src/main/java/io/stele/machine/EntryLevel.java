@@ -3,6 +3,7 @@ package io.stele.machine;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.record.MemberRecord;
 import io.stele.machine.request.Effect;
 import io.stele.machine.request.RequestType;
 import io.stele.storage.file.UnsupportedVersionException;
@@ -76,7 +77,11 @@ public final class EntryLevel {
             return FeatureLevel.BASE;
         }
         requireKnown("membership format", buffer.getByte(offset) & 0xFF, MEMBERSHIP_VERSION);
-        return MemberTable.marksAutoPromotion(buffer, offset, length) ? FeatureLevel.AUTO_PROMOTION : FeatureLevel.BASE;
+        MemberRecord record = MemberTable.recordOf(buffer, offset, length);
+        if (record != null && record.isReplica()) {
+            return FeatureLevel.REPLICAS;
+        }
+        return record != null && record.autoPromotes() ? FeatureLevel.AUTO_PROMOTION : FeatureLevel.BASE;
     }
 
     private int command(DirectBuffer buffer, int offset, int length) {

@@ -52,6 +52,9 @@ public final class FeatureLevel {
     /** The tables of sessions and tokens hold a fleet, and only entries that the leader has found idle leave them. */
     public static final int NO_EVICTION = MachineMetadata.NO_EVICTION_LEVEL;
 
+    /** Read replicas: learners that serve clients, and that no voter waits for. */
+    public static final int REPLICAS = 6;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

@@ -19,8 +19,9 @@ public final class RequestLevel {
     private RequestLevel() {}
 
     public static int of(RequestType type, DirectBuffer request, int offset, int length) {
-        if (type == RequestType.MEMBER_CHANGE && autoPromotes(request, offset)) {
-            return FeatureLevel.AUTO_PROMOTION;
+        int ofOperation = type == RequestType.MEMBER_CHANGE ? ofMemberOperation(request, offset) : FeatureLevel.BASE;
+        if (ofOperation > FeatureLevel.BASE) {
+            return ofOperation;
         }
         boolean isNewer = (length > BASE_LENGTH_MAX && type.effect() != Effect.NONE)
                 || (type == RequestType.AUTH_CHANGE && enablesAuth(request, offset))
@@ -28,11 +29,15 @@ public final class RequestLevel {
         return Math.max(type.featureLevel(), isNewer ? FeatureLevel.AUTH : FeatureLevel.BASE);
     }
 
-    private static boolean autoPromotes(DirectBuffer request, int offset) {
+    private static int ofMemberOperation(DirectBuffer request, int offset) {
         MemberOperation operation = new MemberChangeRequestDecoder()
                 .wrapAndApplyHeader(request, offset, new MessageHeaderDecoder())
                 .operation();
-        return operation == MemberOperation.ADD_AUTO_PROMOTED || operation == MemberOperation.REPLACE;
+        return switch (operation) {
+            case ADD_REPLICA -> FeatureLevel.REPLICAS;
+            case ADD_AUTO_PROMOTED, REPLACE -> FeatureLevel.AUTO_PROMOTION;
+            default -> FeatureLevel.BASE;
+        };
     }
 
     private static boolean enablesAuth(DirectBuffer request, int offset) {

@@ -15,6 +15,7 @@ import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Octets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** The commands member list, add, remove, update and promote, and move-leader. */
 public final class MemberCommands {
@@ -27,7 +28,9 @@ public final class MemberCommands {
         }
         ListFormat format = invocation.anyFormat();
         ClusterClient cluster = invocation.client().cluster();
-        format.members(await(consistency.equals("l") ? cluster.members() : cluster.membersAsKnown()));
+        MemberListResult listed = await(consistency.equals("l") ? cluster.members() : cluster.membersAsKnown());
+        boolean hasLearner = listed.members().stream().anyMatch(Member::isLearner);
+        format.members(listed, hasLearner ? await(cluster.replicaIds()) : Set.of());
         return 0;
     }
 
@@ -44,10 +47,16 @@ public final class MemberCommands {
         if (autoPromotes && !invocation.flag("learner")) {
             throw Invocation.badArguments("--auto-promote needs --learner");
         }
+        boolean isReplica = invocation.flag("replica");
+        if (isReplica && autoPromotes) {
+            throw Invocation.badArguments("--replica excludes --auto-promote");
+        }
         OutputFormat format = invocation.format();
         ClusterClient cluster = invocation.client().cluster();
-        MemberListResult added =
-                await(autoPromotes ? cluster.addAutoPromoted(urls) : cluster.add(urls, invocation.flag("learner")));
+        MemberListResult added = await(
+                isReplica
+                        ? cluster.addReplica(urls)
+                        : autoPromotes ? cluster.addAutoPromoted(urls) : cluster.add(urls, invocation.flag("learner")));
         format.memberAdded(withName(added, arguments.get(0)));
         return 0;
     }

@@ -29,6 +29,7 @@ import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.GoQuote;
 import io.stele.ctl.text.Octets;
 import java.util.List;
+import java.util.Set;
 
 /** One field on each line: "Name" : value. */
 public final class FieldsFormat implements OutputFormat {
@@ -179,7 +180,7 @@ public final class FieldsFormat implements OutputFormat {
     }
 
     @Override
-    public void members(MemberListResult reply) {
+    public void members(MemberListResult reply, Set<Long> replicaIds) {
         header(reply.header());
         for (Member member : reply.members()) {
             field("ID", memberOrCluster(member.id()));
@@ -187,18 +188,21 @@ public final class FieldsFormat implements OutputFormat {
             member.peerUrls().forEach(url -> quoted("PeerURL", url));
             member.clientUrls().forEach(url -> quoted("ClientURL", url));
             field("IsLearner", member.isLearner());
+            if (replicaIds.contains(member.id())) {
+                field("IsReplica", true);
+            }
             console.println("");
         }
     }
 
     @Override
     public void memberAdded(MemberListResult reply) {
-        members(reply);
+        members(reply, Set.of());
     }
 
     @Override
     public void memberChanged(MemberListResult reply, String done) {
-        members(reply);
+        members(reply, Set.of());
     }
 
     @Override

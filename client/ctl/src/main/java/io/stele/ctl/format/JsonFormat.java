@@ -26,6 +26,7 @@ import io.stele.ctl.text.Console;
 import io.stele.ctl.text.JsonText;
 import io.stele.ctl.text.Octets;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** One JSON object on one line, with etcd's names: bytes in base64, fields that are zero left out. */
@@ -202,8 +203,8 @@ public final class JsonFormat implements OutputFormat {
     }
 
     @Override
-    public void members(MemberListResult reply) {
-        printMembers(memberHeader(reply.header()), reply);
+    public void members(MemberListResult reply, Set<Long> replicaIds) {
+        printMembers(memberHeader(reply.header()), reply, replicaIds);
     }
 
     @Override
@@ -214,16 +215,20 @@ public final class JsonFormat implements OutputFormat {
                 json.objectIfSet("member", member, this::memberFields);
             }
         }
-        printMembers(json, reply);
+        printMembers(json, reply, Set.of());
     }
 
-    private void printMembers(JsonText json, MemberListResult reply) {
-        println(json.objects("members", reply.members(), this::memberFields).end());
+    private void printMembers(JsonText json, MemberListResult reply, Set<Long> replicaIds) {
+        json.objects("members", reply.members(), (fields, member) -> {
+            memberFields(fields, member);
+            fields.flagIfSet("isReplica", replicaIds.contains(member.id()));
+        });
+        println(json.end());
     }
 
     @Override
     public void memberChanged(MemberListResult reply, String done) {
-        members(reply);
+        members(reply, Set.of());
     }
 
     private JsonText memberHeader(Header header) {

@@ -26,6 +26,7 @@ import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.GoQuote;
 import io.stele.ctl.text.Octets;
 import java.util.List;
+import java.util.Set;
 
 /** The default format: plain lines, with keys and values byte for byte. */
 public final class SimpleFormat implements OutputFormat {
@@ -144,9 +145,9 @@ public final class SimpleFormat implements OutputFormat {
     }
 
     @Override
-    public void members(MemberListResult reply) {
+    public void members(MemberListResult reply, Set<Long> replicaIds) {
         for (Member member : reply.members()) {
-            console.println(String.join(", ", TableFormat.memberRow(member)));
+            console.println(String.join(", ", TableFormat.memberRow(member, replicaIds)));
         }
     }
 

@@ -13,6 +13,7 @@ import io.stele.ctl.text.Octets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** A table for members, indexes and endpoints. Key and lease replies have no table form. */
 public final class TableFormat implements ListFormat {
@@ -106,19 +107,23 @@ public final class TableFormat implements ListFormat {
     }
 
     @Override
-    public void members(MemberListResult reply) {
-        draw(MEMBER_TITLES, reply.members().stream().map(TableFormat::memberRow).toList());
+    public void members(MemberListResult reply, Set<Long> replicaIds) {
+        draw(
+                MEMBER_TITLES,
+                reply.members().stream()
+                        .map(member -> memberRow(member, replicaIds))
+                        .toList());
     }
 
     /** A member's cells, which the simple format also prints, separated by commas. */
-    static List<String> memberRow(Member member) {
+    static List<String> memberRow(Member member, Set<Long> replicaIds) {
         return List.of(
                 Long.toHexString(member.id()),
                 member.name().isEmpty() ? "unstarted" : "started",
                 Octets.utf8(member.name()),
                 String.join(",", member.peerUrls()),
                 String.join(",", member.clientUrls()),
-                String.valueOf(member.isLearner()));
+                member.isLearner() + (replicaIds.contains(member.id()) ? " (replica)" : ""));
     }
 
     /** An endpoint's cells, which the simple format also prints, separated by commas. */

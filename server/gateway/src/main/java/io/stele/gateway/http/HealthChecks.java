@@ -49,7 +49,7 @@ final class HealthChecks {
                 sendHealth(call, status.problemText());
             } else if (alarm != null) {
                 sendHealth(call, alarm + diskProblem(status) + lostWrites(status));
-            } else if (!status.hasLeader() && !serializable) {
+            } else if (!status.hasLeader() && !serializable && status.problem() != MemberProblem.REPLICA_BEHIND) {
                 sendHealth(call, "RAFT NO LEADER" + diskProblem(status) + lostWrites(status));
             } else if (writeFailure(status) != null && !serializable) {
                 sendHealth(call, writeFailure(status) + lostWrites(status));
@@ -77,7 +77,10 @@ final class HealthChecks {
         if (!node.areClientPortsOpen()) { // or a rolling restart would move on to the next member
             return "stele: warming up";
         }
-        return status.problem() == MemberProblem.CANNOT_COMMIT || status.isDiskStalled() ? status.problemText() : null;
+        boolean fails = status.problem() == MemberProblem.CANNOT_COMMIT
+                || status.problem() == MemberProblem.REPLICA_BEHIND
+                || status.isDiskStalled();
+        return fails ? status.problemText() : null;
     }
 
     private static String alarm(MemberHealth status, List<String> excluded) {

@@ -7,6 +7,7 @@ import io.stele.transport.codec.StatusReplyDecoder;
 /**
  * What the health checks need from a member's status. They decide by the codes, and only pass the texts on.
  *
+ * @param isLearner false for a read replica
  * @param problemText describes the problem; empty if there is none
  * @param lostWritesText says why the cluster waits for an operator; empty if it does not
  */
@@ -28,12 +29,16 @@ public record MemberHealth(
         String[] lines = status.errors().split("\n", -1);
         return new MemberHealth(
                 status.leaderId() != 0,
-                status.flags().learner(),
+                isOrdinaryLearner(status),
                 status.noSpace() != 0,
                 status.corrupt() != 0,
                 status.problem(),
                 line(lines, status.problemLine()),
                 line(lines, status.lostWritesLine()));
+    }
+
+    public static boolean isOrdinaryLearner(StatusReplyDecoder status) {
+        return status.flags().learner() && status.replica() != 1;
     }
 
     private static String line(String[] lines, int number) {

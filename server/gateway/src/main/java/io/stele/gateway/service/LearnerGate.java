@@ -1,6 +1,7 @@
 package io.stele.gateway.service;
 
 import io.stele.gateway.call.ResponseSink;
+import io.stele.gateway.node.MemberHealth;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
@@ -12,11 +13,11 @@ import io.stele.transport.ApiError;
 final class LearnerGate {
     private LearnerGate() {}
 
-    /** Runs {@code then} unless this member is a learner, in which case the call fails. */
+    /** Runs {@code then} unless this member is an ordinary learner, in which case the call fails. */
     static void pass(NodeCalls node, ResponseSink<?> sink, Runnable then) {
         node.status(
                 status -> {
-                    if (status.flags().learner()) {
+                    if (MemberHealth.isOrdinaryLearner(status)) {
                         sink.fail(Statuses.of(ApiError.NOT_FOR_LEARNER));
                     } else if (!sink.isOver()) {
                         then.run();

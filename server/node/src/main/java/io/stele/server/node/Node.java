@@ -265,6 +265,11 @@ public final class Node implements AutoCloseable {
         nodeAgent.inviteMember(peerUrls);
     }
 
+    /** Like {@link #inviteMember}, for a read replica. */
+    public void inviteReplica(String peerUrls) {
+        pipeline.inviteReplica(peerUrls);
+    }
+
     /** How long a leadership transfer may take on this cluster's disks and network; any thread. */
     public long transferTimeoutNs() {
         return nodeAgent.transferTimeoutNs();
@@ -323,6 +328,11 @@ public final class Node implements AutoCloseable {
     /** Whether the members' states differ and no majority agrees, so that none serves requests; any thread. */
     public boolean isClusterCorrupt() {
         return state.isClusterCorrupt();
+    }
+
+    /** Whether this is a read replica that is behind or cut off; for the thread that runs the agents. */
+    public boolean isBehind() {
+        return pipeline.isBehind();
     }
 
     /** Whether writes that add data are refused because the disk is full; any thread. */

@@ -35,6 +35,7 @@ final class RaftSender {
         private final ArrayDeque<PendingAppend> appends = new ArrayDeque<>();
         private final CommitNotice notice = new CommitNotice();
         private int lastFrameLength;
+        private boolean wasRefused;
 
         Outbox(long memberId) {
             this.memberId = memberId;
@@ -201,7 +202,8 @@ final class RaftSender {
             if (wanted) {
                 outbox.lastFrameLength = writer.length();
                 int result = peers.send(outbox.memberId, StreamKind.BULK, writer.buffer(), 0, writer.length());
-                if (result == SendResult.BACK_PRESSURED) {
+                outbox.wasRefused = result == SendResult.BACK_PRESSURED;
+                if (outbox.wasRefused) {
                     return workCount;
                 }
                 if (result != SendResult.QUEUED) {
@@ -216,9 +218,10 @@ final class RaftSender {
         return workCount;
     }
 
-    /** Where entries are long, an append is encoded only when the link will take it. */
+    /** Where entries are long or the link is slow, an append is encoded only when the link will take it. */
     private boolean isBlocked(Outbox outbox) {
-        return outbox.lastFrameLength > LongBuffer.HEAP_LENGTH_MAX && peers.isBackPressured(outbox.memberId);
+        return (outbox.wasRefused || outbox.lastFrameLength > LongBuffer.HEAP_LENGTH_MAX)
+                && peers.isBackPressured(outbox.memberId);
     }
 
     private void forget(Outbox outbox) {

@@ -53,6 +53,9 @@ final class JoinCommand implements Callable<Integer> {
                     + " a subdirectory.")
     private boolean setsAside;
 
+    @Option(names = "--replica", description = "Join as a read replica, which serves clients but never votes.")
+    private boolean isReplica;
+
     @Mixin
     private HostSetup setup;
 
@@ -85,7 +88,7 @@ final class JoinCommand implements Callable<Integer> {
 
     private Host join(JoinToken token, Host present) throws IOException, InterruptedException {
         Host planned = setup.planNewMember(() -> JoinClient.sourceAddress(token));
-        JoinClient cluster = new JoinClient(token, planned, setup.isNameFixed());
+        JoinClient cluster = new JoinClient(token, planned, setup.isNameFixed(), isReplica);
         Host former = present != null && present.hasData() ? present : planned;
         if (former.hasData() && !setsAside) {
             throw new IllegalStateException(former.config().dataDirectory()

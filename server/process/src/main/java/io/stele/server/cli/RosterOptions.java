@@ -3,8 +3,10 @@ package io.stele.server.cli;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.InitialMember;
 import io.stele.server.lifecycle.Roster;
+import io.stele.server.lifecycle.rules.ReplicaPods;
 import io.stele.transport.GoDuration;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The flags that all {@code stele cluster} commands share. */
@@ -23,9 +25,26 @@ final class RosterOptions {
             description = "How many of them, from the first, should be members (default: all).")
     private Integer replicas;
 
+    @Option(
+            names = "--replica-roster",
+            defaultValue = "",
+            paramLabel = "PODS",
+            description = "Further pods, in which read replicas may run, in the form of --roster.")
+    private String replicaPods;
+
+    @Option(
+            names = "--read-replicas",
+            paramLabel = "N",
+            description = "How many of those, from the first, should be read replicas (default: all).")
+    private Integer readReplicas;
+
     Roster roster() {
         List<InitialMember> members = InitialMember.parseList("--roster", pods);
-        return new Roster(members, replicas == null ? members.size() : replicas);
+        List<InitialMember> further = InitialMember.parseList("--replica-roster", replicaPods);
+        return new Roster(
+                Stream.concat(members.stream(), further.stream()).toList(),
+                replicas == null ? members.size() : replicas,
+                new ReplicaPods(members.size(), readReplicas == null ? further.size() : readReplicas));
     }
 
     static long timeoutNs(String text) {

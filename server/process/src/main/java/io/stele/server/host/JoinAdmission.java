@@ -21,6 +21,8 @@ final class JoinAdmission {
 
         /** Adds a learner that the leader promotes, in place of a member unless that is 0. */
         void add(ListenUrl peerUrl, long replacedId) throws IOException;
+
+        void addReplica(ListenUrl peerUrl) throws IOException;
     }
 
     /**
@@ -28,7 +30,8 @@ final class JoinAdmission {
      *
      * @param isNameFixed whether the operator chose the name; otherwise it is made unique
      */
-    record Applicant(String secret, String hostId, String name, boolean isNameFixed, ListenUrl peerUrl) {
+    record Applicant(
+            String secret, String hostId, String name, boolean isNameFixed, ListenUrl peerUrl, boolean isReplica) {
         @Override
         public String toString() {
             return name + " at " + peerUrl;
@@ -58,6 +61,11 @@ final class JoinAdmission {
             throw TokenStore.used(token);
         }
         List<MemberRecord> others = new ArrayList<>(members.list());
+        if (host.isReplica()
+                && others.stream().anyMatch(each -> each.memberId() == token.replacedId() && !each.isReplica())) {
+            throw new JoinRefusedException(
+                    "this token replaces a member that is no replica; leave out --replica, or run 'stele token'");
+        }
         boolean replaces = others.removeIf(member -> member.memberId() == token.replacedId());
         MemberRecord added = MemberLists.at(others, host.peerUrl());
         if (token.memberId() != 0
@@ -71,6 +79,12 @@ final class JoinAdmission {
             String name = added.name().isEmpty() ? Long.toHexString(added.memberId()) : added.name();
             throw new JoinRefusedException("member " + name + " already has the address " + host.peerUrl()
                     + "; to take its place, get a token with 'stele replace " + name + "' on another member");
+        }
+        if (added != null && token.replacedId() == 0 && added.isReplica() != host.isReplica()) {
+            throw new JoinRefusedException(
+                    "an unfinished join has added this address " + (added.isReplica() ? "with" : "without")
+                            + " --replica; repeat it, or first run 'stelectl member remove "
+                            + Long.toHexString(added.memberId()) + "'");
         }
         if (token.replacedId() != 0 && !replaces && added == null) {
             throw new JoinRefusedException(
@@ -101,7 +115,9 @@ final class JoinAdmission {
 
     synchronized Plan admit(Applicant host, Instant now) throws IOException {
         Plan plan = claim(host, now, true);
-        if (plan.added() == null) {
+        if (plan.added() == null && host.isReplica() && plan.replacedId() == 0) {
+            members.addReplica(host.peerUrl());
+        } else if (plan.added() == null) {
             members.add(host.peerUrl(), plan.replacedId());
         }
         Plan done = plan(host, now);

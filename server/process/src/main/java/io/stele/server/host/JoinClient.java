@@ -44,7 +44,7 @@ public final class JoinClient {
     private final Fields plan;
 
     /** Throws if the cluster would refuse the host. Changes nothing. */
-    public JoinClient(JoinToken token, Host host, boolean isNameFixed) throws IOException {
+    public JoinClient(JoinToken token, Host host, boolean isNameFixed, boolean isReplica) throws IOException {
         this.token = token;
         this.host = host;
         request = new Fields()
@@ -53,8 +53,12 @@ public final class JoinClient {
                 .with("name", host.config().name())
                 .with("name-is-fixed", isNameFixed)
                 .with("takes-all-settings", true)
+                .with("replica", isReplica)
                 .with("peer-url", host.peerUrl());
         plan = call("plan");
+        if (isReplica && !plan.flag("replica")) { // that member would add a voter
+            throw new JoinRefusedException("the token's issuer runs a release without read replicas; upgrade it");
+        }
     }
 
     /** The address from which this host reaches the token's issuer. */
@@ -89,7 +93,7 @@ public final class JoinClient {
                     && !host.hasData(); // if the listed member has never started, the data belongs to an earlier member
         }
         try {
-            return !new JoinClient(token, host, true).mayReplace();
+            return !new JoinClient(token, host, true, false).mayReplace();
         } catch (JoinRefusedException e) {
             if (needsToken && e.isAboutToken()) {
                 throw e;

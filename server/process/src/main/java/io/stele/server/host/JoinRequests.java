@@ -88,7 +88,8 @@ final class JoinRequests {
                 request.text("host-id"),
                 request.text("name"),
                 request.flag("name-is-fixed"),
-                peerUrl);
+                peerUrl,
+                request.flag("replica"));
     }
 
     private Fields plan(JoinAdmission.Applicant applicant) throws IOException {
@@ -98,7 +99,7 @@ final class JoinRequests {
             plan = admission.plan(applicant, Instant.now());
         }
         List<MemberRecord> started = plan.others().stream()
-                .filter(member -> !member.name().isEmpty())
+                .filter(member -> !member.name().isEmpty() && !member.isReplica())
                 .toList();
         Map<Boolean, List<InitialMember>> byAnswer = MemberLists.of(host.self(), started).stream()
                 .collect(Collectors.partitioningBy(member -> member.equals(host.self())
@@ -106,6 +107,7 @@ final class JoinRequests {
         return ClusterSettings.addForJoin(ticket(host, applicant.peerUrl()), host)
                 .with("only-adds", plan.replacedId() == 0)
                 .with("name", plan.name())
+                .with("replica", applicant.isReplica())
                 .with("running", MemberLists.format(byAnswer.get(true)))
                 .with("down", MemberLists.format(byAnswer.get(false)))
                 .with("certificate-seconds", host.certificateValidity().toSeconds());

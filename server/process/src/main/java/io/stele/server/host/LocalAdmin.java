@@ -91,6 +91,11 @@ public final class LocalAdmin implements JoinAdmission.Members {
         }
     }
 
+    @Override
+    public void addReplica(ListenUrl peerUrl) throws IOException {
+        change(member -> member.addReplica(peerUrl.toString()), ApiError.MEMBER_URL_EXISTS);
+    }
+
     public void enableAuthentication() throws IOException {
         change(member -> member.changeAuth(AuthChange.ROLE_ADD, ClusterCa.ROOT, ""), ApiError.ROLE_EXISTS);
         addUser(ClusterCa.ROOT, List.of(ClusterCa.ROOT));
@@ -114,11 +119,13 @@ public final class LocalAdmin implements JoinAdmission.Members {
         }
     }
 
-    /** Why the member does not serve as a voter; null if it does. */
+    /** Why the member does not serve as a voter or a replica; null if it does. */
     String obstacle() {
         try (MemberConnection member = open()) {
             MemberConnection.MemberList list = member.members(true);
-            if (!list.voterIds().contains(member.memberId())) {
+            boolean isReplica =
+                    list.members().stream().anyMatch(each -> each.memberId() == member.memberId() && each.isReplica());
+            if (!isReplica && !list.voterIds().contains(member.memberId())) {
                 return "it is still a learner";
             }
             return isPublished(member, list) ? null : "the member list has another address for it";

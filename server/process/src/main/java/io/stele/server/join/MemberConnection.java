@@ -234,6 +234,11 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /** Needs the client port. */
+    public void addReplica(String peerUrls) throws IOException {
+        change(MemberOperation.ADD_REPLICA, 0, peerUrls);
+    }
+
+    /** Needs the client port. */
     public void remove(long removedId) throws IOException {
         change(MemberOperation.REMOVE, removedId, "");
     }
@@ -344,8 +349,8 @@ public final class MemberConnection implements AutoCloseable {
             if (item.learner() == 0) {
                 voterIds.add(item.memberId());
             }
-            members.add(
-                    new MemberRecord(item.memberId(), item.name(), split(item.peerUrls()), split(item.clientUrls())));
+            members.add(new MemberRecord(item.memberId(), item.name(), split(item.peerUrls()), split(item.clientUrls()))
+                    .withReplicaMark(item.replica() == 1));
         }
         return new MemberList(clusterId, list.leaderId(), members, voterIds);
     }

@@ -200,7 +200,8 @@ public final class PodStart {
 
     private List<String> flags(String state, IntPredicate isPeer, boolean forces) {
         IntStream pods = IntStream.range(0, roster.pods().size()).filter(isPeer.or(pod -> pod == self));
-        int invitedCount = volume.hasInvitations() ? roster.replicas() - 1 : 0; // all are learners at once
+        // All invited voters are learners at once.
+        int invitedCount = volume.hasInvitations() ? roster.replicas() - (self < roster.replicas() ? 1 : 0) : 0;
         return List.of(
                 "--max-learners="
                         + Math.max(invitedCount, config.cluster().rules().learnersMax()),

@@ -104,6 +104,8 @@ public final class ResizeJob {
             }
             if (step.action() == Action.ADD) {
                 member.add(surveyor.roster().url(step.pod()).toString());
+            } else if (step.action() == Action.ADD_REPLICA) {
+                member.addReplica(surveyor.roster().url(step.pod()).toString());
             } else {
                 member.remove(survey.quorum().listedAt(step.pod()).id());
             }

@@ -4,6 +4,7 @@ import io.stele.server.config.ConfigException;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.lifecycle.rules.ListedMember;
+import io.stele.server.lifecycle.rules.ReplicaPods;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,14 +14,19 @@ import java.util.stream.IntStream;
 /**
  * The pods in which members can run, numbered from 0.
  *
- * @param replicas how many of them, from the first, should be members
+ * @param replicas how many of them, from the first, should be voters
  */
-public record Roster(List<InitialMember> pods, int replicas) {
+public record Roster(List<InitialMember> pods, int replicas, ReplicaPods replicaPods) {
     public Roster {
         pods = List.copyOf(pods);
-        if (replicas < 1 || replicas > pods.size()) {
+        int voterPodCount = Math.min(pods.size(), replicaPods.first());
+        if (replicas < 1 || replicas > voterPodCount) {
             throw new ConfigException(
-                    "--replicas must be between 1 and the " + pods.size() + " pods of --roster, got " + replicas);
+                    "--replicas must be between 1 and the " + voterPodCount + " pods of --roster, got " + replicas);
+        }
+        if (replicaPods.count() < 0 || replicaPods.count() > pods.size() - voterPodCount) {
+            throw new ConfigException("--read-replicas must be between 0 and the " + (pods.size() - voterPodCount)
+                    + " pods of --replica-roster, got " + replicaPods.count());
         }
         Set<String> addresses = new HashSet<>();
         for (InitialMember pod : pods) {
@@ -30,6 +36,10 @@ public record Roster(List<InitialMember> pods, int replicas) {
                         "--roster must give " + pod.name() + " one peer URL of its own, with a fixed port");
             }
         }
+    }
+
+    public Roster(List<InitialMember> pods, int replicas) {
+        this(pods, replicas, ReplicaPods.NONE);
     }
 
     /** The number of the pod with this name. */

@@ -107,7 +107,10 @@ public final class RunningPod {
         ChangeLog log = new ChangeLog();
         int[] attemptCount = {0};
         Set<Integer> missing = new TreeSet<>();
-        IntStream.range(0, roster.replicas()).filter(pod -> pod != self).forEach(missing::add);
+        IntStream.range(0, roster.pods().size())
+                .filter(pod -> pod != self
+                        && (pod < roster.replicas() || roster.replicaPods().wants(pod)))
+                .forEach(missing::add);
         repeat("invitations", INVITE_INTERVAL_MS, log, () -> {
             if (volume.isBootstrapping()) {
                 if (!node.isPublished() || !node.areMembersDurable()) {
@@ -116,6 +119,11 @@ public final class RunningPod {
                 volume.endBootstrap();
             }
             node.others().forEach(member -> missing.remove(roster.podOf(member.peerUrls())));
+            if (attemptCount[0] >= INVITATIONS_BEFORE_WARNING && missing.removeIf(roster.replicaPods()::contains)) {
+                log.log(
+                        Level.WARN,
+                        "cannot add the read replicas, which need feature level 6; the next resize tries again");
+            }
             // No pod joins before the invitations end. So if another member has started, the mark is left from a failed
             // recovery.
             if (missing.isEmpty()
@@ -133,7 +141,13 @@ public final class RunningPod {
                         "still trying to add " + String.join(", ", names) + "; that needs a quorum, feature level 3"
                                 + " and a free place under --max-learners");
             }
-            missing.forEach(pod -> node.inviteMember(roster.url(pod).toString()));
+            for (int pod : missing) {
+                if (roster.replicaPods().contains(pod)) {
+                    node.inviteReplica(roster.url(pod).toString());
+                } else {
+                    node.inviteMember(roster.url(pod).toString());
+                }
+            }
             return false;
         });
     }

@@ -123,7 +123,7 @@ public final class StoredMember {
         pods.set(
                 self,
                 survey.pod(self).withStored(clusterId, survivor(directory, walDirectory), hasVoteFloor(directory)));
-        return new Survey(pods, survey.replicas());
+        return new Survey(pods, survey.replicas(), survey.replicaPods());
     }
 
     private static boolean hasVoteFloor(Path directory) {

@@ -47,6 +47,9 @@ public final class Surveyor {
     /** For all requests to one pod. It also bounds the name lookup, which has no timeout of its own. */
     private static final long POD_TIMEOUT_MS = 12_000;
 
+    /** How much longer than for the voters' pods a survey waits for those of the read replicas, beside a quorum. */
+    private static final long REPLICA_GRACE_MS = 500;
+
     /** The sender of a query that comes from no member. */
     private static final MemberTimeline NO_MEMBER = MemberTimeline.of(0, ClusterOrigin.UNDRAWN, 0);
 
@@ -108,7 +111,21 @@ public final class Surveyor {
                                             POD_TIMEOUT_MS,
                                             TimeUnit.MILLISECONDS));
         }
-        return new Survey(statuses.stream().map(CompletableFuture::join).toList(), roster.replicas());
+        List<PodStatus> ofVoters = statuses.stream()
+                .limit(roster.replicaPods().first())
+                .map(CompletableFuture::join)
+                .toList();
+        if (ofVoters.stream().anyMatch(status -> status.state() == State.QUORUM)) {
+            for (int pod = ofVoters.size(); pod < statuses.size(); pod++) {
+                var unused = statuses.get(pod)
+                        .completeOnTimeout(
+                                PodStatus.without(roster.name(pod), State.SILENT, "timed out"),
+                                REPLICA_GRACE_MS,
+                                TimeUnit.MILLISECONDS);
+            }
+        }
+        return new Survey(
+                statuses.stream().map(CompletableFuture::join).toList(), roster.replicas(), roster.replicaPods());
     }
 
     /** Asks a pod's member for its timeline, as the {@code sender}'s own process would. */
@@ -166,7 +183,8 @@ public final class Surveyor {
                     listedPod,
                     list.voterIds().contains(id),
                     !record.name().isEmpty(),
-                    PrintableText.of(record.name())));
+                    PrintableText.of(record.name()),
+                    record.isReplica()));
             if (id == member.memberId()) {
                 isOwn &= listedPod == pod;
                 clientUrls.put(id, record.clientUrls());

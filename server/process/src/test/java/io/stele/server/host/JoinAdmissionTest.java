@@ -53,6 +53,13 @@ class JoinAdmissionTest {
             mayFail();
         }
 
+        @Override
+        public void addReplica(ListenUrl peerUrl) throws IOException {
+            mayFail();
+            listed.add(member(nextId++, "", peerUrl).withReplicaMark(true));
+            mayFail();
+        }
+
         private void mayFail() throws IOException {
             if (fails.getAsBoolean()) {
                 throw new IOException("injected");
@@ -119,7 +126,7 @@ class JoinAdmissionTest {
     void shouldLetTheHostThatGotFilesCorrectItsAddress() throws IOException {
         JoinToken token = issue(0);
         new JoinAdmission(tokens, members)
-                .claim(new JoinAdmission.Applicant(token.secret(), "a", "host", false, url(3)), NOW);
+                .claim(new JoinAdmission.Applicant(token.secret(), "a", "host", false, url(3), false), NOW);
         assertThrows(JoinRefusedException.class, () -> admit(token, "b", 3, NOW));
         assertEquals(
                 List.of(url(4).toString()), admit(token, "a", 4, NOW).added().peerUrls());
@@ -138,6 +145,19 @@ class JoinAdmissionTest {
         assertEquals(
                 admit(issue(0), "a", 3, NOW).added(),
                 admit(issue(0), "b", 3, NOW).added());
+    }
+
+    @Test
+    void shouldAddAReplicaOnlyWhereTheHostAndTheTokenAgree() throws IOException {
+        JoinAdmission admission = new JoinAdmission(tokens, members);
+        JoinAdmission.Applicant replacing =
+                new JoinAdmission.Applicant(issue(2).secret(), "a", "host", false, url(3), true);
+        assertThrows(JoinRefusedException.class, () -> admission.admit(replacing, NOW));
+
+        JoinAdmission.Applicant adding =
+                new JoinAdmission.Applicant(issue(0).secret(), "a", "host", false, url(3), true);
+        assertTrue(admission.admit(adding, NOW).added().isReplica());
+        assertRefused("with --replica", issue(0), 3, NOW);
     }
 
     @Test
@@ -175,7 +195,7 @@ class JoinAdmissionTest {
     /** By a new instance, as after a restart. */
     private JoinAdmission.Plan admit(JoinToken token, String hostId, int address, Instant now) throws IOException {
         return new JoinAdmission(tokens, members)
-                .admit(new JoinAdmission.Applicant(token.secret(), hostId, "host", false, url(address)), now);
+                .admit(new JoinAdmission.Applicant(token.secret(), hostId, "host", false, url(address), false), now);
     }
 
     private static MemberRecord member(long id, String name, ListenUrl url) {

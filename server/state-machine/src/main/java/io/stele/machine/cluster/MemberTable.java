@@ -37,8 +37,10 @@ public final class MemberTable {
     private static final byte MEMBER = 'm';
     private static final byte REMOVED = 'r';
 
-    /** Only in the digest: the mark itself is part of the member's record. */
+    /** These two are only in the digest: the marks themselves are part of the member's record. */
     private static final byte AUTO_PROMOTED = 'p';
+
+    private static final byte REPLICA = 'l';
 
     private static final int KEY_LENGTH = 1 + Long.BYTES;
     private static final long DIGEST_SEED = 0x452821E638D01377L;
@@ -53,6 +55,7 @@ public final class MemberTable {
     private final Map<Long, MemberRecord> records = new TreeMap<>(Long::compareUnsigned);
 
     private final LongHashSet removedIds = new LongHashSet();
+    private final LongHashSet replicaIds = new LongHashSet();
     private Membership membership = Membership.EMPTY;
     private List<MemberRecord> autoPromoted = List.of();
     private long changeCount;
@@ -89,6 +92,15 @@ public final class MemberTable {
         return autoPromoted;
     }
 
+    /** Whether the member is a read replica: a learner that serves clients, and that no voter waits for. */
+    public boolean isReplica(long memberId) {
+        return replicaIds.contains(memberId);
+    }
+
+    public int replicaCount() {
+        return replicaIds.size();
+    }
+
     /** The members that want to stop, the earliest first. The list never changes. */
     public List<StopQueue.Entry> stopQueue() {
         return stopQueue.entries();
@@ -104,11 +116,9 @@ public final class MemberTable {
         digest();
     }
 
-    /** Whether an encoded change adds such a learner. */
-    public static boolean marksAutoPromotion(DirectBuffer buffer, int offset, int length) {
-        MemberRecord record =
-                record(MembershipChange.decode(buffer, offset, length).context());
-        return record != null && record.autoPromotes();
+    /** The record that an encoded change carries; null if it has none. */
+    public static MemberRecord recordOf(DirectBuffer buffer, int offset, int length) {
+        return record(MembershipChange.decode(buffer, offset, length).context());
     }
 
     /** Whether an encoded change sets no more than a member's name and client URLs. */
@@ -185,6 +195,8 @@ public final class MemberTable {
 
     private void refresh() {
         autoPromoted = members().stream().filter(MemberRecord::autoPromotes).toList();
+        replicaIds.clear();
+        members().stream().filter(MemberRecord::isReplica).forEach(replica -> replicaIds.add(replica.memberId()));
         digest();
     }
 
@@ -213,6 +225,7 @@ public final class MemberTable {
             digest(Long.BYTES + value.putStringWithoutLengthUtf8(Long.BYTES, String.join(",", urls)));
         }
         removedIds.forEachLong(memberId -> digest(REMOVED, memberId));
+        replicaIds.forEachLong(memberId -> digest(REPLICA, memberId));
     }
 
     private void digest(byte kind, long memberId) {
@@ -231,9 +244,9 @@ public final class MemberTable {
         int length = next.encode(value, 0);
         key.putByte(0, CONFIGURATION);
         tree.put(key, 0, 1, value, 0, length, false);
-        for (MemberRecord learner : autoPromoted) {
-            if (next.isVoter(learner.memberId())) {
-                put(learner.withAutoPromotion(false));
+        for (MemberRecord member : members()) {
+            if ((member.autoPromotes() || member.isReplica()) && next.isVoter(member.memberId())) {
+                put(member.withAutoPromotion(false).withReplicaMark(false));
             }
         }
     }

@@ -21,14 +21,22 @@ import org.agrona.MutableDirectBuffer;
  * @param name empty until the member has started for the first time
  * @param autoPromotes whether it is a learner that the leader promotes once it has caught up; if so, a byte 1 follows
  *     the client URLs, which needs feature level 3
+ * @param isReplica whether it is a learner that serves clients; if so, a byte 2 follows instead, which needs level 6
  */
 public record MemberRecord(
-        long memberId, String name, List<String> peerUrls, List<String> clientUrls, boolean autoPromotes) {
+        long memberId,
+        String name,
+        List<String> peerUrls,
+        List<String> clientUrls,
+        boolean autoPromotes,
+        boolean isReplica) {
     private static final int PART_LENGTH_MAX = 16 * 1024;
     private static final int ABSENT = -1;
     private static final byte AUTO_PROMOTES = 1;
+    private static final byte REPLICA = 2;
 
     public MemberRecord {
+        assert !(autoPromotes && isReplica) : "nothing promotes a replica by itself";
         peerUrls = peerUrls == null ? null : List.copyOf(peerUrls);
         clientUrls = clientUrls == null ? null : List.copyOf(clientUrls);
     }
@@ -37,8 +45,17 @@ public record MemberRecord(
         this(memberId, name, peerUrls, clientUrls, false);
     }
 
+    public MemberRecord(
+            long memberId, String name, List<String> peerUrls, List<String> clientUrls, boolean autoPromotes) {
+        this(memberId, name, peerUrls, clientUrls, autoPromotes, false);
+    }
+
+    public MemberRecord withReplicaMark(boolean value) {
+        return new MemberRecord(memberId, name, peerUrls, clientUrls, autoPromotes, value);
+    }
+
     public MemberRecord withAutoPromotion(boolean value) {
-        return new MemberRecord(memberId, name, peerUrls, clientUrls, value);
+        return new MemberRecord(memberId, name, peerUrls, clientUrls, value, isReplica);
     }
 
     /** This record with the parts that a change brings. */
@@ -48,7 +65,8 @@ public record MemberRecord(
                 change.name == null ? name : change.name,
                 change.peerUrls == null ? peerUrls : change.peerUrls,
                 change.clientUrls == null ? clientUrls : change.clientUrls,
-                autoPromotes || change.autoPromotes);
+                autoPromotes || change.autoPromotes,
+                isReplica || change.isReplica);
     }
 
     /** Whether {@link #decode} would accept it. Every member must always be able to decode a committed record. */
@@ -68,8 +86,8 @@ public record MemberRecord(
         int at = putText(buffer, offset + Long.BYTES, name);
         at = putText(buffer, at, peerUrls == null ? null : String.join(",", peerUrls));
         at = putText(buffer, at, clientUrls == null ? null : String.join(",", clientUrls));
-        if (autoPromotes) {
-            buffer.putByte(at++, AUTO_PROMOTES);
+        if (autoPromotes || isReplica) {
+            buffer.putByte(at++, isReplica ? REPLICA : AUTO_PROMOTES);
         }
         return at - offset;
     }
@@ -88,8 +106,11 @@ public record MemberRecord(
     /** Reads what {@link #encode} has written; throws on anything else. */
     public static MemberRecord decode(DirectBuffer buffer, int offset, int length) {
         Reader reader = new Reader(buffer, offset, offset + length);
-        MemberRecord record = new MemberRecord(
-                reader.memberId(), reader.text(), split(reader.text()), split(reader.text()), reader.autoPromotes());
+        MemberRecord plain =
+                new MemberRecord(reader.memberId(), reader.text(), split(reader.text()), split(reader.text()));
+        MemberRecord record = reader.takes(REPLICA)
+                ? plain.withReplicaMark(true)
+                : plain.withAutoPromotion(reader.takes(AUTO_PROMOTES));
         if (reader.at != reader.limit) {
             throw new IllegalArgumentException("bytes are left over behind a member");
         }
@@ -137,8 +158,8 @@ public record MemberRecord(
             return new String(bytes, StandardCharsets.UTF_8);
         }
 
-        boolean autoPromotes() {
-            boolean isMarked = at < limit && buffer.getByte(at) == AUTO_PROMOTES;
+        boolean takes(byte mark) {
+            boolean isMarked = at < limit && buffer.getByte(at) == mark;
             at += isMarked ? 1 : 0;
             return isMarked;
         }

@@ -33,7 +33,7 @@ public enum Availability {
         PEER_PORT
     }
 
-    /** What a learner does with a client's request. */
+    /** What a learner that is no read replica does with a client's request. */
     public enum OnLearner {
         REFUSE,
         SERVE_IF_LOCAL,

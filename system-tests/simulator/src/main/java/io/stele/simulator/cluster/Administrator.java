@@ -3,6 +3,7 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.SimTime.SECOND_NS;
 
+import io.stele.machine.FeatureLevel;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
@@ -21,7 +22,7 @@ import java.util.SplittableRandom;
 
 /**
  * Adds, promotes, replaces and removes members and transfers leadership, regardless of faults. Starts the processes of
- * added members, and stops those of removed ones after a delay.
+ * added members, and stops those of removed ones after a delay. It adds read replicas also where the voters are fixed.
  */
 final class Administrator {
     private static final int MEMBERS_EVER_MAX = 16;
@@ -37,6 +38,7 @@ final class Administrator {
     private final SplittableRandom variants;
     private final PromotionCheck promotions;
     private final int slot;
+    private final int replicaCount;
     private final List<SimMember> retiring = new ArrayList<>();
 
     /** The retiring members whose removal has left a single voter. */
@@ -51,14 +53,17 @@ final class Administrator {
     private String asked;
     private long askedNs;
 
-    Administrator(ClusterWorld world) {
+    Administrator(ClusterWorld world, int replicaCount) {
         this.world = world;
+        this.replicaCount = replicaCount;
         random = world.prng.stream(Decision.ADMIN, 0, 0);
         variants = world.prng.stream(Decision.ADMIN, 1, 0);
         promotions = new PromotionCheck(world.coverage);
         slot = world.scheduler.add(this::turn);
-        nextActionNs = world.time.nanoTime() + ClusterOptions.around(random, world.options.membershipChangeIntervalNs);
-        world.scheduler.set(slot, nextActionNs);
+        long intervalNs = world.options.membershipChangeIntervalNs;
+        nextActionNs =
+                intervalNs == 0 ? Scheduler.NEVER : world.time.nanoTime() + ClusterOptions.around(random, intervalNs);
+        world.scheduler.set(slot, replicaCount == 0 ? nextActionNs : world.time.nanoTime() + LOOK_NS);
     }
 
     void end() {
@@ -78,6 +83,8 @@ final class Administrator {
         if (asked == null && nowNs >= nextActionNs && !isAnyDamaged) {
             nextActionNs = nowNs + ClusterOptions.around(random, world.options.membershipChangeIntervalNs);
             act();
+        } else if (asked == null && !isAnyDamaged) {
+            addMissingReplica();
         }
         world.run.isChangeRequested = asked != null;
     }
@@ -105,7 +112,9 @@ final class Administrator {
             if (world.memberById(record.memberId()) == null) {
                 world.coverage.note(Sometimes.MEMBER_JOINED);
                 NodeIdentity any = world.up().get(0).node().identity();
-                world.join(new Joining(new NodeIdentity(any.clusterId(), record.memberId()), table.members()));
+                world.join(new Joining(new NodeIdentity(any.clusterId(), record.memberId()), table.members()))
+                                .joinedAsReplica =
+                        record.isReplica();
             }
         }
         for (SimMember each : world.members) {
@@ -169,6 +178,17 @@ final class Administrator {
         }
     }
 
+    private void addMissingReplica() {
+        MemberTable table = table();
+        if (table == null || table.replicaCount() >= replicaCount) {
+            return;
+        }
+        member = world.anyUp(variants).orElseThrow();
+        if (member.node().machine().featureLevel() >= FeatureLevel.REPLICAS) {
+            add(MemberOperation.ADD_REPLICA, 0, Sometimes.REPLICA_ADDED);
+        }
+    }
+
     private void act() {
         MemberTable table = table();
         List<SimMember> up = world.up();
@@ -207,9 +227,11 @@ final class Administrator {
 
     private void add(MemberOperation operation, long replacedId, Sometimes onSuccess) {
         if (world.members.size() < MEMBERS_EVER_MAX) {
-            int port = operation == MemberOperation.ADD || operation == MemberOperation.ADD_LEARNER
-                    ? 2380
-                    : PromotionCheck.AUTO_PROMOTED_PORT;
+            int port = switch (operation) {
+                case ADD, ADD_LEARNER -> 2380;
+                case ADD_REPLICA -> PromotionCheck.REPLICA_PORT;
+                default -> PromotionCheck.AUTO_PROMOTED_PORT;
+            };
             change(operation, replacedId, "http://m" + (world.members.size() + 1) + ":" + port, onSuccess);
         }
     }

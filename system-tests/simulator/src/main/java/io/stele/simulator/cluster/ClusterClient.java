@@ -175,6 +175,9 @@ final class ClusterClient implements ConnectedClient {
                 world.log("client " + number + " is answered by " + member + " " + call
                         + (error == null ? "" : ": " + error));
             }
+            if (member.joinedAsReplica && !call.mayWrite() && CanonicalReply.errorText(frame) == null) {
+                world.coverage.note(Sometimes.REPLICA_SERVED_READ);
+            }
             if (world.hasOneTimeline()) {
                 world.answers.onAnswered(call);
             }

@@ -96,6 +96,9 @@ final class ClusterOptions {
     /** One in this many duty cycles is slow and polls control messages meanwhile; 0 for none. */
     final int slowCycleOneIn;
 
+    /** The administrator keeps this many read replicas. */
+    final int replicaCount;
+
     /** The administrator keeps at least this many voters. */
     final int votersMin;
 
@@ -132,6 +135,7 @@ final class ClusterOptions {
         workload = workload(prng.stream(Decision.OPTIONS, 11, 0));
         membershipChangeIntervalNs = draw(Feature.MEMBERSHIP_CHANGES, SECOND_NS, 10 * SECOND_NS, 0);
         votersMin = has(Feature.SOLE_VOTER) ? 1 : 2;
+        replicaCount = has(Feature.REPLICAS) ? stream(Feature.REPLICAS).nextInt(1, 4) : 0;
         watches = has(Feature.WATCHES) ? new WatchOptions(stream(Feature.WATCHES)) : null;
         leases = has(Feature.LEASES) ? new LeaseOptions(stream(Feature.LEASES)) : null;
         leaseCheckpointMs = draw(Feature.FREQUENT_LEASE_CHECKPOINTS, 500, 4000, TimeUnit.MINUTES.toMillis(5));

@@ -9,6 +9,7 @@ import io.stele.simulator.Rot;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.Violation;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -22,6 +23,8 @@ public final class ClusterSimulation {
             Stream.<Goal[]>of(ClusterFault.values(), BackgroundFault.values(), Rot.Kind.values(), Unfitness.values())
                     .flatMap(Stream::of)
                     .filter(fault -> fault != ClusterFault.CALM));
+
+    private static final long JOIN_NS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final ClusterWorld world;
     private final Nemesis nemesis;
@@ -40,34 +43,42 @@ public final class ClusterSimulation {
 
     /** Runs a seed; {@code listener} takes a readable trace and may be null. */
     public static Verdict run(long seed, ClusterPorts ports, Consumer<String> listener) {
-        return run(seed, ports, listener, ClusterSimulation::injectFaults);
+        return run(seed, ports, listener, true, ClusterSimulation::injectFaults);
     }
 
     /** Runs a seed's cluster and clients with a script in place of the random faults, and then recovers as usual. */
     static Verdict runScript(long seed, ClusterPorts ports, Consumer<ClusterWorld> script) {
-        return run(seed, ports, null, simulation -> {
+        return run(seed, ports, null, false, simulation -> {
             simulation.nemesis.end();
             script.accept(simulation.world);
         });
     }
 
     private static Verdict run(
-            long seed, ClusterPorts ports, Consumer<String> listener, Consumer<ClusterSimulation> faultPhase) {
+            long seed,
+            ClusterPorts ports,
+            Consumer<String> listener,
+            boolean mayHaveReplicas,
+            Consumer<ClusterSimulation> faultPhase) {
         NodeLogs.silence();
         ClusterSimulation simulation = new ClusterSimulation(seed, ports, listener);
-        Violation violation = Violation.of(() -> simulation.run(faultPhase), simulation.world.trace);
+        Violation violation = Violation.of(() -> simulation.run(mayHaveReplicas, faultPhase), simulation.world.trace);
         simulation.world.noteRun();
         return new Verdict("cluster seed " + seed, violation, simulation.world.trace.hash(), simulation.world.coverage);
     }
 
     private void injectFaults() {
+        // A replica needs the newest feature level, which few clusters reach under faults.
+        if (world.options.replicaCount > 0 && world.options.rolloutNs == 0) {
+            nemesis.holdBackUntil(() -> world.members.stream().anyMatch(each -> each.joinedAsReplica), JOIN_NS_MAX);
+        }
         if (world.options.has(Feature.OVERLOAD)) {
             new Overloads(world).schedule();
         }
         world.runTo(world.time.nanoTime() + world.options.agingNs() + world.options.chaosNs);
     }
 
-    private void run(Consumer<ClusterSimulation> faultPhase) {
+    private void run(boolean mayHaveReplicas, Consumer<ClusterSimulation> faultPhase) {
         world.log("cluster of " + world.options);
         for (SimMember member : world.members) {
             member.boot();
@@ -81,7 +92,10 @@ public final class ClusterSimulation {
         if (world.options.has(Feature.PROBED_READS)) {
             new ProbingClient(world).schedule();
         }
-        Administrator administrator = world.options.membershipChangeIntervalNs == 0 ? null : new Administrator(world);
+        int replicaCount = mayHaveReplicas ? world.options.replicaCount : 0;
+        Administrator administrator = world.options.membershipChangeIntervalNs == 0 && replicaCount == 0
+                ? null
+                : new Administrator(world, replicaCount);
         faultPhase.accept(this);
         nemesis.end();
         world.endEnvironment();

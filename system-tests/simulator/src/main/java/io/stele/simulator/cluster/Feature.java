@@ -41,6 +41,8 @@ enum Feature {
     ANY_HEARTBEAT(8, FULL),
     /** A {@link ProbingClient} and {@link InterleavedReads}. */
     PROBED_READS(100, FULL),
+    /** The {@link Administrator} adds read replicas, which then have the same faults and clients as other members. */
+    REPLICAS(35, FULL),
     /** {@link Overloads}. Every process has the duty cycles of {@link #SINGLE_STEP_CYCLES}. */
     OVERLOAD(15, FULL);
 

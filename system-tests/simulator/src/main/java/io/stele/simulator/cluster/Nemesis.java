@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
 /** Injects random faults, restarts stopped processes and heals partitions. */
 final class Nemesis {
@@ -39,10 +40,24 @@ final class Nemesis {
         this.world = world;
         random = world.prng.stream(Decision.FAULT, 10, 0);
         slot = world.scheduler.add(this::turn);
+        scheduleFirstFault();
+        world.onEnded = this::onEnded;
+    }
+
+    /** Runs the cluster without faults until the condition holds, or for at most this long. */
+    void holdBackUntil(BooleanSupplier condition, long withinNs) {
+        long endNs = world.time.nanoTime() + withinNs;
+        world.scheduler.set(slot, Scheduler.NEVER);
+        while (!condition.getAsBoolean() && world.time.nanoTime() < endNs) {
+            world.runTo(world.time.nanoTime() + SECOND_NS / 10);
+        }
+        scheduleFirstFault();
+    }
+
+    private void scheduleFirstFault() {
         world.scheduler.set(
                 slot,
                 world.time.nanoTime() + world.options.agingNs() + ClusterOptions.around(random, world.options.calmNs));
-        world.onEnded = this::onEnded;
     }
 
     /** Ends all faults. Stopped processes stay down. */

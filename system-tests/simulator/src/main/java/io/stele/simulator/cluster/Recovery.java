@@ -4,7 +4,6 @@ import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.SimTime.SECOND_NS;
 
 import io.stele.machine.index.IndexCatalog;
-import io.stele.membership.Membership;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.DiskCheck;
@@ -60,7 +59,7 @@ final class Recovery {
         world.settleClients();
         if (administrator != null) {
             settle();
-            core = core();
+            core = world.options.membershipChangeIntervalNs == 0 ? core : core();
         }
         serve(core, pendingElectionNs());
         List<SimMember> all = new ArrayList<>(world.members);
@@ -138,17 +137,23 @@ final class Recovery {
         administrator.retireAll();
     }
 
-    /** A random majority, or all. */
+    /** A random majority of the voters and any of the replicas, or all. */
     private List<SimMember> core() {
         List<SimMember> core = new ArrayList<>(world.members);
         core.removeIf(member -> member.isGone);
         // A repair may need any of the other members.
         boolean isDamaged = core.stream().anyMatch(member -> member.rot.isDamaged());
         boolean mayLeaveSome = world.options.membershipChangeIntervalNs == 0 && random.nextBoolean() && !isDamaged;
+        List<SimMember> replicas =
+                core.stream().filter(member -> member.joinedAsReplica).toList();
+        core.removeAll(replicas);
         int majority = core.size() / 2 + 1;
         while (mayLeaveSome && core.size() > majority) {
             core.remove(random.nextInt(core.size()));
         }
+        replicas.stream()
+                .filter(replica -> !mayLeaveSome || random.nextBoolean())
+                .forEach(core::add);
         return core;
     }
 
@@ -180,9 +185,8 @@ final class Recovery {
         world.runUntil("calm", withinNs, () -> world.time.nanoTime() >= decidedNs && isCalm(members));
         List<Call> calls = new ArrayList<>();
         List<ClusterClient> askers = new ArrayList<>();
-        Membership membership = world.leader().node().raft().membership();
         for (SimMember member : members) {
-            if (!membership.isVoter(member.memberId())) {
+            if (!servesClients(member)) {
                 continue; // a learner sends clients to the others
             }
             ClusterClient client = ClusterClient.passive(world, 100 + member.number);
@@ -207,12 +211,16 @@ final class Recovery {
         world.runUntil("watches", withinNs, () -> world.watchers.stream().allMatch(WatchClient::isCaughtUp));
     }
 
-    /** Reads each voter's whole history, because the newest values alone could hide an error. */
+    private boolean servesClients(SimMember member) {
+        var members = world.leader().node().machine().members();
+        return members.membership().isVoter(member.memberId()) || members.isReplica(member.memberId());
+    }
+
+    /** Reads the whole history of each voter and replica, because the newest values alone could hide an error. */
     private void readHistories(List<SimMember> members) {
-        Membership membership = world.leader().node().raft().membership();
         List<HistoryReader> readers = new ArrayList<>();
         for (SimMember member : members) {
-            if (membership.isVoter(member.memberId())) {
+            if (servesClients(member)) {
                 readers.add(new HistoryReader(world, member));
             }
         }
@@ -243,6 +251,7 @@ final class Recovery {
                     || member.node().raft().leaderId() != leader.memberId()
                     || member.node().machine().appliedIndex() != commit
                     || !member.node().status().ready()
+                    || member.node().isBehind()
                     || member.node().isOutOfSpace()) {
                 return false;
             }

@@ -53,6 +53,9 @@ final class SimMember {
     /** Null if the members do not back up. */
     final MemberBackup backup;
 
+    /** It may have been promoted since. */
+    boolean joinedAsReplica;
+
     /** Whether it will not start again. */
     boolean isGone;
 

@@ -422,6 +422,8 @@ final class WatchClient implements ConnectedClient {
             world.coverage.note(Sometimes.WATCH_WITHOUT_LEADER);
         } else if (reason.equals(ApiError.UNHEALTHY.text()) && member.rot.isDamaged()) {
             world.coverage.note(Sometimes.WATCH_ENDED_BY_ROT);
+        } else if (reason.equals(ApiError.UNHEALTHY.text()) && member.joinedAsReplica) {
+            world.coverage.note(Sometimes.REPLICA_ENDED_WATCH);
         } else if (reason.contains(ApiError.USER_NAME_EMPTY.text()) && world.options.authChangeNs > 0) {
             log(watch.check + " was opened before authentication was enabled");
         } else {
@@ -465,6 +467,12 @@ final class WatchClient implements ConnectedClient {
         }
         if (member.tracked.installCount() > installCount) {
             world.coverage.note(Sometimes.WATCH_ACROSS_SNAPSHOT);
+        }
+        if (member.joinedAsReplica) {
+            world.coverage.note(
+                    member.tracked.installCount() > installCount
+                            ? Sometimes.REPLICA_SENT_EVENTS_ACROSS_SNAPSHOT
+                            : Sometimes.REPLICA_SENT_EVENTS);
         }
         WatchCheck.MemberRevisions memberRevisions = memberRevisions();
         for (long watchId : frame.watchIds()) {

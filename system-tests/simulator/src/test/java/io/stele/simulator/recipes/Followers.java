@@ -66,6 +66,7 @@ final class Followers {
                     .wrapAndApplyHeader(reply, limit, new MessageHeaderEncoder())
                     .memberId(id)
                     .learner((short) 0)
+                    .replica((short) 0)
                     .name("m" + id)
                     .peerUrls("http://" + NETWORK + id + ":2380")
                     .clientUrls("http://" + NETWORK + id + ":2379")

@@ -99,7 +99,8 @@ function statusLink(member) {
 
 function memberRow(data, member) {
   const state = member.active ? badge('good', 'connected') : badge('bad', 'unreachable');
-  const role = member.learner ? 'learner' : 'follower';
+  const follows = member.learner ? 'learner' : 'follower';
+  const role = member.replica ? 'replica' : follows;
   return [
     member.name || muted('not started'),
     element('code', {}, member.id),

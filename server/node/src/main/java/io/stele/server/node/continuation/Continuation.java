@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>A new survey must permit that.
- *   <li>Every member grants it a term above all terms and vote floors. Their reports must permit it again.
+ *   <li>Every member but the read replicas grants it a term above all terms and vote floors. Their reports must
+ *       permit it again.
  *   <li>It appends one entry in that term, which makes the revision jump.
  *   <li>Its log now satisfies every vote floor, and no log without that entry can win. Raft does the rest.
  * </ol>

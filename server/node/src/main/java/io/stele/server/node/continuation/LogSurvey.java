@@ -80,26 +80,31 @@ public final class LogSurvey {
 
     private Membership seedMembership() {
         LongStream others = peers.others().stream().mapToLong(MemberRecord::memberId);
-        return Membership.ofVoters(LongStream.concat(others, LongStream.of(raft.memberId()))
-                .sorted()
-                .toArray());
+        long[] replicaIds =
+                peers.replicaIds().stream().mapToLong(Long::longValue).toArray();
+        return Membership.of(
+                LongStream.concat(others, LongStream.of(raft.memberId()))
+                        .sorted()
+                        .toArray(),
+                replicaIds);
     }
 
-    /** Sends the query to each member that has not answered, and returns whether all have. */
+    /** Sends the query to each member that has not answered, and returns whether all have. A claim needs no replica. */
     boolean ask() {
         LogQueryEncoder query = new LogQueryEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .roundId(round.roundId())
                 .claimedTerm(round.claimedTerm());
-        boolean isComplete = admit(round);
+        boolean isAdmitted = admit(round);
+        boolean haveAllAnswered = true;
         peers.unlistedIds().forEach(this::alsoAsk);
         for (long memberId : result().memberIds().toArray()) {
             if (memberId != raft.memberId() && !reports.containsKey(memberId)) {
                 send(memberId, query.limit());
-                isComplete = false;
+                haveAllAnswered = false;
             }
         }
-        return isComplete;
+        return isAdmitted && (round.claimedTerm() == NO_CLAIM ? haveAllAnswered : result().isComplete());
     }
 
     private void alsoAsk(long memberId) {
@@ -116,7 +121,9 @@ public final class LogSurvey {
     ContinueRule result() {
         List<MemberReport> all = new ArrayList<>(List.of(ownReport()));
         reports.values().forEach(all::add);
-        return new ContinueRule(asked, List.copyOf(unlistedIds), all);
+        List<Long> replicaIds =
+                peers.replicaIds().stream().filter(asked::isLearner).toList();
+        return new ContinueRule(asked, replicaIds, List.copyOf(unlistedIds), all);
     }
 
     /** Takes the query's claim if it can, and returns whether the query may be answered now. */

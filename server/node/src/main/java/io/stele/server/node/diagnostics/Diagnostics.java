@@ -21,6 +21,7 @@ import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.metrics.GrpcCodes;
 import io.stele.transport.metrics.MetricsWriter;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -136,10 +137,17 @@ public final class Diagnostics {
         return (request, outcome, nowNs) -> onCompleted(request, outcome, connections, nowNs);
     }
 
-    public Reports reports(Responder responder, WatchHub watches, IntSupplier pendingCount) {
-        NodeMetricsWriter metrics =
-                new NodeMetricsWriter(config, log, state, peers, counters, this::writeMetrics, pendingCount, watches);
-        return new Reports(config, log, state, responder, quorum, metrics, this::statusPageJson);
+    public Reports reports(Responder responder, WatchHub watches, IntSupplier pendingCount, BooleanSupplier isBehind) {
+        NodeMetricsWriter metrics = new NodeMetricsWriter(
+                config,
+                log,
+                state,
+                peers,
+                counters,
+                page -> writeMetrics(page, isBehind.getAsBoolean()),
+                pendingCount,
+                watches);
+        return new Reports(config, log, state, responder, quorum, metrics, this::statusPageJson, isBehind);
     }
 
     /** A duty cycle begins, {@code gapNs} after the previous one, or {@code awakeGapNs} without planned sleep. */
@@ -202,7 +210,7 @@ public final class Diagnostics {
         }
     }
 
-    private void writeMetrics(MetricsWriter page) {
+    private void writeMetrics(MetricsWriter page, boolean isBehind) {
         stats.write(page);
         page.counter(
                 "stele_io_thread_reads_total",
@@ -222,6 +230,7 @@ public final class Diagnostics {
         SnapshotReport.write(page, counters.snapshots());
         BackupReport.write(page, backup.apply(lastTickNs));
         page.gauge("stele_commit_stalled", "1 while writes cannot be committed.", quorum.problem() == null ? 0 : 1);
+        page.gauge("stele_replica_behind", "1 while this read replica is behind or cut off.", isBehind ? 1 : 0);
     }
 
     private String statusPageJson(Accounts accounts, long nowNs) {

@@ -74,6 +74,7 @@ final class NodeMetricsWriter {
         page.gauge("etcd_server_is_leader", "Whether this member leads.", raft.isLeader() ? 1 : 0);
         boolean isLearner = raft.membership().isLearner(memberId);
         page.gauge("etcd_server_is_learner", "Whether this member is a learner.", isLearner ? 1 : 0);
+        page.gauge("stele_is_replica", "Whether this member is a read replica.", isReplica(memberId) ? 1 : 0);
         page.family("etcd_server_id", "Which member this is.", MetricType.GAUGE);
         page.hexLabel("server_id", memberId).value(1);
         page.gauge("stele_fenced", "1 while this member waits for a snapshot to repair it.", state.isFenced() ? 1 : 0);
@@ -168,18 +169,28 @@ final class NodeMetricsWriter {
         page.gauge("stele_leases", "Leases.", state.machine().leases().count());
     }
 
+    private boolean isReplica(long memberId) {
+        return state.machine().members().isReplica(memberId);
+    }
+
     private void network() {
         Membership membership = raft.membership();
         long known = 0;
         long active = 0;
         for (long memberId : membership.memberIds()) {
-            if (memberId != raft.memberId()) {
+            if (memberId != raft.memberId() && !isReplica(memberId)) {
                 known++;
                 active += peers.isConnected(memberId) ? 1 : 0;
             }
         }
-        page.gauge("etcd_network_known_peers", "Other members.", known);
-        page.gauge("etcd_network_active_peers", "Connected peers.", active);
+        page.gauge("etcd_network_known_peers", "Other members, without read replicas.", known);
+        page.gauge("etcd_network_active_peers", "Connected peers, without read replicas.", active);
+        page.family("stele_replica_connected", "Whether a read replica is connected.", MetricType.GAUGE);
+        for (long memberId : membership.learners()) {
+            if (memberId != raft.memberId() && isReplica(memberId)) {
+                page.hexLabel("To", memberId).value(peers.isConnected(memberId) ? 1 : 0);
+            }
+        }
         page.gauge(
                 "stele_refused_peers",
                 "Running peers whose data has another cluster origin;"

@@ -22,6 +22,7 @@ import io.stele.transport.codec.StatusReplyEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /** Answers the requests in which a member reports on itself. None of them needs a quorum. */
@@ -35,6 +36,7 @@ public final class Reports {
     private final QuorumMonitor quorum;
     private final NodeMetricsWriter metrics;
     private final BiFunction<Accounts, Long, String> statusPage;
+    private final BooleanSupplier isBehind;
     private final ExpandableDirectByteBuffer buffer = new ExpandableDirectByteBuffer(512);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final StatusReplyEncoder encoder = new StatusReplyEncoder();
@@ -46,7 +48,9 @@ public final class Reports {
             Responder responder,
             QuorumMonitor quorum,
             NodeMetricsWriter metrics,
-            BiFunction<Accounts, Long, String> statusPage) {
+            BiFunction<Accounts, Long, String> statusPage,
+            BooleanSupplier isBehind) {
+        this.isBehind = isBehind;
         this.config = config;
         this.state = state;
         this.responder = responder;
@@ -80,7 +84,8 @@ public final class Reports {
                 .durableIndex(survivor.log().index())
                 .originId(survivor.origin().id())
                 .originStatus((short) survivor.origin().status().code())
-                .fenced((short) (survivor.isFenced() ? 1 : 0));
+                .fenced((short) (survivor.isFenced() ? 1 : 0))
+                .replica((short) (state.machine().members().isReplica(raft.memberId()) ? 1 : 0));
         encoder.flags()
                 .clear()
                 .learner(raft.membership().isLearner(raft.memberId()))
@@ -160,6 +165,11 @@ public final class Reports {
         MemberProblem problem = state.lostReason() != null ? MemberProblem.DECLARED_LOST : quorum.problemCode();
         if (state.lostReason() != null) {
             errors.add("stele: " + state.lostReason());
+        } else if (isBehind.getAsBoolean()
+                && (problem == MemberProblem.NONE || problem == MemberProblem.CANNOT_COMMIT)) {
+            problem = MemberProblem.REPLICA_BEHIND;
+            errors.add("stele: this replica is behind or cut off, and serves only serializable reads"
+                    + (quorum.problem() == null ? "" : "; " + quorum.problem()));
         } else if (quorum.problem() != null) {
             errors.add("stele: " + quorum.problem());
         }

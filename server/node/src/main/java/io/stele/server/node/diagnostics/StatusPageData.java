@@ -72,6 +72,7 @@ final class StatusPageData {
             out.beginObject();
             out.name("id").value(Long.toHexString(id));
             out.name("name").value(member.name());
+            out.name("replica").value(member.isReplica());
             out.name("release").value(version == null ? "" : version.release());
             out.name("featureLevel").value(version == null ? 0 : version.offeredLevel());
             out.name("matchIndex").value(log.status().matchIndex(id));

@@ -154,7 +154,7 @@ public final class CorruptionCheck {
 
     private int resume(long nowNs) {
         boolean complete = round.isComplete();
-        if (complete || nowNs - beganNs >= TIMEOUT_NS) {
+        if (complete || nowNs - beganNs >= TIMEOUT_NS || lacksOnlyLateReplicas(nowNs)) {
             conclude(complete);
             return 1;
         }
@@ -162,6 +162,19 @@ public final class CorruptionCheck {
             sendDigests(nowNs);
         }
         return 0;
+    }
+
+    /** A read replica that is off or behind must not make the voters' checks rare. */
+    private boolean lacksOnlyLateReplicas(long nowNs) {
+        for (int i = 0; i < round.count(); i++) {
+            long memberId = round.member(i);
+            if (!round.isAnswered(i)
+                    && !(state.machine().members().isReplica(memberId)
+                            && (raft.isSilent(memberId) || nowNs - beganNs >= REPEAT_NS))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void sendDigests(long nowNs) {

@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>A member that differs from a majority raises no alarm: it is fenced and repaired from a snapshot. Nor does one
- * whose disk is nearly full: the cluster can continue without it, and its status reports the problem.
+ * whose disk is nearly full: the cluster can continue without it, and its status reports the problem. A read
+ * replica beyond its quota refuses only its own clients' writes.
  */
 public final class AlarmKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(AlarmKeeper.class);
@@ -76,7 +77,8 @@ public final class AlarmKeeper {
         }
         isQuotaExceeded = false;
         long memberId = raft.memberId();
-        if (state.machine().alarms().find(AlarmTable.NO_SPACE, memberId) != null) {
+        if (state.machine().members().isReplica(memberId)
+                || state.machine().alarms().find(AlarmTable.NO_SPACE, memberId) != null) {
             return false;
         }
         LOG.warn(

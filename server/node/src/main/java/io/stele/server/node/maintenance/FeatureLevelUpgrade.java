@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the cluster's feature level once every member, learners included, offers a higher one.
+ * Raises the cluster's feature level once every member, learners included, offers a higher one. Read replicas are
+ * left out: one that is too old stops when it learns the level.
  *
  * <ol>
  *   <li>The leader records the level in its superblock, and each follower does so when it sees that.
@@ -89,7 +90,7 @@ public final class FeatureLevelUpgrade {
         int target = level.offered();
         int onAllDisks = target;
         for (long memberId : raft.membership().memberIds()) {
-            if (memberId == raft.memberId()) {
+            if (memberId == raft.memberId() || state.machine().members().isReplica(memberId)) {
                 continue;
             }
             PeerVersion version = peers.version(memberId);

@@ -397,6 +397,24 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         link.close();
     }
 
+    /** The seed members that count as voters for a member without a state. */
+    long[] seedVoterIds() {
+        return seedMembers.stream()
+                .filter(member -> !member.isReplica())
+                .mapToLong(MemberRecord::memberId)
+                .toArray();
+    }
+
+    /** The read replicas as of the applied state, or among the seed members. This member may be one. */
+    public List<Long> replicaIds() {
+        MemberTable members = state.machine().members();
+        return (members.membership().isEmpty() ? seedMembers : members.members())
+                .stream()
+                        .filter(MemberRecord::isReplica)
+                        .map(MemberRecord::memberId)
+                        .toList();
+    }
+
     long[] seedIds() {
         return seedIds.clone();
     }

@@ -74,9 +74,9 @@ final class Witnesses {
         if (address.isUnlisted()) {
             return address.isInEveryQuorum(peerIds::contains);
         }
-        // A member without a state may have lost it, so it counts its seed members as the voters.
+        // A member without a state may have lost it, so it counts its seed members, without replicas, as the voters.
         Membership membership = raft.membership();
-        long[] voters = membership.isEmpty() ? peers.seedIds() : membership.voters();
+        long[] voters = membership.isEmpty() ? peers.seedVoterIds() : membership.voters();
         int count = 0;
         for (long memberId : voters) {
             count += peerIds.contains(memberId) ? 1 : 0;

@@ -279,7 +279,7 @@ public final class HitReader implements IoReader {
         if (read.permit == null
                 || read.permit.isExpired(nowNs)
                 || !views.serves()
-                || (read.needsReadIndex && view.standing.isLearner())
+                || (read.needsReadIndex && view.standing.refusesReadIndex())
                 || !access.allows(read.permit.keys(), read.frame, 0, read.length)) {
             return false;
         }

@@ -21,8 +21,9 @@ final class PublishedView {
      * @param origin the ID of its cluster origin; 0 for the legacy origin
      * @param confirms whether its term counts for a client's quorum
      * @param voters null unless it is a leader on whose commit index a client may rely
+     * @param refusesReadIndex whether it is an ordinary learner, or a read replica that is behind
      */
-    record Standing(long term, long origin, boolean confirms, Membership voters, boolean isLearner) {
+    record Standing(long term, long origin, boolean confirms, Membership voters, boolean refusesReadIndex) {
         /** Whether this member's answer to a probe would alone confirm a read, by the rule of {@code ReadQuorum}. */
         boolean isOwnQuorum(long memberId) {
             return confirms && voters != null && voters.isSoleVoter(memberId);

@@ -7,6 +7,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.read.PublishedView.Standing;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.client.Caller;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -21,6 +22,7 @@ public final class ViewPublisher {
     private final ReplicatedLog log;
     private final RaftStatus raft;
     private final StateView state;
+    private final BooleanSupplier servesAsFollower;
 
     private volatile PublishedView view;
     private MachineView machine;
@@ -28,7 +30,8 @@ public final class ViewPublisher {
     private long accessChangeCount;
     private boolean mayPermit;
 
-    public ViewPublisher(ReplicatedLog log, StateView state) {
+    public ViewPublisher(ReplicatedLog log, StateView state, BooleanSupplier servesAsFollower) {
+        this.servesAsFollower = servesAsFollower;
         this.log = log;
         this.state = state;
         raft = log.status();
@@ -55,7 +58,7 @@ public final class ViewPublisher {
                 && was.origin() == origin()
                 && was.confirms() == confirms()
                 && was.voters() == raft.readVoters()
-                && was.isLearner() == isLearner()) {
+                && was.refusesReadIndex() == refusesReadIndex()) {
             current.onCommitted(raft.commitIndex());
         } else {
             replace(standing(), current.appliedIndex(), current.revision());
@@ -113,7 +116,7 @@ public final class ViewPublisher {
     }
 
     private Standing standing() {
-        return new Standing(raft.term(), origin(), confirms(), raft.readVoters(), isLearner());
+        return new Standing(raft.term(), origin(), confirms(), raft.readVoters(), refusesReadIndex());
     }
 
     private long origin() {
@@ -124,7 +127,7 @@ public final class ViewPublisher {
         return raft.confirmsReads() && !log.awaitsOrigin();
     }
 
-    private boolean isLearner() {
-        return raft.membership().isLearner(raft.memberId());
+    private boolean refusesReadIndex() {
+        return !servesAsFollower.getAsBoolean();
     }
 }

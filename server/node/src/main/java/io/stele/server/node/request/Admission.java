@@ -22,9 +22,11 @@ final class Admission {
     private final StateView state;
     private final int requestBytesMax;
     private final Responder responder;
+    private final ReplicaLag replica;
     private final Router router = new Router();
 
-    Admission(RaftStatus raft, StateView state, int requestBytesMax, Responder responder) {
+    Admission(RaftStatus raft, StateView state, int requestBytesMax, Responder responder, ReplicaLag replica) {
+        this.replica = replica;
         this.requestBytesMax = requestBytesMax;
         this.responder = responder;
         this.raft = raft;
@@ -64,9 +66,18 @@ final class Admission {
         if (state.areFilesLost() && !isServedWithoutFiles(request)) {
             return ApiError.UNHEALTHY;
         }
-        boolean asksLearner =
-                request.origin() != Origin.INTERNAL && raft.membership().isLearner(raft.memberId());
-        return asksLearner && !isServedByLearner(request) ? ApiError.NOT_FOR_LEARNER : null;
+        if (request.origin() == Origin.INTERNAL || servesAsFollower()) {
+            return null;
+        }
+        if (replica.isReplica()) {
+            return isServedWhileBehind(request) ? null : ApiError.UNHEALTHY;
+        }
+        return isServedByLearner(request) ? null : ApiError.NOT_FOR_LEARNER;
+    }
+
+    /** False for an ordinary learner, and for a read replica that is behind. */
+    boolean servesAsFollower() {
+        return !raft.membership().isLearner(raft.memberId()) || (replica.isReplica() && !replica.isBehind());
     }
 
     /** A long read-only transaction is proposed, because only an apply yields to heartbeats. */
@@ -124,6 +135,13 @@ final class Admission {
         return raft.isLeader()
                 ? route != Route.RECONFIGURE
                 : route == Route.LOCAL || request.origin() == Origin.FORWARDED;
+    }
+
+    /** The reply to any other request would wait behind the missing entries, so its client should move at once. */
+    private boolean isServedWhileBehind(Envelope request) {
+        return tableRoute(request) == Route.LOCAL
+                && request.type() != RequestType.WATCH_CREATE
+                && request.type() != RequestType.SELECT_WATCH;
     }
 
     private boolean isServedByLearner(Envelope request) {

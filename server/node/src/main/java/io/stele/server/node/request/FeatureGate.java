@@ -53,7 +53,7 @@ final class FeatureGate {
         int required = requiredLevel(request);
         StringJoiner obstacles = new StringJoiner("; ");
         for (long memberId : raft.membership().memberIds()) {
-            String obstacle = obstacle(memberId, required);
+            String obstacle = state.machine().members().isReplica(memberId) ? null : obstacle(memberId, required);
             if (obstacle != null) {
                 obstacles.add("member " + peers.describe(memberId) + obstacle);
             }

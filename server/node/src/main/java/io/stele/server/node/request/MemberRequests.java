@@ -14,6 +14,7 @@ import io.stele.server.node.envelope.InternalRequests;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
@@ -44,11 +45,14 @@ public final class MemberRequests {
 
     private static final long PUBLISH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
+    private record Invitation(MemberOperation operation, String peerUrls) {}
+
     private final NodeConfig config;
     private final StateView state;
     private final Peers peers;
     private final PendingProposals pending;
     private final Responder responder;
+    private final ReplicaLag replica;
     private final ReplicatedLog log;
     private final Proposer raft;
     private final Leadership leadership;
@@ -57,7 +61,7 @@ public final class MemberRequests {
     private final ExpandableArrayBuffer context = new ExpandableArrayBuffer();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
-    private final Queue<String> invited = new ConcurrentLinkedQueue<>();
+    private final Queue<Invitation> invited = new ConcurrentLinkedQueue<>();
     private long addedCount;
     private long nextPublishNs;
 
@@ -72,8 +76,10 @@ public final class MemberRequests {
             Peers peers,
             PendingProposals pending,
             Responder responder,
+            ReplicaLag replica,
             long nowNs) {
         this.config = config;
+        this.replica = replica;
         this.state = state;
         this.peers = peers;
         this.pending = pending;
@@ -98,14 +104,15 @@ public final class MemberRequests {
                 .raftTerm(raft.term())
                 .memberCount(members.size())
                 .memberId(memberId)
-                .leaderId(raft.leaderId());
+                .leaderId(replica.isBehind() ? 0 : raft.leaderId()); // a client leaves a member that names no leader
         reply.flags().clear();
         int at = reply.limit();
         MemberItemEncoder item = new MemberItemEncoder();
         for (MemberRecord member : members) {
             item.wrapAndApplyHeader(buffer, at, headerEncoder)
                     .memberId(member.memberId())
-                    .learner((short) (membership.isLearner(member.memberId()) ? 1 : 0));
+                    .learner((short) (membership.isLearner(member.memberId()) ? 1 : 0))
+                    .replica((short) (member.isReplica() ? 1 : 0));
             item.name(member.name())
                     .peerUrls(String.join(",", member.peerUrls()))
                     .clientUrls(String.join(",", member.clientUrls()));
@@ -200,7 +207,8 @@ public final class MemberRequests {
     private static boolean isAddition(MemberOperation operation) {
         return operation == MemberOperation.ADD
                 || operation == MemberOperation.ADD_LEARNER
-                || operation == MemberOperation.ADD_AUTO_PROMOTED;
+                || operation == MemberOperation.ADD_AUTO_PROMOTED
+                || operation == MemberOperation.ADD_REPLICA;
     }
 
     private static boolean isRemoval(MemberOperation operation) {
@@ -236,7 +244,10 @@ public final class MemberRequests {
         return switch (operation) {
             case ADD, ADD_LEARNER -> new MemberRecord(memberId, "", peerUrls, List.of());
             case ADD_AUTO_PROMOTED -> new MemberRecord(memberId, "", peerUrls, List.of(), true);
-            case REPLACE -> new MemberRecord(newMemberId(), "", peerUrls, clientUrls, isOrBecomesVoter(memberId));
+            case ADD_REPLICA -> new MemberRecord(memberId, "", peerUrls, List.of()).withReplicaMark(true);
+            case REPLACE ->
+                new MemberRecord(newMemberId(), "", peerUrls, clientUrls, isOrBecomesVoter(memberId))
+                        .withReplicaMark(state.machine().members().isReplica(memberId));
             case UPDATE -> new MemberRecord(memberId, null, peerUrls, null);
             case PUBLISH -> new MemberRecord(memberId, name, null, clientUrls);
             default -> new MemberRecord(memberId, null, null, null);
@@ -257,7 +268,7 @@ public final class MemberRequests {
     private static MembershipChange toChange(MemberOperation operation, long memberId, MemberRecord record) {
         return switch (operation) {
             case ADD, PROMOTE -> MembershipChange.addVoter(memberId);
-            case ADD_LEARNER, ADD_AUTO_PROMOTED -> MembershipChange.addLearner(memberId);
+            case ADD_LEARNER, ADD_AUTO_PROMOTED, ADD_REPLICA -> MembershipChange.addLearner(memberId);
             case REPLACE -> MembershipChange.addLearner(record.memberId()).and(MembershipChange.Kind.REMOVE, memberId);
             case REMOVE -> MembershipChange.remove(memberId);
             default -> MembershipChange.update(memberId);
@@ -293,8 +304,9 @@ public final class MemberRequests {
         ApiError error = switch (operation) {
             case ADD -> check.addVoter();
             case ADD_LEARNER, ADD_AUTO_PROMOTED -> check.addLearner();
+            case ADD_REPLICA -> check.addReplica();
             case REPLACE -> check.replace(memberId);
-            case PROMOTE -> check.promote(memberId);
+            case PROMOTE -> lacksLevel(memberId) ? ApiError.LEARNER_NOT_READY : check.promote(memberId);
             case UPDATE ->
                 memberId != raft.memberId() || peers.listedAddresses().mayUpdateSelf()
                         ? null
@@ -306,6 +318,13 @@ public final class MemberRequests {
         return error == null && bringsMember && !peers.listedAddresses().admitsMembers()
                 ? ApiError.NOT_AT_LISTED_URL
                 : error;
+    }
+
+    /** The feature level rises without the replicas, and a voter that cannot follow it would cost the quorum. */
+    private boolean lacksLevel(long memberId) {
+        PeerVersion version = peers.version(memberId);
+        return state.machine().members().isReplica(memberId)
+                && (version == null || version.diskLevel() < log.level().onDisk());
     }
 
     private static boolean areClientUrls(List<String> urls) {
@@ -364,21 +383,21 @@ public final class MemberRequests {
     }
 
     /** Any thread. */
-    void invite(String peerUrls) {
-        invited.add(peerUrls);
+    void invite(MemberOperation operation, String peerUrls) {
+        invited.add(new Invitation(operation, peerUrls));
     }
 
     private int addInvited(InternalRequests requests) {
-        String peerUrls = invited.poll();
-        if (peerUrls == null) {
+        Invitation next = invited.poll();
+        if (next == null) {
             return 0;
         }
         MemberChangeRequestEncoder request = new MemberChangeRequestEncoder();
         request.wrapAndApplyHeader(buffer, 0, headerEncoder)
                 .correlationId(0)
                 .memberId(0)
-                .operation(MemberOperation.ADD_AUTO_PROMOTED);
-        request.name("").peerUrls(peerUrls).clientUrls("");
+                .operation(next.operation());
+        request.name("").peerUrls(next.peerUrls()).clientUrls("");
         requests.submit(buffer, request.limit());
         return 1;
     }

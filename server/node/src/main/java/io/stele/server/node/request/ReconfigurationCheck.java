@@ -1,5 +1,6 @@
 package io.stele.server.node.request;
 
+import io.stele.consensus.Limits;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.cluster.StopQueue;
 import io.stele.machine.record.MemberRecord;
@@ -20,11 +21,15 @@ import java.util.List;
 final class ReconfigurationCheck {
     private static final int READY_PERCENT = 90;
 
+    /** The other half of a configuration's places stays free for voters and ordinary learners. */
+    private static final int REPLICAS_MAX = Limits.MEMBERS_MAX / 2;
+
     private final NodeConfig config;
     private final RaftStatus raft;
     private final Peers peers;
     private final List<MemberRecord> members;
     private final Membership membership;
+    private final int replicaCount;
     private final List<StopQueue.Entry> stopQueue;
 
     ReconfigurationCheck(NodeConfig config, RaftStatus raft, StateView state, Peers peers) {
@@ -34,6 +39,7 @@ final class ReconfigurationCheck {
         members = state.machine().members().members();
         membership = state.machine().members().membership();
         stopQueue = state.machine().members().stopQueue();
+        replicaCount = state.machine().members().replicaCount();
     }
 
     /** Whether a member other than this one has one of the URLs. */
@@ -66,7 +72,16 @@ final class ReconfigurationCheck {
         if (config.memberRules().isStrict() && !wouldKeepQuorum()) {
             return ApiError.UNHEALTHY;
         }
-        return membership.learners().length >= config.memberRules().learnersMax() ? ApiError.TOO_MANY_LEARNERS : null;
+        return hasPlaceForLearner() ? null : ApiError.TOO_MANY_LEARNERS;
+    }
+
+    private boolean hasPlaceForLearner() {
+        return membership.learners().length - replicaCount
+                < config.memberRules().learnersMax();
+    }
+
+    ApiError addReplica() {
+        return replicaCount < REPLICAS_MAX ? null : ApiError.TOO_MANY_LEARNERS;
     }
 
     /** As in etcd, a new member, even a learner, counts as a voter that is down. A single member may always grow. */
@@ -124,7 +139,7 @@ final class ReconfigurationCheck {
     /** Checked also without {@code --strict-reconfig-check}. The caller adds {@link #isQuorumHeard}. */
     ApiError replace(long memberId) {
         boolean isLearner = membership.isLearner(memberId);
-        if (!isLearner && membership.learners().length >= config.memberRules().learnersMax()) {
+        if (!isLearner && !hasPlaceForLearner()) {
             return ApiError.TOO_MANY_LEARNERS;
         }
         return isLearner ? null : removeVoter(memberId);

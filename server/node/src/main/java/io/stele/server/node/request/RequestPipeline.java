@@ -29,6 +29,7 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.MemberOperation;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -59,6 +60,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final NodeCounters counters;
 
     private final Responder responder;
+    private final ReplicaLag replica;
     private final Admission admission;
 
     private final AccessControl access;
@@ -121,7 +123,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 config.frameLengthMax(),
                 time.source(),
                 diagnostics.requestObserver(connections));
-        admission = new Admission(raft, state, config.server().maxRequestBytes(), responder);
+        replica = new ReplicaLag(config, raft, state, new ReadBarrier(responder, this::submit), time.source());
+        admission = new Admission(raft, state, config.server().maxRequestBytes(), responder, replica);
 
         access = new AccessControl(config, clients::onAuthenticated, log, state, responder, time, this::submit);
         fairShare = new FairShare(connections, responder, access::limits, this::resume, time.nanoTime());
@@ -137,13 +140,13 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         spaceClaims = new SpaceClaims(state, proposals.quota(), delayed);
         forwarded = new ForwardedRequests(config, raft, peers, responder, this::onArrival, connections, delayed, held);
         sendBack = forwarded::sendBack;
-        members = new MemberRequests(config, log, state, peers, pending, responder, time.nanoTime());
+        members = new MemberRequests(config, log, state, peers, pending, responder, replica, time.nanoTime());
         completions = new Completions(raft, pending, window, held, members, delayed, responder, counters);
         leaseKeeper = new LeaseKeeper(config, raft, state, this, time);
         keepAlives = new KeepAliveQueue(log, state, config.bootId() ^ Long.MIN_VALUE, leaseKeeper::knows, readServer);
         hasKeepAliveFromBefore = keepAlives::hasOlderThan;
         leases = new LeaseRequests(state, leaseKeeper, keepAlives, responder, counters, this::submit);
-        watches = new WatchRequests(config, raft, state, responder, time.source());
+        watches = new WatchRequests(config, raft, state, responder, replica, time.source());
         handlers = new Handlers(
                 new Handlers.Shared(
                         watches,
@@ -157,13 +160,13 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                         fairShare,
                         longReplies,
                         new LineageRequests(lineage, responder)),
-                diagnostics.reports(responder, watches.hub(), pending::count),
+                diagnostics.reports(responder, watches.hub(), pending::count, replica::isBehind),
                 responder,
                 counters,
                 config,
                 state,
                 time);
-        views = new ViewPublisher(log, state);
+        views = new ViewPublisher(log, state, admission::servesAsFollower);
         ioThreads = new IoThreadReads(readerContext(config), state, access, fairShare, connections, diagnostics, time);
         clients.readOnIoThreads(ioThreads);
     }
@@ -257,7 +260,12 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Any thread. */
     public void inviteMember(String peerUrls) {
-        members.invite(peerUrls);
+        members.invite(MemberOperation.ADD_AUTO_PROMOTED, peerUrls);
+    }
+
+    /** Any thread. */
+    public void inviteReplica(String peerUrls) {
+        members.invite(MemberOperation.ADD_REPLICA, peerUrls);
     }
 
     private void route(Envelope request, long nowNs) {
@@ -438,7 +446,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 + committedReads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)
                 + ioThreads.wakeReaders(true)
                 + keepAlives.expire(nowNs)
-                + leases.expire(nowNs);
+                + leases.expire(nowNs)
+                + replica.onTick(nowNs);
     }
 
     public void flush() {
@@ -513,6 +522,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 || reads.waitingCount() > 0
                 || watches.hub().watchCount() > 0
                 || ioThreads.hasReadLately(time.nanoTime());
+    }
+
+    /** See {@link ReplicaLag}. */
+    public boolean isBehind() {
+        return replica.isBehind();
     }
 
     public int openScanCount() {

@@ -42,6 +42,7 @@ final class WatchRequests implements WatchOutput {
     private final RaftStatus raft;
     private final StateView state;
     private final Responder responder;
+    private final ReplicaLag replica;
     private final WatchLimits limits;
     private final WatchHub hub;
     private final WatchCharges charges = new WatchCharges();
@@ -58,7 +59,14 @@ final class WatchRequests implements WatchOutput {
     private long ledNs;
     private long restingNs;
 
-    WatchRequests(NodeConfig config, RaftStatus raft, StateView state, Responder responder, NanoClock clock) {
+    WatchRequests(
+            NodeConfig config,
+            RaftStatus raft,
+            StateView state,
+            Responder responder,
+            ReplicaLag replica,
+            NanoClock clock) {
+        this.replica = replica;
         this.clock = clock;
         pace = new WatchPace(clock.nanoTime());
         this.config = config;
@@ -171,7 +179,7 @@ final class WatchRequests implements WatchOutput {
     /** Delivers the events that were applied. */
     int deliver(boolean isNodeBusy, long nowNs) {
         restingNs = 0;
-        boolean staysBehind = state.areFilesLost() && !raft.isLeader();
+        boolean staysBehind = (state.areFilesLost() && !raft.isLeader()) || replica.isBehind();
         if (!state.serves() || staysBehind) {
             if (hub.watchCount() > 0) {
                 hub.endAll(state.isFencedOrLost() || staysBehind ? ApiError.UNHEALTHY : ApiError.CORRUPT);

@@ -4,6 +4,7 @@ import io.stele.consensus.RaftStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 
 /**
  * Retains the WAL for followers that have just installed a snapshot. More may have been written during the transfer
@@ -39,8 +40,8 @@ final class CatchUpRetention {
         followers.add(new Follower(memberId, logIndex, nowNs));
     }
 
-    /** The index after which the WAL must be retained, given a checkpoint up to {@code coveredIndex}. */
-    long oldestIndex(long coveredIndex, long nowNs) {
+    /** The index after which these members need the WAL, given a checkpoint up to {@code coveredIndex}. */
+    long oldestIndex(LongPredicate counts, long coveredIndex, long nowNs) {
         long oldest = Long.MAX_VALUE;
         for (int i = followers.size() - 1; i >= 0; i--) {
             Follower follower = followers.get(i);
@@ -53,7 +54,7 @@ final class CatchUpRetention {
             }
             if (match < 0 || missing <= 0 || nowNs - follower.gainedNs >= GIVE_UP_NS) {
                 followers.remove(i);
-            } else {
+            } else if (counts.test(follower.memberId)) {
                 oldest = Math.min(oldest, follower.logIndex);
             }
         }

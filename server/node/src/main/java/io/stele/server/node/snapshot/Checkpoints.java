@@ -89,8 +89,7 @@ public final class Checkpoints {
             counters.onCheckpoint(nowNs - lastBeginNs);
             appliedIndexCovered = appliedIndexUnderWay;
             appendedBytesCovered = appendedBytesUnderWay;
-            long wantedIndex = snapshots.oldestIndex(appliedIndexCovered, nowNs);
-            release(Math.min(appliedIndexCovered, wantedIndex));
+            releaseCovered(nowNs);
             return 1;
         }
         if (state.isFenced()) {
@@ -103,11 +102,21 @@ public final class Checkpoints {
         return 1;
     }
 
-    private void release(long logIndex) {
-        log.releaseTo(Math.min(logIndex, backup.releasableIndex()), retainedBytes());
+    /** A read replica holds back no more WAL than a new snapshot would cost, and never fills the disk. */
+    private void releaseCovered(long nowNs) {
+        long forAll = Math.min(appliedIndexCovered, snapshots.oldestIndex(true, appliedIndexCovered, nowNs));
+        long forVoters = Math.min(appliedIndexCovered, snapshots.oldestIndex(false, appliedIndexCovered, nowNs));
+        release(forAll, retainedBytes());
+        if (forAll < forVoters) {
+            release(forVoters, retainedBytes() + Math.min(state.spaceUsed(), state.diskFreeBytes() / 2));
+        }
+    }
+
+    private void release(long logIndex, long retainedBytes) {
+        log.releaseTo(Math.min(logIndex, backup.releasableIndex()), retainedBytes);
         long heldBytesMax = backup.walBytesMax();
         if (backup.releasableIndex() < logIndex && log.walBytes() > heldBytesMax) {
-            log.releaseTo(logIndex, Math.max(retainedBytes(), heldBytesMax));
+            log.releaseTo(logIndex, Math.max(retainedBytes, heldBytesMax));
         }
     }
 

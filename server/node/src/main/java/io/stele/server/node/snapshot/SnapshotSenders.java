@@ -13,6 +13,7 @@ import io.stele.transport.peer.codec.SnapshotAckDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
 import org.slf4j.Logger;
@@ -127,6 +128,13 @@ public final class SnapshotSenders {
             if (sender.outcome() != SnapshotSender.Outcome.IN_PROGRESS) {
                 remove(sender);
                 onEnd(sender, nowNs);
+            } else if (isOvertaken(sender)) {
+                LOG.warn(
+                        "aborted the snapshot for replica {}: the cluster writes faster than it is received;"
+                                + " retrying with backoff",
+                        peers.describe(sender.memberId()));
+                remove(sender);
+                rest(sender.memberId(), nowNs);
             } else if (sender.progress().takeReport(nowNs)) {
                 LOG.info(
                         "snapshot for member {}: sent {} of at most {} MiB{}",
@@ -137,6 +145,12 @@ public final class SnapshotSenders {
             }
         }
         return workCount;
+    }
+
+    /** Whether a replica could not go on from its snapshot, whose pinned pages would then only make the file grow. */
+    private boolean isOvertaken(SnapshotSender sender) {
+        return log.reader().firstIndex() > sender.logIndex() + 1
+                && state.machine().members().isReplica(sender.memberId());
     }
 
     private void onEnd(SnapshotSender sender, long nowNs) {
@@ -257,13 +271,15 @@ public final class SnapshotSenders {
      * The index after which the WAL must be retained for members that are receiving or have just installed a snapshot,
      * given a checkpoint up to {@code coveredIndex}. Nothing is retained on a full disk.
      */
-    long oldestIndex(long coveredIndex, long nowNs) {
+    long oldestIndex(boolean withReplicas, long coveredIndex, long nowNs) {
         if (state.isDiskFull()) {
             return Long.MAX_VALUE;
         }
-        long oldest = retention.oldestIndex(coveredIndex, nowNs);
+        LongPredicate counts =
+                memberId -> withReplicas || !state.machine().members().isReplica(memberId);
+        long oldest = retention.oldestIndex(counts, coveredIndex, nowNs);
         for (SnapshotSender sender : senders) {
-            oldest = Math.min(oldest, sender.logIndex());
+            oldest = counts.test(sender.memberId()) ? Math.min(oldest, sender.logIndex()) : oldest;
         }
         return oldest;
     }

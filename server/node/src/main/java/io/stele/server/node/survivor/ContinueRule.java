@@ -12,10 +12,12 @@ import java.util.stream.LongStream;
  * Decides whether vote floors leave a cluster without a leader, from which member an operator may continue it, and
  * which command helps otherwise.
  *
+ * @param replicaIds the read replicas of that membership. Their logs count, but no command waits for their reports.
  * @param unlistedIds members outside that membership, which were added later and may have the missing writes
  * @param reports of those members that have answered, of which there must be one
  */
-public record ContinueRule(Membership membership, List<Long> unlistedIds, List<MemberReport> reports) {
+public record ContinueRule(
+        Membership membership, List<Long> replicaIds, List<Long> unlistedIds, List<MemberReport> reports) {
     /** Why the cluster has no leader. The first that applies counts. */
     public enum Finding {
         /** It has one. */
@@ -40,7 +42,17 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
                 .toList();
     }
 
-    /** All members that have to answer. */
+    /** For a cluster without read replicas. */
+    public ContinueRule(Membership membership, List<Long> unlistedIds, List<MemberReport> reports) {
+        this(membership, List.of(), unlistedIds, reports);
+    }
+
+    /** Whether every member has answered that has to. */
+    public boolean isComplete() {
+        return awaitedIds().findAny().isEmpty();
+    }
+
+    /** All members that are asked. */
     public LongStream memberIds() {
         return LongStream.concat(
                 Arrays.stream(membership.memberIds()), unlistedIds.stream().mapToLong(Long::longValue));
@@ -54,7 +66,7 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
                 || reports.stream().anyMatch(this::isElectable)) {
             return Finding.NOT_BLOCKED;
         }
-        if (silentIds().findAny().isPresent()) {
+        if (!isComplete()) {
             return Finding.SILENT;
         }
         return newest().mayLead() ? Finding.BLOCKED : Finding.NEWEST_CANNOT_LEAD;
@@ -145,8 +157,7 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
                 + join(reports.stream().filter(MemberReport::hasLostEntries).mapToLong(MemberReport::memberId), names)
                 + "; ";
         String silence = explainSilence(names) + "; of the others, " + newest;
-        boolean isUncertain =
-                silentIds().findAny().isPresent() && reports.stream().noneMatch(this::isElectable);
+        boolean isUncertain = !isComplete() && reports.stream().noneMatch(this::isElectable);
         return switch (finding()) {
             case HAS_LEADER -> "the cluster has a leader";
             case NOT_BLOCKED ->
@@ -158,7 +169,13 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
             case SILENT -> cause + silence;
             case NEWEST_CANNOT_LEAD ->
                 cause + newest + (newest().isForked() ? "" : ", but is a learner or has a damaged state");
-            case BLOCKED -> cause + newest;
+            case BLOCKED ->
+                cause
+                        + newest
+                        + (silentIds().findAny().isEmpty()
+                                ? ""
+                                : "; these replicas do not answer, and may have later writes: "
+                                        + join(silentIds(), names));
         };
     }
 
@@ -180,9 +197,9 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
     }
 
     private String explainSilence(LongFunction<String> names) {
-        String listed = join(silentIds().filter(membership::contains), names);
+        String listed = join(awaitedIds().filter(membership::contains), names);
         return listed.isEmpty()
-                ? "member " + join(silentIds(), names)
+                ? "member " + join(awaitedIds(), names)
                         + " was added later and may have newer data, but cannot be asked (see docs/recovery.md)"
                 : "no answer from " + listed + ", which must run and offer feature level 5";
     }
@@ -200,6 +217,10 @@ public record ContinueRule(Membership membership, List<Long> unlistedIds, List<M
                         reports.stream().anyMatch(voter -> voter.memberId() == id && voter.wouldVoteFor(candidate)))
                 .count();
         return voteCount > voters.length / 2;
+    }
+
+    private LongStream awaitedIds() {
+        return silentIds().filter(id -> !replicaIds.contains(id));
     }
 
     private LongStream silentIds() {

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * Decides the next step before an upgrade or rollback: the first {@code replicas} pods become the members, and a
  * rolling restart is allowed only if the quorum survives it. The caller repeats it until {@link Action#DONE}, and fails
- * if it has to wait for too long.
+ * if it has to wait for too long. Read replicas are added last, and no step waits for one.
  */
 public final class ResizeRule {
     /** The steps. */
@@ -17,6 +17,8 @@ public final class ResizeRule {
         WAIT,
         /** Add the pod as a learner that the leader promotes. */
         ADD,
+        /** Add the pod as a read replica. */
+        ADD_REPLICA,
         /** Remove the pod's member. */
         REMOVE
     }
@@ -46,7 +48,7 @@ public final class ResizeRule {
         }
         for (ListedMember member : quorum.members()) {
             // Such a member is not removed automatically, because a mistyped roster looks the same.
-            if (member.pod() == ListedMember.NO_POD) {
+            if (member.pod() == ListedMember.NO_POD && !member.isReplica()) {
                 return step(
                         Action.WAIT,
                         "member " + member.name() + " has a peer URL that is not in the roster; to retire it, run"
@@ -71,11 +73,13 @@ public final class ResizeRule {
             return removal;
         }
         Step growth = addition(survey, survey.replicas());
+        growth = growth != null ? growth : replicaAddition(survey);
         return growth != null ? growth : step(Action.DONE, "the first " + survey.replicas() + " pods are the members");
     }
 
     private static Step withoutQuorum(Survey survey, int previousReplicas) {
-        List<PodStatus> silent = survey.concerned(pod -> pod.state() == State.SILENT);
+        List<PodStatus> silent = survey.concerned(pod -> pod.state() == State.SILENT
+                && !survey.replicaPods().contains(survey.pods().indexOf(pod)));
         if (!silent.isEmpty()) {
             return step(Action.WAIT, "no quorum answers, and these pods cannot be reached: " + Survey.describe(silent));
         }
@@ -94,7 +98,8 @@ public final class ResizeRule {
     private static Step removal(Survey survey) {
         Step first = null;
         for (int pod = survey.pods().size() - 1; pod >= survey.replicas(); pod--) {
-            if (survey.quorum().listedAt(pod) != null) {
+            ListedMember listed = survey.quorum().listedAt(pod);
+            if (listed != null && !(listed.isReplica() && survey.replicaPods().wants(pod))) {
                 Step step = new Step(
                         Action.REMOVE, pod, "removing " + survey.pod(pod).name());
                 if (!survey.isServing(survey.quorum(), pod)) {
@@ -104,6 +109,18 @@ public final class ResizeRule {
             }
         }
         return first;
+    }
+
+    private static Step replicaAddition(Survey survey) {
+        for (int pod = 0; pod < survey.pods().size(); pod++) {
+            if (survey.replicaPods().wants(pod) && survey.quorum().listedAt(pod) == null) {
+                return new Step(
+                        Action.ADD_REPLICA,
+                        pod,
+                        "adding the read replica " + survey.pod(pod).name());
+            }
+        }
+        return null;
     }
 
     private static Step addition(Survey survey, int podCount) {

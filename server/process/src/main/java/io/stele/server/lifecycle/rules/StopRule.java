@@ -17,8 +17,9 @@ public final class StopRule {
         ListedMember listed = list.listedAt(self);
         // A cluster of one or two members always loses its quorum when one stops, so waiting is useless. The exception
         // is two members that remain of a larger cluster, whose resize is still in progress.
-        int memberCount = list.members().size();
-        if (listed == null || memberCount == 1 || (memberCount == 2 && survey.replicas() == 2)) {
+        long memberCount =
+                list.members().stream().filter(member -> !member.isReplica()).count();
+        if (listed == null || listed.isReplica() || memberCount == 1 || (memberCount == 2 && survey.replicas() == 2)) {
             return null;
         }
         if (quorum != null && place.isPending()) {
@@ -34,6 +35,7 @@ public final class StopRule {
         // A member that is ahead in the queue may still be deciding, and assumes that this one keeps running.
         for (ListedMember other : list.members()) {
             if (place.ahead().contains(other.id())
+                    && !other.isReplica()
                     && other.pod() != ListedMember.NO_POD
                     && survey.isRunning(list, other.pod())) {
                 return "it is the turn of " + other.name() + ", which asked to stop earlier";

@@ -9,11 +9,15 @@ import java.util.function.Predicate;
 /**
  * What all pods of the roster showed at about the same time.
  *
- * @param replicas how many of them, from the first, should be members
+ * @param replicas how many of them, from the first, should be voters
  */
-public record Survey(List<PodStatus> pods, int replicas) {
+public record Survey(List<PodStatus> pods, int replicas, ReplicaPods replicaPods) {
     public Survey {
         pods = List.copyOf(pods);
+    }
+
+    public Survey(List<PodStatus> pods, int replicas) {
+        this(pods, replicas, ReplicaPods.NONE);
     }
 
     public PodStatus pod(int pod) {

@@ -63,6 +63,48 @@ class RulesTest {
     }
 
     @Test
+    void shouldResizeTheReadReplicasAndWaitForNone() {
+        for (String pods : List.of("QQQ?x", "QQQmx", "--m?x")) {
+            assertEquals(
+                    ResizeRule.Action.DONE,
+                    ResizeRule.decide(withReplica(pods, 3, true, 1), 3, true).action(),
+                    pods);
+        }
+        assertEquals(
+                ResizeRule.Action.DONE,
+                ResizeRule.decide(withReplica("QQQxx", ListedMember.NO_POD, true, 0), 3, true)
+                        .action());
+        assertEquals(
+                new ResizeRule.Step(ResizeRule.Action.ADD_REPLICA, 4, "adding the read replica p4"),
+                ResizeRule.decide(withReplica("QQQ?x", 3, true, 2), 3, false));
+        ResizeRule.Step removal = new ResizeRule.Step(ResizeRule.Action.REMOVE, 3, "removing p3");
+        assertEquals(removal, ResizeRule.decide(withReplica("QQQQx", 3, true, 0), 3, false));
+        assertEquals(
+                removal,
+                ResizeRule.decide(withReplica("QQQQx", 3, false, 1), 3, false),
+                "a recovery has made it a voter");
+    }
+
+    @Test
+    void shouldGiveAReadReplicaNoTurnToStop() {
+        Survey survey = withReplica("QQQQx", 3, true, 1);
+        assertNull(StopRule.obstacle(0, survey, new StopPlace(false, List.of(4L), List.of())));
+        assertNull(StopRule.obstacle(3, survey, new StopPlace(true, List.of(), List.of())));
+    }
+
+    /** Three voters and member 4, in a roster whose last two pods are for read replicas. */
+    private static Survey withReplica(String pods, int pod, boolean isReplica, int wantedCount) {
+        List<ListedMember> members = new ArrayList<>(survey("QQQ").pod(0).members());
+        members.add(new ListedMember(4, pod, !isReplica, true, "r", isReplica));
+        List<PodStatus> statuses = survey(pods).pods().stream()
+                .map(each -> each.hasMember()
+                        ? new PodStatus(each.name(), each.state(), 9, each.memberId(), each.survivor(), members, "")
+                        : each)
+                .toList();
+        return new Survey(statuses, 3, new ReplicaPods(3, wantedCount));
+    }
+
+    @Test
     void shouldLetAnUpgradeRepairOnlyAClusterThatIsKnownToBeDown() {
         assertEquals(ResizeRule.Action.DONE, upgrade("--m", true));
         assertEquals(ResizeRule.Action.DONE, upgrade("-xx", true));

@@ -27,7 +27,7 @@ record Fingerprint(World world, boolean mayFail) {
                 about[peer.id][host.id] = mix(memory(peer.disk, host, withIncarnation), ofImage);
             }
         }
-        if (world.scenario.changesMembers()) { // the configurations name the members
+        if (world.scenario.changesMembers() || world.scenario.hasReplica()) { // the configurations name the members
             for (Host host : world.hosts) {
                 shared = mix(mix(shared, own[host.id]), host.hasState() ? 1 : 0);
                 shared = mix(mix(shared, host.isStray), host.isAnswered);

@@ -46,6 +46,8 @@ enum Flaw {
     RECOVERY_COMPARES_COMMIT_INDEXES("Compare survivors by the ends of their logs", Scenario.RECOVERIES),
     RECOVERY_EXPECTS_AN_ELECTION("Compare survivors by the ends of their logs", Scenario.GROWTH),
     CONTINUES_FROM_ANY_MEMBER("Continue only by a unanimous election", Scenario.LOST_DISKS),
+    CONTINUE_IGNORES_A_RUNNING_REPLICA("Continue only by a unanimous election", Scenario.REPLICA_OF_TWO),
+    CONTINUE_AWAITS_A_REPLICA("Continue only by a unanimous election", Scenario.REPLICA_OF_TWO),
     CONTINUES_WITHOUT_UNLISTED_MEMBERS("Ask unlisted members too before giving up writes", Scenario.GROWTH),
     RECOVERS_WITHOUT_UNLISTED_MEMBERS("Ask unlisted members too before giving up writes", Scenario.GROWTH),
     CONTINUE_KEEPS_INCARNATIONS("Leave the numbers of given-up disks behind", Scenario.GIVEN_UP_DISKS),
@@ -79,7 +81,9 @@ enum Flaw {
 
     /** Whether it is the check of the operator's commands that notices the removal. */
     boolean concernsCommands() {
-        return this == RECOVERY_EXPECTS_AN_ELECTION || this == RECOVERS_WITHOUT_UNLISTED_MEMBERS;
+        return this == RECOVERY_EXPECTS_AN_ELECTION
+                || this == RECOVERS_WITHOUT_UNLISTED_MEMBERS
+                || this == CONTINUE_AWAITS_A_REPLICA;
     }
 
     /** {@code flaw} is null for none. */

@@ -86,9 +86,11 @@ final class Recoveries {
     void continueFrom(World world, Host chosen, List<Host> running) {
         List<Host> all = running.stream()
                 .filter(host -> chosen.lists(host) || flaw != Flaw.CONTINUES_WITHOUT_UNLISTED_MEMBERS)
+                .filter(host -> !world.scenario.isReplica(host) || flaw != Flaw.CONTINUE_IGNORES_A_RUNNING_REPLICA)
                 .toList();
         ContinueRule rule = new ContinueRule(
                 Membership.ofVoters(running.stream()
+                        .filter(all::contains)
                         .filter(host -> !chosen.hasState() || chosen.members().isVoter(host))
                         .mapToLong(host -> host.id + 1L)
                         .toArray()),

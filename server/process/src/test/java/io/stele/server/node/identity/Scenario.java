@@ -28,6 +28,10 @@ enum Scenario {
     IMAGES_BETWEEN_CHANGES(Start.ALONE, 2, 0, 0, Fault.IMAGE),
     PROMOTION(Start.WITH_LEARNER_AND_IMAGED, 2, 1, 0, Fault.REVERT, Fault.OVERTAKEN_ANSWER),
     REPLACEMENT(Start.BEFORE_A_REPLACEMENT, 0, 1, 0),
+    /** Three voters, which need no replica and may not count it. */
+    REPLICA(Start.THREE_AND_A_REPLICA, 1, 1, 1, Fault.general()),
+    /** Two lost disks leave no intact voter, and the replica may have the only copy of a write. */
+    REPLICA_OF_TWO(Start.TWO_AND_A_REPLICA, 2, 1, 1, Fault.CRASH, Fault.CUT_WAL, Fault.EMPTY_DISK, Fault.IMAGE),
     GROWING_COPY(Start.COPIED, 1, 2, 1, Fault.CRASH),
     /** This copy never gets a quorum. */
     COPY_WITH_A_NEW_VOTER(Start.COPIED_AFTER_AN_ADDITION, 1, 1, 0, Fault.CRASH),
@@ -59,6 +63,9 @@ enum Scenario {
         WITH_LEARNER_AND_IMAGED(true, false),
         /** A serving cluster, which then adds a fourth voter and removes another. */
         BEFORE_A_REPLACEMENT(true, false),
+        /** The last host is a read replica. Each member has an image of a minute ago. */
+        THREE_AND_A_REPLICA(true, false),
+        TWO_AND_A_REPLICA(true, false),
         /** A copy of a sole voter, which then adds two more, and may get its own URL at any time. */
         COPIED(true, false),
         /** The original had added a second voter, which had not started. */
@@ -93,6 +100,8 @@ enum Scenario {
             case WITH_LEARNER_AND_IMAGED ->
                 List.of(Members.of(0), Members.of(0).withLearner(1), Members.of(0, 1), Members.THREE);
             case BEFORE_A_REPLACEMENT -> List.of(Members.THREE, Members.of(0, 1, 2, 3), Members.of(0, 2, 3));
+            case THREE_AND_A_REPLICA -> List.of(Members.THREE.withLearner(3));
+            case TWO_AND_A_REPLICA -> List.of(Members.of(0, 1).withLearner(2));
             default -> List.of(Members.THREE);
         };
         this.faultCount = faultCount;
@@ -110,7 +119,15 @@ enum Scenario {
     }
 
     int hostCount() {
-        return start == Start.BEFORE_A_REPLACEMENT ? 4 : 3;
+        return start == Start.BEFORE_A_REPLACEMENT || start == Start.THREE_AND_A_REPLICA ? 4 : 3;
+    }
+
+    boolean hasReplica() {
+        return start == Start.THREE_AND_A_REPLICA || start == Start.TWO_AND_A_REPLICA;
+    }
+
+    boolean isReplica(Host host) {
+        return hasReplica() && host.id == hostCount() - 1;
     }
 
     boolean losesDisks() {
@@ -123,7 +140,7 @@ enum Scenario {
 
     /** A voter that a copy does not take in leaves that copy without a quorum, until the operator has moved it. */
     boolean checksProgress() {
-        return changesMembers() && this != COPY_WITH_A_NEW_VOTER;
+        return (changesMembers() || this == REPLICA_OF_TWO) && this != COPY_WITH_A_NEW_VOTER;
     }
 
     /**

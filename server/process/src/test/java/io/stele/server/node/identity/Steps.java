@@ -65,7 +65,7 @@ final class Steps {
         }
         Host first = world.hosts[0];
         switch (scenario.start) {
-            case IMAGED -> imageAll(world);
+            case IMAGED, THREE_AND_A_REPLICA, TWO_AND_A_REPLICA -> imageAll(world);
             case TWO_REVERTED -> revertTwo(world);
             case ALONE_AND_IMAGED -> first.image = first.disk.copy();
             case WITH_LEARNER_AND_IMAGED -> {
@@ -102,8 +102,9 @@ final class Steps {
         campaign(world, leader, world.hosts[1]);
         leader.disk.origin = OriginRules.afterCommit(leader.origin());
         while (running(world).stream().anyMatch(host -> host.commit == 0)) {
-            replicate(world, leader, world.hosts[1]);
-            replicate(world, leader, world.hosts[2]);
+            for (int id = 1; id < (scenario.hasReplica() ? scenario.hostCount() : 3); id++) {
+                replicate(world, leader, world.hosts[id]);
+            }
         }
     }
 
@@ -307,6 +308,19 @@ final class Steps {
                 recoveries.continueFrom(world, a, running(world));
             }
         });
+        if (scenario.hasReplica()) {
+            add(
+                    null,
+                    "the cluster continues from A without its replica",
+                    (world, a, b) -> mayContinue(world) && !scenario.isReplica(a),
+                    (world, a, b) -> {
+                        List<Host> voters = running(world).stream()
+                                .filter(host -> !scenario.isReplica(host))
+                                .toList();
+                        meetAll(world, voters);
+                        recoveries.continueFrom(world, a, voters);
+                    });
+        }
     }
 
     /** Adds the step for each member A, and for each other member B if its name has one. */

@@ -91,7 +91,13 @@ final class Waits {
     }
 
     private void followMessage(World world, Host reader, List<Host> hosts) {
-        Remedy remedy = survey(world, reader, hosts).remedy();
+        ContinueRule rule = survey(world, reader, hosts);
+        boolean lacksOnlyReplicas =
+                Arrays.stream(world.hosts).allMatch(host -> hosts.contains(host) || world.scenario.isReplica(host));
+        world.require(
+                !(world.scenario.hasReplica() && lacksOnlyReplicas && rule.finding() == ContinueRule.Finding.SILENT),
+                Property.NAMED_COMMAND_WORKS);
+        Remedy remedy = rule.remedy();
         if (remedy == null) {
             boolean hasData = !reader.origin().isProvisional() && reader.lastIndex() > 0;
             world.require(!hasData, Property.NAMED_COMMAND_WORKS);
@@ -205,6 +211,10 @@ final class Waits {
         List<Host> answering = linked(world, host, hosts);
         return new ContinueRule(
                 asked.membership(),
+                Arrays.stream(world.hosts)
+                        .filter(each -> world.scenario.isReplica(each) && flaw != Flaw.CONTINUE_AWAITS_A_REPLICA)
+                        .map(each -> each.id + 1L)
+                        .toList(),
                 answering.stream()
                         .filter(each -> !asked.contains(each))
                         .map(each -> each.id + 1L)

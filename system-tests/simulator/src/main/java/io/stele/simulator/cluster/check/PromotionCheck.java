@@ -8,11 +8,13 @@ import io.stele.simulator.Violation;
 import org.agrona.collections.LongHashSet;
 
 /**
- * A learner that was added for automatic promotion keeps its mark until it is a voter. Any other learner becomes a
- * voter only on request. The peer port tells what the administrator asked for, also if the reply was lost.
+ * A learner that was added for automatic promotion keeps its mark until it is a voter, and so does a read replica. Any
+ * learner but the first kind becomes a voter only on request. The peer port tells what the administrator asked for,
+ * also if the reply was lost.
  */
 public final class PromotionCheck {
     public static final int AUTO_PROMOTED_PORT = 2381;
+    public static final int REPLICA_PORT = 2382;
 
     private final Coverage coverage;
     private final LongHashSet learners = new LongHashSet();
@@ -33,7 +35,9 @@ public final class PromotionCheck {
             long memberId = member.memberId();
             boolean isAutoPromoted = member.peerUrls().get(0).endsWith(":" + AUTO_PROMOTED_PORT);
             boolean isLearner = table.membership().isLearner(memberId);
-            if (member.autoPromotes() != (isLearner && isAutoPromoted)) {
+            boolean isReplica = member.peerUrls().get(0).endsWith(":" + REPLICA_PORT);
+            if (member.autoPromotes() != (isLearner && isAutoPromoted)
+                    || member.isReplica() != (isLearner && isReplica)) {
                 throw new Violation("promotion", member + " has the wrong mark in " + table.membership());
             }
             if (isLearner) {
