@@ -7,7 +7,9 @@
 #
 #   STELE_TRAINING=(ARGUMENT...)   set by a command that wants an AppCDS archive: arguments of a run that loads the
 #                                  start-up classes and exits with 0
+#   stele_role=command             set by a command that may run beside a member
 #   STELE_JAVA_OPTS                set by the user: more JVM flags, after ours
+#   STELE_COMMAND_JAVA_OPTS        likewise, for a JVM that is no member; see stele_leave_members_options
 #
 # lib/classpath.txt lists a package's jars. If the package has a folder runtime/, that is the JVM, and the AppCDS
 # archives came with it. A tarball may have been unpacked over another release, whose jars, archives and runtime are
@@ -17,6 +19,7 @@
 # Works through symbolic links, from any directory, on bash 4 and later.
 
 set -euo pipefail
+shopt -s extglob
 
 stele_root=$(readlink -f "${BASH_SOURCE[0]}")
 stele_root=${stele_root%/*/*}
@@ -78,6 +81,47 @@ stele_find_java() {
     fi
 }
 
+# Prints the JVM options in a text, each followed by a null byte, with the contents of the files that they name.
+stele_split_options() {
+    local text=$1 word pattern=$'^[[:space:]]*(([^[:space:]"\']|"[^"]*"|\'[^\']*\')+)' quoted=$'^([^"\']*)("([^"]*)"|\'([^\']*)\')(.*)$' option
+    while [[ $text =~ $pattern ]]; do
+        word=${BASH_REMATCH[1]} text=${text:${#BASH_REMATCH[0]}} option=
+        while [[ $word =~ $quoted ]]; do
+            option+=${BASH_REMATCH[1]}${BASH_REMATCH[3]}${BASH_REMATCH[4]} word=${BASH_REMATCH[5]}
+        done
+        option+=$word
+        word=${option/#-XX:VMOptionsFile=/@}
+        if [[ $word == @* && -r ${word#@} && -z ${2:-} ]]; then
+            stele_split_options "$(sed -E 's/(^|[[:space:]])#.*//' "${word#@}")" nested
+        else
+            printf '%s\0' "$option"
+        fi
+    done
+}
+
+# A command, a trial or a training run often has the environment of a running member. It must not take that member's
+# ports, files or memory, so it gets the options of all four variables without those that could.
+stele_leave_members_options() {
+    local name option
+    stele_user_flags=()
+    for name in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS STELE_JAVA_OPTS _JAVA_OPTIONS; do
+        [[ -n ${!name:-} ]] || continue
+        while IFS= read -r -d '' option; do
+            case $option in
+                -javaagent:* | -agentlib:* | -agentpath:* | -Xrun* | -Dcom.sun.management.* | -XX:+ManagementServer) ;;
+                -Xlog:*:stdout* | -Xlog:*:stderr* | -Xlog:*::*) stele_user_flags+=("$option") ;;
+                -Xlog:*:* | -Xloggc:* | -XX:*File=* | -XX:+Log* | -XX:*FlightRecord* | -XX:Flags=* | -XX:On*Error=*) ;;
+                -XX:*HeapDump* | -XX:ArchiveClassesAtExit=* | -XX:AOT*Output=* | -XX:AllocateHeapAt=*) ;;
+                -Dlogback.configurationFile=* | -Djava.util.logging.config.*) ;;
+                -Xms* | -Xmn* | -XX:Initial@(HeapSize|RAM*)=* | -XX:@(MinHeap|New)Size=* | -XX:+AlwaysPreTouch*) ;;
+                -XX:+Use@(LargePages|HugeTLBFS|SHM)) ;;
+                *) stele_user_flags+=("$option") ;;
+            esac
+        done < <(stele_split_options "${!name}")
+        [[ $name == STELE_JAVA_OPTS ]] || unset "$name" # the JVM would read it itself
+    done
+}
+
 # A user who may not delete an outdated archive starts without it, because the JVM refuses it.
 stele_discard_archive() { if [[ -f $stele_archive ]]; then rm -f "$stele_archive" 2>/dev/null || true; fi; }
 
@@ -95,6 +139,11 @@ stele_use_package() {
         if [[ -n $own && $jar != lib/stele-$module-* && :$own: != *":$jar:"* ]]; then continue; fi
         stele_classpath+=${stele_classpath:+:}$stele_root/$jar
     done
+    # Hardened hosts run only installed code. Where these libraries do not load, Netty and JNA unpack their own.
+    if [[ -d $lib/native/linux-${HOSTTYPE/_/-} ]]; then
+        stele_flags+=("-Djna.boot.library.path=$lib/native/linux-${HOSTTYPE/_/-}"
+            "-Djava.library.path=$lib/native${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}")
+    fi
     stele_archive=$lib/cds/${main##*.}-${release%.jar}-$stele_java_version.jsa
     if ! stele_has_runtime && [[ $lib -nt $lib/cds ]]; then stele_discard_archive; fi
 }
@@ -137,9 +186,12 @@ stele_find_archive() {
         local partial # not named by the process ID, which containers that share this directory have in common
         partial=$(mktemp "$archive.XXXXXX" 2>/dev/null) || return 0
         # The JVM archives the classes that the training run has loaded.
-        if "$stele_java" -XX:ArchiveClassesAtExit="$partial" "${stele_archive_flags[@]}" "${stele_flags[@]}" \
-            ${boot_flag:+"$boot_flag"} -cp "$classpath" "$main" "${STELE_TRAINING[@]}" </dev/null >/dev/null 2>&1 &&
-            [[ -s $partial ]]; then
+        if (
+            if [[ ${stele_role:-} != command ]]; then stele_leave_members_options; fi
+            "$stele_java" -XX:ArchiveClassesAtExit="$partial" "${stele_archive_flags[@]}" "${stele_flags[@]}" \
+                ${stele_user_flags[@]+"${stele_user_flags[@]}"} ${boot_flag:+"$boot_flag"} -cp "$classpath" "$main" \
+                "${STELE_TRAINING[@]}"
+        ) </dev/null >/dev/null 2>&1 && [[ -s $partial ]]; then
             chmod a+r "$partial" && mv -f "$partial" "$archive" || true # the service has another user
         fi
         rm -f "$partial"
@@ -163,10 +215,13 @@ stele_launch() {
         shift
     done
     if [[ $# -gt 0 ]]; then shift; fi
-    if [[ -n ${STELE_JAVA_OPTS:-} ]]; then
+    if [[ ${stele_role:-} == command ]]; then
+        stele_leave_members_options
         local -a more
-        read -r -a more <<<"$STELE_JAVA_OPTS"
-        stele_flags+=("${more[@]}")
+        read -r -a more <<<"${STELE_COMMAND_JAVA_OPTS:-}"
+        stele_user_flags+=(${more[@]+"${more[@]}"})
+    else
+        read -r -a stele_user_flags <<<"${STELE_JAVA_OPTS:-}"
     fi
     if [[ ! -d $stele_root/lib && -f $stele_root/bin/.checkout.sh ]]; then
         # shellcheck source=.checkout.sh
@@ -179,5 +234,6 @@ stele_launch() {
     stele_archive_flags=()
     if [[ -n ${STELE_TRAINING+set} ]]; then stele_find_archive "$main"; fi
     exec "$stele_java" ${stele_archive_flags[@]+"${stele_archive_flags[@]}"} "${stele_flags[@]}" \
-        -Dstele.home="$stele_root" ${stele_boot_flag:+"$stele_boot_flag"} -cp "$stele_classpath" "$main" "$@"
+        ${stele_user_flags[@]+"${stele_user_flags[@]}"} -Dstele.home="$stele_root" \
+        ${stele_boot_flag:+"$stele_boot_flag"} -cp "$stele_classpath" "$main" "$@"
 }

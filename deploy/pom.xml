@@ -84,6 +84,21 @@
               <regenerateFile>true</regenerateFile>
             </configuration>
           </execution>
+          <!-- Hardened hosts run only installed code, and none that Netty and JNA would unpack at each start. -->
+          <execution>
+            <id>native-libraries</id>
+            <phase>${packages.phase}</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>jna,netty-transport-native-epoll,netty-tcnative-boringssl-static</includeArtifactIds>
+              <includes>META-INF/native/*.so,com/sun/jna/linux-x86-64/*.so,com/sun/jna/linux-aarch64/*.so</includes>
+              <outputDirectory>${project.build.directory}/native</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
           <!-- The license plugin has the standard texts: Logback's license, and the Java runtime's. -->
           <execution>
             <id>license-texts</id>

@@ -54,6 +54,7 @@
       <directoryMode>0755</directoryMode>
       <includes>
         <include>.launch.sh</include>
+        <include>.service.sh</include>
         <include>stele</include>
         <include>stelectl</include>
         <include>stele-bench</include>
@@ -102,6 +103,18 @@
     <fileSet>
       <directory>${project.build.directory}/notices</directory>
       <outputDirectory></outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/native/META-INF/native</directory>
+      <outputDirectory>lib/native</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/native/com/sun/jna</directory>
+      <outputDirectory>lib/native</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -30,6 +30,7 @@ missing() {
             namespaces) command -v ip && unshare --net --mount --map-root-user true ;;
             etcd) command -v "${ETCD:-etcd}" ;;
             etcd-v2) etcd_with_v2 ;;
+            python3-apt) /usr/bin/python3 -c 'import apt' ;;
             jdk-25) "$(dirname "${BASH_SOURCE[0]}")/../../deploy/src/release/find-jdk" ;;
             *) command -v "$requirement" ;;
         esac &>/dev/null || unmet+=("$requirement")

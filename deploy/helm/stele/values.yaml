@@ -102,7 +102,8 @@ probes:
   # A pod restarts if its member has not opened its ports after this many seconds of waiting and recovery. The warm-up
   # and a snapshot transfer come later, and delay only readiness.
   startupSeconds: 1800
-  # A pod restarts if its member has not answered for this many seconds. A missing quorum restarts nothing.
+  # A pod restarts if its member has not answered for this many seconds, and is killed 5 seconds later if it hangs.
+  # A missing quorum restarts nothing.
   livenessSeconds: 60
 
 # A pod that is told to stop goes on serving for up to this many seconds while the quorum cannot spare its member.

@@ -81,11 +81,14 @@ spec:
         periodSeconds: 2
         timeoutSeconds: 2
         failureThreshold: {{ div .Values.probes.startupSeconds 2 }}
+        terminationGracePeriodSeconds: 5
       livenessProbe:
         httpGet: {path: /livez, port: metrics}
         periodSeconds: 10
         timeoutSeconds: 10
         failureThreshold: {{ div .Values.probes.livenessSeconds 10 }}
+        # A hung member has no turn to wait for, and does not act on SIGTERM.
+        terminationGracePeriodSeconds: 5
       readinessProbe:
         httpGet: {path: /readyz, port: metrics}
         periodSeconds: 2

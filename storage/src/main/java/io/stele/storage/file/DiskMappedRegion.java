@@ -1,5 +1,6 @@
 package io.stele.storage.file;
 
+import io.stele.storage.platform.Mincore;
 import java.io.UncheckedIOException;
 import java.nio.MappedByteBuffer;
 import org.agrona.IoUtil;
@@ -38,11 +39,10 @@ final class DiskMappedRegion implements MappedRegion {
         return length;
     }
 
-    /** {@code mincore}. */
     @Override
     public boolean isCached(int offset, int count) {
         buffer.boundsCheck(offset, count);
-        return mapped.slice(offset, count).isLoaded();
+        return Mincore.isCached(mapped.slice(offset, count));
     }
 
     @Override

@@ -290,7 +290,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         if (more && length < SNIFFED_LENGTH_MAX) {
             return false;
         }
-        if (matched == PREFACE_LENGTH - 2) {
+        ByteBuf refusal = point.isPeerPort() ? PeerPortRefusal.reply(in) : null;
+        if (refusal != null) {
+            end(GoodbyeReason.BAD_PREFACE, PeerPortRefusal.TEXT, refusal);
+        } else if (matched == PREFACE_LENGTH - 2) {
             goodbye(GoodbyeReason.UNSUPPORTED_VERSION, UNSUPPORTED_VERSION);
         } else if (view.getByte(0) == TlsHandshake.FIRST_BYTE) {
             goodbye(
@@ -737,20 +740,22 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void goodbye(GoodbyeReason reason, String text) {
-        if (state == State.CLOSING || state == State.CLOSED) {
-            return;
+        if (state != State.CLOSING && state != State.CLOSED) {
+            end(reason, text, loop.handshakes().goodbye(channel.alloc(), reason, text));
         }
+    }
+
+    private void end(GoodbyeReason reason, String text, ByteBuf lastBytes) {
         state = State.CLOSING;
         readerOutput.flush();
         link.goodbye(reason, channel, text);
         releaseCollected();
         channel.config().setAutoRead(true);
         closeDeadlineNs = loop.nowNs() + context.writeStallTimeoutNs;
-        channel.writeAndFlush(loop.handshakes().goodbye(channel.alloc(), reason, text))
-                .addListener(future -> {
-                    closeDeadlineNs = loop.nowNs() + (reason == GoodbyeReason.CLOSING ? LINGER_CLOSING_NS : LINGER_NS);
-                    ((DuplexChannel) channel).shutdownOutput();
-                });
+        channel.writeAndFlush(lastBytes).addListener(future -> {
+            closeDeadlineNs = loop.nowNs() + (reason == GoodbyeReason.CLOSING ? LINGER_CLOSING_NS : LINGER_NS);
+            ((DuplexChannel) channel).shutdownOutput();
+        });
         unregister();
     }
 

@@ -39,7 +39,8 @@ public final class TlsFailures {
             new Cause(
                     "alert.*(bad_certificate|certificate_unknown|unsupported_certificate)",
                     "the remote end rejected our certificate: it is missing, expired, revoked, signed by an"
-                            + " unknown authority, or has the wrong name or key usage (see its log)"),
+                            + " unknown authority, or has the wrong name or key usage; or the endpoint is a peer port,"
+                            + " such as 2380, which admits only members (see its log)"),
             new Cause("protocol.version|UNSUPPORTED_PROTOCOL|requested protocol", "no TLS version in common"),
             new Cause("NO_SHARED_CIPHER|no cipher suites in common", "no cipher suite in common"),
             new Cause(

@@ -19,11 +19,16 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Apply these flags and your edits of the configuration to this host, and restart its member if"
-                + " they need that. It tries them first, and goes back if the member fails with them. Run it on"
-                + " one host at a time.")
+                + " they need that. It tries them first, and goes back if the member fails with them. Hosts that"
+                + " run it together take turns.")
 final class ConfigureCommand implements Callable<Integer> {
     @Mixin
     private HostSetup setup;
+
+    @Option(
+            names = "--restart",
+            description = "Restart the member even if no setting has changed, as after an upgrade.")
+    private boolean restarts;
 
     /** From the packaged unit, as root. */
     @Option(names = "--before-start", hidden = true)
@@ -39,7 +44,7 @@ final class ConfigureCommand implements Callable<Integer> {
         if (present == null || !present.isSetUp()) {
             throw setup.file().notSetUp();
         }
-        setup.conclude(setup.reconfigure(null));
+        setup.conclude(setup.reconfigure(null, restarts));
         return 0;
     }
 

@@ -191,6 +191,9 @@ final class HostCredentialCommands {
                                     FileAccess.use(directory, path -> Logins.with(filesIn(path), members))
                                             .requireNoRefusal(description);
                                 }
+                                host.directory()
+                                        .addClient(OldClients.line(
+                                                ca.pin(), Instant.now().plus(lifetime), user));
                             },
                             () -> kept.writeTo(directory))
                     .run();

@@ -204,13 +204,17 @@ final class HostSetup {
 
     /** Applies the flags to the host's existing member, and starts it. {@code adoption} may be null. */
     Host reconfigure(Adoption adoption) throws IOException {
+        return reconfigure(adoption, false);
+    }
+
+    Host reconfigure(Adoption adoption, boolean restarts) throws IOException {
         Host planned = planSameMember();
         Closeable lock = file.lock(planned);
         try (lock) {
             if (adoption != null) {
                 keepPreviousFile();
             }
-            return new SettingsChange(file, service(), preflight(planned), settings.text(), adoption).run();
+            return new SettingsChange(file, service(), preflight(planned), settings.text(), adoption).run(restarts);
         }
     }
 
@@ -322,6 +326,7 @@ final class HostSetup {
             if (flag.endsWith("-file")
                     && !flag.equals("audit-log-file")
                     && !value.isEmpty()
+                    && !value.startsWith("/run/credentials/") // systemd puts it there for the trial and the next start
                     && !Files.isReadable(Path.of(value))) {
                 throw new ConfigException("--set " + flag + ": cannot read " + value);
             }

@@ -115,8 +115,7 @@ final class JoinCommand implements Callable<Integer> {
                     preflight.attempt(() -> tryOut(wanted, service));
                 }
                 if (cluster.mayReplace() && mustStop) {
-                    preflight.checkStop(former);
-                    preflight.conclude();
+                    preflight.awaitStop(former);
                 }
             };
             HostChange.Step change = () -> {

@@ -19,6 +19,7 @@ import io.stele.server.host.Owner;
 import io.stele.server.host.RunningHost;
 import io.stele.server.host.ServiceTrial;
 import io.stele.server.lifecycle.RunningPod;
+import io.stele.server.lifecycle.StopRequests;
 import io.stele.server.network.ClientListeners;
 import io.stele.server.node.Node;
 import io.stele.server.node.agent.FailStop;
@@ -29,6 +30,7 @@ import io.stele.server.node.platform.NativeLibraries;
 import io.stele.server.node.platform.ThreadScheduling;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
+import io.stele.storage.platform.Mincore;
 import io.stele.transport.platform.DirectMemory;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.tls.NamelessCertificates;
@@ -169,10 +171,18 @@ public final class Main implements Callable<Integer> {
         NativeLibraries.skipSystemSearch();
         LoggerFactory.getILoggerFactory();
         if (isServer) {
-            Thread loader = new Thread(ClientListeners::preloadFrontEnds, "stele-preload");
-            loader.setDaemon(true);
-            loader.start();
+            startDaemon("stele-preload", () -> {
+                ClientListeners.preloadFrontEnds();
+                OpenJars.keep();
+            });
+            startDaemon("stele-mincore", Mincore::isAllowed);
         }
+    }
+
+    private static void startDaemon(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        thread.start();
     }
 
     /** Not a constant, which would set up the logging before {@link #main} begins. */
@@ -255,11 +265,10 @@ public final class Main implements Callable<Integer> {
         commandLine
                 .getErr()
                 .println(ErrorLine.of(
-                        FileAccess.withNames(
+                        FileAccess.withNotes(
                                 e instanceof ConfigException
                                         ? located(commandLine, e)
-                                        : ErrorLine.messageOf(unsupported == null ? e : unsupported)
-                                                + Impersonation.explanationOf(e),
+                                        : ErrorLine.messageOf(unsupported == null ? e : unsupported),
                                 e),
                         args));
         if (unsupported != null) {
@@ -391,6 +400,10 @@ public final class Main implements Callable<Integer> {
                     config.maxRequestBytes(),
                     neededBytes >> 20);
         }
+        if (!Mincore.isAllowed()) {
+            log.warn("the system call filter forbids mincore, so all requests wait while one reads from the disk;"
+                    + " to allow it under systemd, add SystemCallFilter=mincore");
+        }
         log.info("client listeners {}, advertised as {}", config.listenClientUrls(), config.advertiseClientUrls());
         if (config.cluster().isListening()) {
             log.info("peer listeners {} (TCP and UDP)", config.cluster().listenPeerUrls());
@@ -445,7 +458,13 @@ public final class Main implements Callable<Integer> {
         Server server = launch(config, settings);
         readiness.onLaunched();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopRequested, ended)));
-        try (server) {
+        StopRequests stopRequests = new StopRequests();
+        try (server;
+                stopRequests) {
+            if (hasPeers && pod == null && (options.host().directory() != null || readiness.isSupervised())) {
+                stopRequests.onLaunched(nodeOf(server));
+                stopRequests.listen(config.dataDirectory());
+            }
             onLaunched.accept(nodeOf(server));
             try {
                 if (server.awaitWarmUp(() -> stopRequested.getCount() == 0)) {

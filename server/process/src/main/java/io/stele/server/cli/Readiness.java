@@ -22,6 +22,11 @@ final class Readiness {
         }
     }
 
+    /** Whether systemd runs the member. */
+    boolean isSupervised() {
+        return socket != null;
+    }
+
     void onLeader() {
         ledNs = System.nanoTime();
     }

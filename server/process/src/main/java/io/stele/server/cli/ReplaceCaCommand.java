@@ -5,6 +5,8 @@ import io.stele.server.host.CaRepair;
 import io.stele.server.host.CaReplacement;
 import io.stele.server.host.ClusterCa;
 import io.stele.server.host.Host;
+import io.stele.server.host.LocalAdmin;
+import io.stele.transport.PrintableText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
@@ -30,6 +32,9 @@ final class ReplaceCaCommand implements Callable<Integer> {
             description = "Give only this host the CA, at once and without a cluster. This is automatic if the"
                     + " present CA has expired, or cannot certify the member.")
     private boolean isOffline;
+
+    @Option(names = "--force", description = "With --finish: lock out the clients that only have the old CA.")
+    private boolean isForced;
 
     @Mixin
     private OwnCaOptions ca;
@@ -79,6 +84,7 @@ final class ReplaceCaCommand implements Callable<Integer> {
         if (!finishes) {
             replacement.begin(own);
         } else if (replacement.isUnderWay()) {
+            checkClients(host, replacement);
             try {
                 warnings = replacement.finish();
             } finally {
@@ -100,6 +106,28 @@ final class ReplaceCaCommand implements Callable<Integer> {
                                         : "All members use the new CA, but see the warnings above.")
                                 + " Open connections last until a member restarts."
                         : "Issue the clients' certificates again, and then run 'stele replace-ca --finish'.");
+    }
+
+    private void checkClients(Host host, CaReplacement replacement) throws IOException {
+        String present = ClusterCa.load(host.directory()).pin();
+        String next = ClusterCa.loadNewest(host.directory()).pin();
+        if (present.equals(next)) {
+            return; // the CA keeps its key, or an earlier run has got past this point
+        }
+        OldClients old =
+                OldClients.of(replacement.clients(), new LocalAdmin(host).users(), present, next, Instant.now());
+        if (!old.possible().isEmpty()) {
+            file.warn("no host has issued a certificate of the new CA for these users, so their clients are locked out"
+                    + " unless they have one from you: " + PrintableText.of(String.join(", ", old.possible())));
+        }
+        if (!old.certain().isEmpty()) {
+            String finding = "only the old CA has signed the certificates of " + String.join(", ", old.certain());
+            if (!isForced) {
+                throw new IllegalStateException(finding + ", so their clients would be locked out; run 'stele"
+                        + " certificate' for each and deliver the files, or add --force");
+            }
+            file.warn(finding + ", so their clients are locked out");
+        }
     }
 
     /** False if the new CA has come with others. */

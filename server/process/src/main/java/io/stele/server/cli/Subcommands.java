@@ -11,6 +11,7 @@ final class Subcommands {
             Map.entry("init", InitCommand.class),
             Map.entry("join", JoinCommand.class),
             Map.entry("configure", ConfigureCommand.class),
+            Map.entry("wait-to-stop", WaitToStopCommand.class),
             Map.entry("token", HostCredentialCommands.Token.class),
             Map.entry("replace", HostCredentialCommands.Replace.class),
             Map.entry("certificate", HostCredentialCommands.ClientCertificate.class),

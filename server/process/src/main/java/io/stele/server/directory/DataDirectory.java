@@ -24,8 +24,8 @@ public final class DataDirectory {
     /** Matches the names of all that a member creates in its directories. */
     public static final String MEMBER_FILES =
             "(superblock|pages|ballast|lineage|incoming\\d*|separate-wal|owner|set-aside"
-                    + "|backup-series|backup-destination|\\.continue-contact)([-.].*)?|wal[-.].*|before-restore-\\d+"
-                    + "|lock|restoring|network|fixtures|recover-request|\\.trial|\\.warm-up";
+                    + "|backup-series|backup-destination|\\.(continue|stop)-contact)([-.].*)?|wal[-.].*"
+                    + "|before-restore-\\d+|lock|restoring|network|fixtures|recover-request|\\.trial|\\.warm-up";
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");

@@ -1,6 +1,6 @@
 package io.stele.server.host;
 
-import io.stele.machine.record.MemberRecord;
+import io.stele.server.config.InitialMember;
 import io.stele.transport.PrintableText;
 import io.stele.transport.tls.TlsException;
 import java.io.IOException;
@@ -80,7 +80,7 @@ public final class CaRepair {
 
     /** The member must not lose a quorum that it has now, or would have after its start. */
     private void tryOut(ClusterCa.Authority next) throws IOException {
-        List<MemberRecord> serving = OtherVoters.of(host).serving();
+        List<InitialMember> serving = HostLifecycle.serving(host, host.members());
         Handshakes.Edit replace = copy -> {
             ClusterCa.write(copy.directory(), next);
             if (!serving.isEmpty()) {
@@ -91,9 +91,13 @@ public final class CaRepair {
         Handshakes.tryOut(host, replace, true, next.certificates());
     }
 
-    private void requireAnswer(MemberRecord member, HostDirectory copy) throws IOException {
+    private void requireAnswer(InitialMember member, HostDirectory copy) throws IOException {
         try {
-            MemberLists.ask(host, JoinConnection.memberTls(copy).settings(), MemberLists.url(member), false);
+            MemberLists.ask(
+                    host,
+                    JoinConnection.memberTls(copy).settings(),
+                    member.peerUrls().get(0),
+                    false);
         } catch (IOException e) {
             throw new IOException(
                     "member " + PrintableText.of(member.name()) + " serves under the present CA, and this one would"

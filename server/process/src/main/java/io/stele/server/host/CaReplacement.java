@@ -49,7 +49,13 @@ public final class CaReplacement {
             if (!new LocalAdmin(host).list().equals(members)) {
                 throw new IOException("the members have changed meanwhile; run the command again");
             }
-            List<String> silent = OtherVoters.of(host).silent();
+            List<InitialMember> all = MemberLists.of(host.self(), members);
+            List<InitialMember> serving = HostLifecycle.serving(host, all);
+            List<String> silent = all.stream()
+                    .skip(1)
+                    .filter(member -> !serving.contains(member))
+                    .map(InitialMember::name)
+                    .toList();
             if (!silent.isEmpty()) {
                 throw new IOException("under the new CA, these members do not answer: " + String.join(", ", silent));
             }
@@ -106,6 +112,14 @@ public final class CaReplacement {
                 })
                 .run();
         requireNoProblem();
+    }
+
+    /** The lines that the hosts have recorded of the clients' certificates. It changes nothing. */
+    public List<String> clients() throws IOException {
+        tryOut(ClusterCa.loadNewest(directory).authority());
+        return replies.values().stream()
+                .flatMap(reply -> reply.text(CaStep.CLIENTS).lines())
+                .toList();
     }
 
     /** Returns a warning for each reason why the members may still accept certificates of other CAs. */

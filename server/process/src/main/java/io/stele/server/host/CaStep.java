@@ -35,6 +35,9 @@ enum CaStep {
     /** In a reply: the further CAs in the bundles that are the operator's own. */
     static final String ALSO_TRUSTED = "also-trusted";
 
+    /** In the reply to {@link #TRY}: the host's record of its clients' certificates. Since 0.9.0. */
+    static final String CLIENTS = "clients";
+
     Fields request(ClusterCa.Authority next) {
         return new Fields()
                 .with("request", "ca")
@@ -52,7 +55,7 @@ enum CaStep {
         HostDirectory directory = host.directory();
         Fields reply = new Fields().with(WAS_UNDER_WAY, Files.exists(directory.nextCaKey()));
         if (step == TRY) {
-            return reply.with(PROBLEM, problem(host, next));
+            return reply.with(PROBLEM, problem(host, next)).with(CLIENTS, directory.read("clients"));
         }
         ClusterCa.exclusively(directory, () -> {
             KeptFiles kept = directory.keepCredentials();

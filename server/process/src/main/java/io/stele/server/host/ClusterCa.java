@@ -102,10 +102,6 @@ public final class ClusterCa {
         }
     }
 
-    interface Change {
-        void run() throws IOException;
-    }
-
     private final HostDirectory directory;
     private final X509Certificate certificate;
     private final PrivateKey key;
@@ -140,7 +136,7 @@ public final class ClusterCa {
      * Locks out the member and other commands, because a key and its certificate are two files that must match. A
      * nested call is for the same directory, or for a private copy.
      */
-    static void exclusively(HostDirectory directory, Change change) throws IOException {
+    static void exclusively(HostDirectory directory, Owner.Action change) throws IOException {
         if (Thread.holdsLock(ClusterCa.class)) {
             change.run();
             return;

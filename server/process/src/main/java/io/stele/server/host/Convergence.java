@@ -29,14 +29,6 @@ import java.util.stream.Stream;
  * and {@link #credentials} in the member, which also {@linkplain LocalAdmin#publish publishes} its URLs.
  */
 public final class Convergence {
-    /**
-     * Makes the service's user the owner of the member's files in a directory. Returns whether anything had another
-     * owner.
-     */
-    private interface Handover {
-        boolean give(Path directory) throws IOException;
-    }
-
     private final Host host;
     private final Consumer<String> changes;
     private final Consumer<String> warnings;
@@ -210,8 +202,8 @@ public final class Convergence {
         return writable;
     }
 
-    /** Creates a directory if it is missing, and returns its real path. {@code isUsed}: by the running member. */
-    private Path directory(Path directory, boolean isUsed, Owner service, String mode, Handover handover)
+    /** Creates a missing directory, and returns its real path. {@code handover} tells whether an owner changed. */
+    private Path directory(Path directory, boolean isUsed, Owner service, String mode, FileAccess.Use<Boolean> handover)
             throws IOException {
         Path real;
         try (FileAccess access = FileAccess.toConfigured(directory)) {
@@ -226,7 +218,7 @@ public final class Convergence {
             service.createDirectories(real, mode);
             changes.accept("created " + directory);
         }
-        if (service.user() != null && handover.give(real)) {
+        if (service.user() != null && handover.on(real)) {
             changes.accept("gave " + directory + " to the service's user");
         }
         return real;
@@ -275,7 +267,8 @@ public final class Convergence {
                         .filter(entry -> !own.contains(entry))
                         .allMatch(entry -> entry.getFileName()
                                 .toString()
-                                .matches("lock|before-restore-\\d+|backup-destination|\\.(trial|warm-up)"));
+                                .matches(
+                                        "lock|before-restore-\\d+|backup-destination|\\.(trial|warm-up|stop-contact)"));
     }
 
     private static boolean hasSandbox(String text) throws IOException {

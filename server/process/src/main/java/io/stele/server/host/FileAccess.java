@@ -35,14 +35,14 @@ public final class FileAccess implements AutoCloseable {
         T on(Path path) throws IOException;
     }
 
-    /** Added to a failure, whose message may have a descriptor's path in place of this name. */
-    private static final class Alias extends Exception {
+    /** Added to a failure: in its error line, the text takes the place of the pattern. */
+    static final class Note extends Exception {
         private static final long serialVersionUID = 1;
-        private final String handle;
+        private final String pattern;
 
-        Alias(PathEntry entry) {
-            super(entry.name().toString());
-            handle = entry.handle().toString();
+        Note(String pattern, String text) {
+            super(text);
+            this.pattern = pattern;
         }
     }
 
@@ -136,25 +136,25 @@ public final class FileAccess implements AutoCloseable {
         return naming(() -> account.call(List.of(given), () -> work.on(path())));
     }
 
-    /** Prepares a failure of the work for {@link #withNames}. */
+    /** Prepares a failure of the work for {@link #withNotes}. */
     public <T> T naming(Owner.Work<T> work) throws IOException {
         try {
             return work.call();
         } catch (IOException | RuntimeException e) {
             if (last != null && last.isPinned()) {
-                e.addSuppressed(new Alias(last));
+                e.addSuppressed(new Note(last.handle() + "\\b", last.name().toString()));
             }
             throw e;
         }
     }
 
-    /** A failure's message, with the names of the files that root has reached through descriptors. */
-    public static String withNames(String message, Exception failure) {
+    /** A failure's message, with file names in place of root's descriptors, and the reason for a denial. */
+    public static String withNotes(String message, Exception failure) {
         String named = message;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             for (Throwable added : cause.getSuppressed()) {
-                if (added instanceof Alias alias) {
-                    named = named.replaceAll(alias.handle + "\\b", Matcher.quoteReplacement(alias.getMessage()));
+                if (added instanceof Note note) {
+                    named = named.replaceAll(note.pattern, Matcher.quoteReplacement(note.getMessage()));
                 }
             }
         }

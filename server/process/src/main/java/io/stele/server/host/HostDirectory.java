@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  *  names                    further names in this member's certificate alone, one per line
  *  admin.crt, admin.key     the user root's, on this host
  *  context                  stelectl's settings for that user
+ *  clients                  the hash of the CA, the expiry and the user of each client certificate from this host
  *  tokens/                  a record of each join token that this host has issued
  *  host-id                  a random secret, by which a repeated join shows that it comes from the same host
  *  setup                    what set this host up: "init", "adoption", or the hash of the join token
@@ -41,6 +42,7 @@ public record HostDirectory(Path path) {
     public static final String SET_UP_BY_INIT = "init";
     public static final String SET_UP_BY_ADOPTION = "adoption";
 
+    private static final int CLIENTS_LENGTH_MAX = 30_000;
     private static final List<String> CREDENTIALS = List.of(
             "ca.crt", "ca.key", "ca-next.key", "ca-previous.key", "member.key", "member.crt", "admin.key", "admin.crt");
 
@@ -170,22 +172,9 @@ public record HostDirectory(Path path) {
 
     /** Ends the set-up. Returns the subdirectory that keeps its files, or null if there were none. */
     public Path setAside() throws IOException {
-        List<Path> files = Stream.of(
-                        "members",
-                        "setup",
-                        "ca.crt",
-                        "ca.key",
-                        "ca-previous.key",
-                        "ca-next.key",
-                        "member.crt",
-                        "member.key",
-                        "admin.crt",
-                        "admin.key",
-                        "context",
-                        "tokens",
-                        "host-id",
-                        "history",
-                        "recover-request")
+        List<String> records = List.of("context", "tokens", "clients", "host-id", "history", "recover-request");
+        List<Path> files = Stream.of(List.of("members", "setup"), CREDENTIALS, records)
+                .flatMap(List::stream)
                 .map(path::resolve)
                 .filter(Files::exists)
                 .toList();
@@ -228,6 +217,13 @@ public record HostDirectory(Path path) {
         return aside;
     }
 
+    /** Keeps the newest lines that fit into a message of the join port. */
+    public void addClient(String line) throws IOException {
+        String text = (read("clients") + "\n" + line).strip() + "\n";
+        int start = text.length() > CLIENTS_LENGTH_MAX ? text.indexOf('\n', text.length() - CLIENTS_LENGTH_MAX) + 1 : 0;
+        owner().write(path.resolve("clients"), text.substring(start), Owner.PRIVATE);
+    }
+
     /** 0 until the member has served. */
     long memberId() throws IOException {
         String text = read("history");
@@ -263,7 +259,7 @@ public record HostDirectory(Path path) {
         owner().update(lineage(), text + "\n", Owner.PUBLIC);
     }
 
-    private String read(String name) throws IOException {
+    String read(String name) throws IOException {
         Path file = path.resolve(name);
         return Files.exists(file) ? Files.readString(file).strip() : "";
     }

@@ -3,6 +3,7 @@ package io.stele.server.host;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.InitialMember;
 import io.stele.server.directory.SetAside;
+import io.stele.server.lifecycle.HostStop;
 import io.stele.server.lifecycle.Roster;
 import io.stele.server.lifecycle.StoredMember;
 import io.stele.server.lifecycle.Surveyor;
@@ -12,19 +13,22 @@ import io.stele.server.lifecycle.rules.RecoveryRule;
 import io.stele.server.lifecycle.rules.StartRule;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.lifecycle.rules.VolumeState;
+import io.stele.transport.tls.TlsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Applies the chart's rules to a host. Its roster is the last known member list, and it has no way to bootstrap. */
-public final class HostLifecycle {
+public final class HostLifecycle implements HostStop.Site {
     private static final Logger LOG = LoggerFactory.getLogger(HostLifecycle.class);
     private static final int SELF = 0;
     private static final long POLL_MS = 2_000;
@@ -98,6 +102,39 @@ public final class HostLifecycle {
         return survey.quorum() == null && !survey.pod(SELF).hasMember() && host.isRunning();
     }
 
+    /** Those of these members, after the first, that serve with a quorum. None if the host's TLS files are unusable. */
+    static List<InitialMember> serving(Host host, List<InitialMember> members) {
+        try {
+            Survey survey = members.size() > 1 ? surveyor(host, members).survey() : null;
+            return IntStream.range(1, members.size())
+                    .filter(i -> survey.pod(i).state() == PodStatus.State.QUORUM)
+                    .mapToObj(members::get)
+                    .toList();
+        } catch (TlsException e) {
+            LOG.debug("cannot ask the other members: {}", e.getMessage());
+            return List.of();
+        }
+    }
+
+    /** See {@link HostStop#await}. */
+    public HostStop.Outcome awaitTurn(Duration patience, boolean mayRefuse, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        return members.size() == 1
+                ? new HostStop.Outcome(null, 1)
+                : new HostStop(host.config().dataDirectory(), this, progress).await(patience, mayRefuse);
+    }
+
+    /** The running member's record has its own name and address, even if the settings were edited since. */
+    @Override
+    public Surveyor surveyor() throws IOException {
+        return surveyor(host, host.isSetUp() ? host.directory().members() : members);
+    }
+
+    @Override
+    public boolean takeLease() throws IOException {
+        return !host.hasCa() || new LocalAdmin(host).grantLease(HostStop.LEASE_ID, HostStop.LEASE_SECONDS);
+    }
+
     /** Throws unless this host may begin a new cluster now. */
     public void check(RecoveryRequest.Kind kind, List<String> lost) {
         Survey survey = kind == RecoveryRequest.Kind.RECOVER ? surveyWithOwnLog() : survey();
@@ -158,8 +195,12 @@ public final class HostLifecycle {
                 : survey();
     }
 
-    private Survey survey() {
-        return new Surveyor(new Roster(members, members.size()), host.config()).survey();
+    Survey survey() {
+        return surveyor(host, members).survey();
+    }
+
+    private static Surveyor surveyor(Host host, List<InitialMember> members) {
+        return new Surveyor(new Roster(members, members.size()), host.config());
     }
 
     /** Rewords the reason for a host, because the rule's own text names the chart's commands. */

@@ -17,15 +17,6 @@ import org.slf4j.LoggerFactory;
 
 /** Lets a thread of root use files as another account. The kernel then checks each name of each path that it uses. */
 public final class Impersonation implements Closeable {
-    private static final class Denial extends Exception {
-        private static final long serialVersionUID = 1;
-
-        Denial(int uid, String file) {
-            super("root works there as the user " + uid + ", who may not use " + file
-                    + ": remove any link to a file of root," + " or give that user the files");
-        }
-    }
-
     /** Null for the identity of the process. */
     private final FileIdentity before;
 
@@ -78,25 +69,19 @@ public final class Impersonation implements Closeable {
         }
         try {
             if (cause instanceof AccessDeniedException denied
+                    && denied.getSuppressed().length == 0
                     && FileIdentity.ofProcess() != null
                     && FileIdentity.ofThread().uid() != 0) {
-                cause.addSuppressed(new Denial(FileIdentity.ofThread().uid(), denied.getFile()));
+                cause.addSuppressed(new FileAccess.Note(
+                        "\\z",
+                        "; root works there as the user "
+                                + FileIdentity.ofThread().uid() + ", who may not use "
+                                + denied.getFile()
+                                + ": remove any link to a file of root, or give that user the files"));
             }
         } catch (IOException e) {
             failure.addSuppressed(e);
         }
-    }
-
-    /** What {@link #explain} has added, for the end of an error line. Empty if it has added nothing. */
-    public static String explanationOf(Exception failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            for (Throwable added : cause.getSuppressed()) {
-                if (added instanceof Denial) {
-                    return "; " + added.getMessage();
-                }
-            }
-        }
-        return "";
     }
 
     /** It ends at the account's first own file, so that the account cannot bring the result about. */

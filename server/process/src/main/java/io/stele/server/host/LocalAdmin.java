@@ -106,6 +106,15 @@ public final class LocalAdmin implements JoinAdmission.Members {
         return call(MemberConnection::isAuthEnabled);
     }
 
+    public List<String> users() throws IOException {
+        return call(MemberConnection::users);
+    }
+
+    /** False if the lease exists. */
+    boolean grantLease(long leaseId, long ttlSeconds) throws IOException {
+        return change(member -> member.grantLease(leaseId, ttlSeconds), ApiError.LEASE_EXISTS);
+    }
+
     /** Creates the user, without a password, unless it exists. Changes nothing if a role is unknown. */
     public void addUser(String user, List<String> roles) throws IOException {
         for (String role : roles) {
@@ -134,17 +143,18 @@ public final class LocalAdmin implements JoinAdmission.Members {
         }
     }
 
-    /** {@code done}: the error which shows that an earlier attempt has succeeded, or null. */
-    private void change(Change change, ApiError done) throws IOException {
-        call(member -> {
+    /** False for the error {@code done}, which shows that the change was made before. That may be null. */
+    private boolean change(Change change, ApiError done) throws IOException {
+        return call(member -> {
             try {
                 change.on(member);
+                return true;
             } catch (MemberConnection.RefusedException e) {
                 if (done == null || !is(e, done)) {
                     throw e;
                 }
+                return false;
             }
-            return null;
         });
     }
 

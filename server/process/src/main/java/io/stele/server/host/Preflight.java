@@ -1,10 +1,10 @@
 package io.stele.server.host;
 
 import io.netty.util.NetUtil;
-import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.join.MemberConnection;
+import io.stele.server.lifecycle.HostStop;
 import io.stele.transport.PrintableText;
 import io.stele.transport.tls.TlsException;
 import java.io.Closeable;
@@ -20,6 +20,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -116,21 +117,20 @@ public final class Preflight {
         }
     }
 
-    /** Whether the cluster goes on while the host's running member stops. */
-    public void checkStop(Host present) throws IOException {
-        OtherVoters others = OtherVoters.of(present);
-        if (!others.allowStop()) {
-            fail(
-                    "quorum",
-                    "the cluster has no quorum without this member; first start or remove "
-                            + String.join(", ", others.silent()));
-        } else if (others.voterCount() == 0
-                && present.members().size() > 1
+    /** The last check, which concludes them all. It waits until the host's running member may stop. */
+    public void awaitStop(Host present) throws IOException, InterruptedException {
+        conclude();
+        Duration patience = ignored.contains("quorum") ? Duration.ZERO : HostStop.PATIENCE;
+        HostStop.Outcome outcome = new HostLifecycle(present).awaitTurn(patience, true, out);
+        if (outcome.obstacle() != null) {
+            fail("quorum", outcome.obstacle());
+        } else if (outcome.voterCount() == 0
                 && MemberStatus.read(present.records()).isReady()) {
             fail("quorum", "the member serves, but no member confirms to this command that the others do");
-        } else if (others.voterCount() > 1 && !others.haveQuorum()) {
+        } else if (outcome.voterCount() == 2) {
             warn("a cluster of two voters does not serve while one of them restarts");
         }
+        conclude();
     }
 
     /** Whether the members that serve with this one now would do so under its new TLS settings. */
@@ -138,9 +138,10 @@ public final class Preflight {
         if (host.config().peerTls().equals(present.config().peerTls()) || host.usesHostCa() != present.usesHostCa()) {
             return;
         }
-        for (MemberRecord member : OtherVoters.of(present).serving()) {
+        for (InitialMember member : HostLifecycle.serving(present, present.members())) {
             try {
-                MemberLists.ask(present, host.config().peerTls(), MemberLists.url(member), false);
+                MemberLists.ask(
+                        present, host.config().peerTls(), member.peerUrls().get(0), false);
             } catch (IOException | TlsException e) {
                 fail(
                         "trial",

@@ -27,10 +27,6 @@ public final class RunningHost implements AutoCloseable {
 
     private static final long COMPARISON_INTERVAL_MS = 30_000;
 
-    private interface Task {
-        void run() throws IOException;
-    }
-
     private final Host host;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("stele-host", true));
@@ -113,11 +109,11 @@ public final class RunningHost implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task logs its own failures
-    private void repeat(ScheduledExecutorService thread, String purpose, long intervalMs, Task task) {
+    private void repeat(ScheduledExecutorService thread, String purpose, long intervalMs, Owner.Action task) {
         thread.scheduleWithFixedDelay(() -> attempt(purpose, task), 0, intervalMs, TimeUnit.MILLISECONDS);
     }
 
-    private void attempt(String purpose, Task task) {
+    private void attempt(String purpose, Owner.Action task) {
         try {
             task.run();
             failures.remove(purpose);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The drop-in that opens the packaged unit's sandbox for what the settings need. */
 final class Sandbox {
@@ -24,11 +25,15 @@ final class Sandbox {
 
     private Sandbox() {}
 
-    /** The member waits for the mounts of its data, but starts without those of its backup. */
+    /** The member waits for the mounts of its data, also behind a link, but not for those of its backup. */
     static String text(Host host, List<Path> writable) {
         StringBuilder text = new StringBuilder("# Derived from stele.yaml. Put your own settings into another file.\n");
         text.append("[Unit]\n");
-        host.dataDirectories().forEach(path -> text.append(line("RequiresMountsFor", path.toString())));
+        Stream.concat(
+                        host.dataDirectories().stream(),
+                        writable.stream().limit(host.dataDirectories().size()))
+                .distinct()
+                .forEach(path -> text.append(line("RequiresMountsFor", path.toString())));
         return text + "[Service]\n" + serviceLines(host, writable);
     }
 
@@ -40,7 +45,6 @@ final class Sandbox {
         StringBuilder text = new StringBuilder();
         for (Path path : writable) {
             if (!path.startsWith(SystemdUnit.STATE_DIRECTORY)) {
-
                 text.append(line(isHidden(path) ? "BindPaths" : "ReadWritePaths", "-" + path));
             }
         }

@@ -60,7 +60,11 @@ public final class SettingsChange {
         setUp = adoption == null ? null : planned.directory().keepSetUp();
     }
 
-    public Host run() throws IOException {
+    /** {@code isForced}: whether the member restarts even if it runs with these settings. */
+    public Host run(boolean isForced) throws IOException {
+        if (isForced) {
+            Owner.delete(planned.directory().startedWith());
+        }
         new HostChange(this::tryOut, this::change, this::verify, this::goBack).run();
         return planned;
     }
@@ -89,7 +93,7 @@ public final class SettingsChange {
             checks.checkMove(present);
             checks.checkPeerTls(present);
             if (restarts) {
-                checks.checkStop(present);
+                checks.awaitStop(present);
             }
             checks.conclude();
         }

@@ -33,11 +33,6 @@ public final class SystemdUnit {
     /** Long enough for the member to try a destination again that has just been repaired. */
     private static final Duration BACKUP_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Returns why the command's purpose is not met yet, or null. */
-    private interface Obstacle {
-        String find() throws IOException;
-    }
-
     /** How well the member runs, from worst to best. */
     enum Condition {
         /** The service is stopped, or fails. */
@@ -155,7 +150,7 @@ public final class SystemdUnit {
         MemberStatus status = MemberStatus.read(host.records());
         if (Files.exists(host.records().status())
                 ? !status.isReady()
-                : OtherVoters.of(host).voterCount() == 0) {
+                : new HostLifecycle(host).survey().quorum() == null) {
             return Condition.RUNNING;
         }
         return status.backupProblem().isEmpty() ? Condition.HEALTHY : Condition.SERVING;
@@ -177,6 +172,7 @@ public final class SystemdUnit {
             return false;
         }
         hasStopped = true;
+        skipTurn();
         systemctl("stop", NAME);
         return true;
     }
@@ -299,7 +295,15 @@ public final class SystemdUnit {
         hasStarted = true;
         Owner.delete(host.records().startedWith());
         journalFrom = Instant.now();
+        skipTurn();
         systemctl(isRestart ? "restart" : "start", "--no-block", NAME);
+    }
+
+    /** A command has taken the member's turn to stop, or needs none. So this run of the unit must not wait again. */
+    private void skipTurn() throws IOException {
+        if (hasUnit()) {
+            Owner.CALLER.write(Path.of("/run/stele-may-stop"), state().text("InvocationID"), Owner.PUBLIC);
+        }
     }
 
     private String obstacleToServing(Host host) throws IOException {
@@ -332,13 +336,14 @@ public final class SystemdUnit {
         return status.backupProblem();
     }
 
-    private void await(Obstacle purpose) throws IOException, InterruptedException {
+    /** {@code purpose} returns why it is not met yet, or null. */
+    private void await(Owner.Work<String> purpose) throws IOException, InterruptedException {
         long startNs = System.nanoTime();
         long earlierRestarts = Long.MAX_VALUE;
         long reportedNs = startNs;
         while (true) {
             Fields state = state();
-            String obstacle = purpose.find();
+            String obstacle = purpose.call();
             if (obstacle == null) {
                 return;
             }
@@ -408,7 +413,7 @@ public final class SystemdUnit {
         return Fields.parse(programs.run(List.of(
                 "systemctl",
                 "show",
-                "--property=ActiveState,Job,NRestarts,NeedDaemonReload,UnitFileState,User",
+                "--property=ActiveState,InvocationID,Job,NRestarts,NeedDaemonReload,UnitFileState,User",
                 NAME)));
     }
 

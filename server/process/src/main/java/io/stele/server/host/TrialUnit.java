@@ -8,8 +8,13 @@ final class TrialUnit {
     static final String NAME = "stele-trial";
     static final Path FILE = Path.of("/run/systemd/system/" + NAME + ".service");
 
-    private static final String SUPERVISION =
-            "(Type|Restart\\w*|RemainAfterExit|SuccessExitStatus|PIDFile|WatchdogSec|Exec(StartPost|Stop\\w*|Reload))";
+    /** The service's supervision, and its output and sockets, which are the member's alone. */
+    private static final String NOT_COPIED = "Type|Restart\\w*|RemainAfterExit|SuccessExitStatus|PIDFile|WatchdogSec"
+            + "|Exec(StartPost|Stop\\w*|Reload)|\\w+Action|Standard\\w+|LogNamespace|Sockets|BusName";
+
+    /** The settings may name the service's credentials, which systemd hides from other units. */
+    private static final String CREDENTIALS =
+            "BindReadOnlyPaths=-/run/credentials/" + NAME + ".service:/run/credentials/stele.service\n";
 
     private TrialUnit() {}
 
@@ -32,21 +37,26 @@ final class TrialUnit {
                 if (line.strip().startsWith("[")) {
                     isService = line.strip().equals("[Service]");
                 } else if (isService && isCopied(line, isBesideMember) && !(isSandbox && Sandbox.isDerived(line))) {
-                    text.append(line).append('\n');
+                    text.append(withServicesName(line)).append('\n');
                 }
             }
             text.append(isSandbox ? sandbox : "");
             hasSandbox |= isSandbox;
         }
-        return text + (hasSandbox ? "" : sandbox)
+        return text + (hasSandbox ? "" : sandbox) + CREDENTIALS
                 + "Type=oneshot\nRuntimeDirectoryPreserve=yes\nOOMScoreAdjust=1000\nTimeoutStartSec="
                 + timeout.toMillis() + "ms\nEnvironment=" + ServiceTrial.VARIABLE + "=" + settings + "\n";
+    }
+
+    /** As in {@code EnvironmentFile=/etc/default/%p}. */
+    private static String withServicesName(String line) {
+        return line.replaceAll("(?<!%)%n", "stele.service").replaceAll("(?<!%)%[Npj]", "stele");
     }
 
     private static boolean isCopied(String line, boolean isBesideMember) {
         String key = line.split("=", 2)[0].strip();
         return !key.isEmpty()
-                && !key.matches(SUPERVISION)
+                && !key.matches(NOT_COPIED)
                 && !(key.matches("ExecStartPre|ExecCondition") && (isBesideMember || line.endsWith(" --before-start")));
     }
 }

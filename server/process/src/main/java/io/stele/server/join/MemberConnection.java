@@ -17,6 +17,7 @@ import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestEncoder;
+import io.stele.transport.codec.AuthNameDecoder;
 import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.AuthReadRequestEncoder;
 import io.stele.transport.codec.AuthReplyDecoder;
@@ -25,6 +26,8 @@ import io.stele.transport.codec.AuthenticateRequestEncoder;
 import io.stele.transport.codec.ClientHelloEncoder;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyDecoder;
+import io.stele.transport.codec.LeaseGrantReplyDecoder;
+import io.stele.transport.codec.LeaseGrantRequestEncoder;
 import io.stele.transport.codec.LineageReplyDecoder;
 import io.stele.transport.codec.MemberChangeRequestEncoder;
 import io.stele.transport.codec.MemberItemDecoder;
@@ -284,15 +287,46 @@ public final class MemberConnection implements AutoCloseable {
         readAuth(AuthQuestion.ROLE, role);
     }
 
+    /** Needs the client port. */
+    public List<String> users() throws IOException {
+        UnsafeBuffer frame = askAuth(AuthQuestion.USERS, "");
+        MessageSequence reply = new MessageSequence().wrap(frame, 0, frame.capacity());
+        List<String> names = new ArrayList<>();
+        reply.next();
+        for (long left = reply.decode(new AuthReplyDecoder()).itemCount(); left > 0; left--) {
+            reply.next(AuthNameDecoder.TEMPLATE_ID);
+            AuthNameDecoder item = reply.decode(new AuthNameDecoder());
+            byte[] name = new byte[item.nameLength()];
+            item.getName(name, 0, name.length);
+            names.add(new String(name, UTF_8));
+        }
+        return names;
+    }
+
+    /** Is refused if a lease has this ID. Needs the client port. */
+    public void grantLease(long leaseId, long ttlSeconds) throws IOException {
+        LeaseGrantRequestEncoder request = new LeaseGrantRequestEncoder()
+                .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
+                .correlationId(++correlationId)
+                .sessionId(0)
+                .sequence(0)
+                .leaseId(leaseId)
+                .ttl(ttlSeconds);
+        call(request.limit(), LeaseGrantReplyDecoder.TEMPLATE_ID);
+    }
+
     private AuthReplyDecoder readAuth(AuthQuestion question, String name) throws IOException {
+        return new AuthReplyDecoder().wrapAndApplyHeader(askAuth(question, name), 0, header);
+    }
+
+    private UnsafeBuffer askAuth(AuthQuestion question, String name) throws IOException {
         byte[] nameBytes = name.getBytes(UTF_8);
         AuthReadRequestEncoder request = new AuthReadRequestEncoder()
                 .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
                 .correlationId(++correlationId)
                 .question(question)
                 .putName(nameBytes, 0, nameBytes.length);
-        UnsafeBuffer reply = call(request.limit(), AuthReplyDecoder.TEMPLATE_ID);
-        return new AuthReplyDecoder().wrapAndApplyHeader(reply, 0, header);
+        return call(request.limit(), AuthReplyDecoder.TEMPLATE_ID);
     }
 
     @Override

@@ -45,13 +45,8 @@ public final class RunningPod {
     /** Until the process ends, discards requests that are out of date, and runs {@code stop} for one to follow. */
     public void watchRequests(Runnable stop) {
         ChangeLog log = new ChangeLog();
-        try {
-            volume.saveStopContact(stopRequests.listen());
-        } catch (IOException e) { // a member must start on a full disk
-            log.log(Level.WARN, "'wait-to-stop' in this pod will not take turns with the other pods: " + e);
-        }
+        stopRequests.listen(volume.root());
         repeat("requests", POLL_MS, log, () -> {
-            stopRequests.expire();
             if (!shouldStop(log)) {
                 return false;
             }

@@ -169,8 +169,9 @@ public final class Surveyor {
         MemberConnection.Status status = member.status();
         MemberList list = listOrNull(member, false);
         boolean isLeaderless = list != null && list.leaderId() == 0;
-        LostWrites lostWrites =
-                new LostWrites(status.awaitsLostWrites(), isLeaderless ? unlistedIds(member) : List.of());
+        MemberFacts facts = list == null ? null : member.lineage(NO_MEMBER).facts();
+        LostWrites lostWrites = new LostWrites(
+                status.awaitsLostWrites(), isLeaderless && facts != null ? facts.unlistedIds() : List.of());
         MemberList confirmed = list == null || isLeaderless ? null : listOrNull(member, true);
         list = confirmed == null ? list : confirmed;
         boolean isOwn = member.memberName().equals(name);
@@ -206,12 +207,8 @@ public final class Surveyor {
                 "",
                 null,
                 status.isInviting(),
-                lostWrites);
-    }
-
-    private static List<Long> unlistedIds(MemberConnection member) throws IOException {
-        MemberFacts facts = member.lineage(NO_MEMBER).facts();
-        return facts == null ? List.of() : facts.unlistedIds();
+                lostWrites,
+                facts == null ? null : facts.linkedIds());
     }
 
     /** A fenced member refuses any list, and one without a quorum refuses a linearizable list or does not reply. */

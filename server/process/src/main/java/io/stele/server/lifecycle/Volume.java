@@ -54,7 +54,6 @@ public final class Volume {
     private static final String RESTORE = "restore-request";
     private static final String MOVE = "move-request";
     private static final String BY_HAND = "force-new-cluster";
-    private static final String STOP_CONTACT = ".stop-contact";
     private static final String SERVER_FLAGS = ".server-flags";
 
     private final Path root;
@@ -245,14 +244,8 @@ public final class Volume {
 
     // ---- what the member's process leaves for commands in the same pod
 
-    void saveStopContact(String contact) throws IOException {
-        write(root.resolve(STOP_CONTACT), contact);
-    }
-
-    /** Empty if no member of this release has run. */
-    String stopContact() throws IOException {
-        Path file = root.resolve(STOP_CONTACT);
-        return Files.exists(file) ? Files.readString(file) : "";
+    Path root() {
+        return root;
     }
 
     /** The file's owner shows the member's user. A failure is only logged: a member must start on a full disk. */

@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +87,35 @@ final class LauncherFlagsTest {
         Map<String, String> settings = settingsOf(launch("stele"));
         assertEquals(512 * MIB, Long.parseLong(settings.get("MaxHeapSize")));
         assertEquals(77 * MIB, Long.parseLong(settings.get("MaxDirectMemorySize")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"stele configure", "stele cluster wait-to-stop", "stele --version", "stelectl get", "trial"})
+    void shouldKeepTheMembersPortsFilesAndMemoryFromOtherJvms(String command) throws Exception {
+        installJars();
+        List<String> exclusive = List.of(
+                "-Dcom.sun.management.jmxremote.port=9010",
+                "-javaagent:exporter.jar=9404",
+                "-Xlog:gc*:file=gc.log",
+                "-XX:StartFlightRecording=filename=a.jfr",
+                "-XX:+AlwaysPreTouch",
+                "-Xms4g");
+        write("options", "# the operator's\n-Dfrom.file=1 -agentlib:jdwp=address=5005\n");
+        variables.put("STELE_JAVA_OPTS", String.join(" ", exclusive) + " -Xmx5g @options");
+        variables.put("JAVA_TOOL_OPTIONS", "-XX:OnError='kill -9 %p' -Dhttps.nonProxyHosts=\"a b\"");
+        variables.put("STELE_COMMAND_JAVA_OPTS", "-Xms32m");
+        assertTrue(launch("stele").containsAll(exclusive));
+        assertTrue(launch("stele", "cluster", "start").containsAll(exclusive));
+
+        if (command.equals("trial")) {
+            variables.put("STELE_HOST_TRIAL", "/trial.yaml");
+        }
+        String[] words = command.replace("trial", "stele --config-file").split(" ", -1);
+        List<String> arguments = launch(words[0], Arrays.copyOfRange(words, 1, words.length));
+        List<String> given = arguments.subList(arguments.indexOf("-Xmx5g") - 1, arguments.indexOf("-Xms32m"));
+        assertEquals(List.of("-Dhttps.nonProxyHosts=a b", "-Xmx5g", "-Dfrom.file=1"), given);
+        assertTrue(Collections.disjoint(arguments, exclusive));
     }
 
     @ParameterizedTest

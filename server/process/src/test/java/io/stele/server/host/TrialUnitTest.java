@@ -29,6 +29,8 @@ class TrialUnitTest {
             # /etc/systemd/system/stele.service.d/override.conf
             [Service]
             ReadWritePaths=
+            EnvironmentFile=/etc/default/%p
+            StandardOutput=truncate:/var/log/stele.log
             ExecStartPre=/usr/bin/prepare
             ExecStopPost = /usr/bin/umount \\
                 /srv/data
@@ -42,7 +44,9 @@ class TrialUnitTest {
                         "ExecStart=/opt/stele/bin/stele",
                         "Nice=1",
                         "ReadWritePaths=/srv/new",
-                        "ReadWritePaths="),
+                        "ReadWritePaths=",
+                        "EnvironmentFile=/etc/default/stele",
+                        "BindReadOnlyPaths=-/run/credentials/stele-trial.service:/run/credentials/stele.service"),
                 copiedLines(true));
     }
 

@@ -20,7 +20,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <pre>
  *  report   | CRC32C of the rest, 4 | count, 4 | is lost, 4 | own timeline | count superseded ones | lost to, if lost |
  *  timeline  | cluster ID, 8 | origin ID, 8 | origin status, 4 | feature level, 4 | count, 4 | itself | count members |
- *  facts    | has removed the sender, 4 | incarnation, 8 | count, 4 | count unlisted member IDs, 8 each |
+ *  facts    | has removed the sender, 4 | incarnation, 8 | unlisted members' IDs | linked members' IDs |
+ *  IDs      | count, 4 | count member IDs, 8 each |
  *  member   | length, 4 | a MemberRecord |
  * </pre>
  */
@@ -86,8 +87,13 @@ public final class LineageDescriptor {
     private void putFacts(MemberFacts facts) {
         putInt(facts.hasRemovedSender() ? 1 : 0);
         putLong(facts.incarnation());
-        putInt(facts.unlistedIds().size());
-        facts.unlistedIds().forEach(this::putLong);
+        putIds(facts.unlistedIds());
+        putIds(facts.linkedIds());
+    }
+
+    private void putIds(List<Long> ids) {
+        putInt(ids.size());
+        ids.forEach(this::putLong);
     }
 
     private void putMember(MemberRecord member) {
@@ -120,14 +126,16 @@ public final class LineageDescriptor {
     }
 
     private static MemberFacts facts(ByteBuffer in) {
-        boolean hasRemovedSender = count(in, 1) == 1;
-        long incarnation = in.getLong();
+        return new MemberFacts(count(in, 1) == 1, in.getLong(), ids(in), ids(in));
+    }
+
+    private static List<Long> ids(ByteBuffer in) {
         int count = count(in, MEMBERS_MAX);
-        List<Long> unlistedIds = new ArrayList<>();
-        while (unlistedIds.size() < count) {
-            unlistedIds.add(in.getLong());
+        List<Long> ids = new ArrayList<>();
+        while (ids.size() < count) {
+            ids.add(in.getLong());
         }
-        return new MemberFacts(hasRemovedSender, incarnation, unlistedIds);
+        return ids;
     }
 
     private static MemberRecord member(ByteBuffer in) {

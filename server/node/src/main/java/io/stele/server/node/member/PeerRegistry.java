@@ -212,6 +212,14 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return unlisted.ids().filter(this::isUnknown);
     }
 
+    /** The members whose streams are connected in both directions, and whose present process was admitted. */
+    List<Long> linkedIds() {
+        return others.stream()
+                .map(MemberRecord::memberId)
+                .filter(id -> isConnected(id) && isHeard(id) && versions.containsKey(id) && !isIsolated)
+                .toList();
+    }
+
     boolean hasUnlisted() {
         return !unlisted.isEmpty() && unlistedIds().findAny().isPresent();
     }

@@ -75,7 +75,8 @@ public final class RemovalCheck {
         return new MemberFacts(
                 isWitness && hasRemoved(senderId),
                 metadata.incarnation(),
-                peers.unlistedIds().sorted().boxed().toList());
+                peers.unlistedIds().sorted().boxed().toList(),
+                peers.linkedIds());
     }
 
     /** The answer to a query of an address in this member's list. */

@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses where Netty and JNA unpack their native libraries. Hardened hosts mount the temporary directory {@code
- * noexec}, and JNA would use the home directory, which Java calls {@code ?} for a user without a passwd entry.
+ * Chooses where Netty and JNA unpack their native libraries, unless a package has installed those. Hardened hosts mount
+ * the temporary directory {@code noexec}, and JNA would use the home directory, which Java calls {@code ?} for a user
+ * without a passwd entry.
  */
 public final class NativeLibraries {
     private static final Logger LOG = LoggerFactory.getLogger(NativeLibraries.class);
@@ -26,7 +27,8 @@ public final class NativeLibraries {
                 .filter(NativeLibraries::allowsExecution)
                 .findFirst()
                 .orElse(null);
-        if (chosen == null && !PROPERTIES.stream().allMatch(System.getProperties()::containsKey)) {
+        boolean areInstalled = System.getProperty("jna.boot.library.path") != null;
+        if (chosen == null && !areInstalled && !PROPERTIES.stream().allMatch(System.getProperties()::containsKey)) {
             LOG.warn(
                     "none of {} is writable and allows execution, so epoll, BoringSSL and read-ahead control are off;"
                             + " name such a directory with STELE_JAVA_OPTS=-Djava.io.tmpdir=DIR",
@@ -42,8 +44,9 @@ public final class NativeLibraries {
     /** Binds functions that root needs in other users' directories. No library is unpacked into a data directory. */
     static void bindForRoot(Class<?> functions) throws IOException {
         chooseDirectory(Path.of("/root"));
-        String problem =
-                "on this system, root cannot work safely in another user's directory; run the command as that user";
+        String problem = "root needs JNA's libjnidispatch.so, on x86-64 or 64-bit Arm Linux, to work safely in another"
+                + " user's directory, and cannot load it; install Stele from a package, or run the command as"
+                + " that user";
         if (!LinuxPageCache.INSTANCE.load(true)) {
             throw new IOException(problem);
         }

@@ -1,5 +1,6 @@
 package io.stele.server.node.platform;
 
+import io.stele.storage.platform.SystemCallFilter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -168,13 +169,29 @@ public final class ThreadScheduling {
             if (LinuxPageCache.INSTANCE.load(true)) { // it tells whether JNA works here
                 try {
                     LinuxPageCache.bindToLibc(Libc.class);
-                    isBound = true;
+                    isBound = SystemCallFilter.allows(Trial.class);
+                    if (!isBound) {
+                        LOG.info("the system call filter forbids sched_setattr, so compilers may delay requests");
+                    }
                 } catch (ReflectiveOperationException e) {
                     LOG.debug("cannot bind the calls that change a thread's scheduling", e);
                 }
             }
         }
         return isBound;
+    }
+
+    /** For the child process of {@link SystemCallFilter}. It passes no attributes, so the calls change nothing. */
+    static final class Trial {
+        private Trial() {}
+
+        public static void main(String[] args) throws ReflectiveOperationException {
+            Class.forName("com.sun.jna.Native")
+                    .getMethod("register", Class.class, String.class)
+                    .invoke(null, Libc.class, "c");
+            Libc.syscall(SYS_SCHED_GETATTR, CALLING_THREAD, null, 0, 0);
+            Libc.syscall(SYS_SCHED_SETATTR, CALLING_THREAD, null, 0, 0);
+        }
     }
 
     private static final class Libc {

@@ -107,7 +107,8 @@ final class LineageRuleTest {
     }
 
     private static LineageReport answer(MemberTimeline member, boolean hasRemovedSender) {
-        return new LineageReport(member, Lineage.NONE, new MemberFacts(hasRemovedSender, 5, List.of(4L, -1L)));
+        return new LineageReport(
+                member, Lineage.NONE, new MemberFacts(hasRemovedSender, 5, List.of(4L, -1L), List.of(2L)));
     }
 
     @Test

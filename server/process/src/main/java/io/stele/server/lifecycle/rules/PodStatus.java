@@ -14,6 +14,7 @@ import java.util.List;
  * @param volume what the pod reports while it waits; null if it did not answer, or was not asked
  * @param isInviting whether the member began its cluster, and may still add pods to it
  * @param lostWrites {@link LostWrites#NONE} under a leader, and from releases up to 0.7.0
+ * @param linkedIds the members with which it exchanges frames; null from releases up to 0.8.0, and without a list
  */
 public record PodStatus(
         String name,
@@ -25,7 +26,8 @@ public record PodStatus(
         String failure,
         VolumeReport volume,
         boolean isInviting,
-        LostWrites lostWrites) {
+        LostWrites lostWrites,
+        List<Long> linkedIds) {
     /** The outcomes of a request for the member list. */
     public enum State {
         /** The name does not resolve: the pod does not exist, or DNS fails. */
@@ -52,12 +54,12 @@ public record PodStatus(
             Survivor survivor,
             List<ListedMember> members,
             String failure) {
-        this(name, state, clusterId, memberId, survivor, members, failure, null, false, LostWrites.NONE);
+        this(name, state, clusterId, memberId, survivor, members, failure, null, false, LostWrites.NONE, null);
     }
 
     /** A pod that refused the connection, with its report if it gave one. */
     public static PodStatus waiting(String name, VolumeReport volume) {
-        return new PodStatus(name, State.NO_MEMBER, 0, 0, null, List.of(), "", volume, false, LostWrites.NONE);
+        return new PodStatus(name, State.NO_MEMBER, 0, 0, null, List.of(), "", volume, false, LostWrites.NONE, null);
     }
 
     /** A pod in which no member answered. */
@@ -68,7 +70,7 @@ public record PodStatus(
     /** This pod, whose member is stopped, with what its own disk shows. */
     public PodStatus withStored(long storedClusterId, Survivor stored, boolean hasVoteFloor) {
         LostWrites lost = new LostWrites(hasVoteFloor, List.of());
-        return new PodStatus(name, state, storedClusterId, 0, stored, members, failure, volume, false, lost);
+        return new PodStatus(name, state, storedClusterId, 0, stored, members, failure, volume, false, lost, null);
     }
 
     public boolean hasMember() {
@@ -104,12 +106,21 @@ public record PodStatus(
         return false;
     }
 
-    /** How many voters of this list form a quorum. */
-    int majority() {
+    /** A member that does not report its links is taken to have all. */
+    boolean isLinkedTo(PodStatus other) {
+        return linkedIds == null || linkedIds.contains(other.memberId);
+    }
+
+    public int voterCount() {
         int voterCount = 0;
         for (ListedMember member : members) {
             voterCount += member.isVoter() ? 1 : 0;
         }
-        return voterCount / 2 + 1;
+        return voterCount;
+    }
+
+    /** How many voters of this list form a quorum. */
+    int majority() {
+        return voterCount() / 2 + 1;
     }
 }

@@ -1,5 +1,7 @@
 package io.stele.server.lifecycle.rules;
 
+import java.util.function.IntPredicate;
+
 /** Decides whether a member that was asked to stop should go on serving, because the quorum needs it. */
 public final class StopRule {
 
@@ -15,11 +17,17 @@ public final class StopRule {
         PodStatus quorum = survey.quorum();
         PodStatus list = quorum == null ? own : quorum;
         ListedMember listed = list.listedAt(self);
-        // A cluster of one or two members always loses its quorum when one stops, so waiting is useless. The exception
-        // is two members that remain of a larger cluster, whose resize is still in progress.
-        long memberCount =
-                list.members().stream().filter(member -> !member.isReplica()).count();
-        if (listed == null || listed.isReplica() || memberCount == 1 || (memberCount == 2 && survey.replicas() == 2)) {
+        if (listed == null || listed.isReplica()) {
+            return null;
+        }
+        // A cluster of one or two voters always loses its quorum when one stops, so waiting is useless, unless it is
+        // being resized. A learner counts only in a pod of the roster, where it is about to be promoted.
+        boolean isPlanned = survey.replicas() != Survey.UNPLANNED;
+        long count = list.members().stream()
+                .filter(member -> !member.isReplica())
+                .filter(member -> member.isVoter() || (isPlanned && member.pod() != ListedMember.NO_POD))
+                .count();
+        if (count == 1 || (count == 2 && (!isPlanned || survey.replicas() == 2))) {
             return null;
         }
         if (quorum != null && place.isPending()) {
@@ -43,11 +51,22 @@ public final class StopRule {
         }
         // If the pod cannot reach its own member, a quorum of too few others shows that the member serves.
         int otherCount = Survey.voterCount(list, pod -> pod != self && survey.isServing(list, pod));
-
-        return otherCount >= list.majority()
+        if (otherCount < list.majority()) {
+            return "the quorum needs " + list.majority() + " voters, and only " + otherCount + " would serve without "
+                    + own.name();
+        }
+        return Survey.voterCount(list, pod -> couldLead(pod, self, list, survey)) > 0
                 ? null
-                : "the quorum needs " + list.majority() + " voters, and only " + otherCount + " would serve without "
-                        + own.name();
+                : "the other voters are not connected to each other; check their names and UDP traffic between them";
+    }
+
+    /** Whether a pod's voter has links to a majority, itself included, that does not need the stopping member. */
+    private static boolean couldLead(int leader, int stopping, PodStatus list, Survey survey) {
+        PodStatus own = survey.pod(leader);
+        IntPredicate remains = pod -> pod != stopping && survey.isServing(list, pod);
+        IntPredicate isLinked = pod -> pod == leader
+                || (own.isLinkedTo(survey.pod(pod)) && survey.pod(pod).isLinkedTo(own));
+        return remains.test(leader) && Survey.voterCount(list, remains.and(isLinked)) >= list.majority();
     }
 
     /** Whether all voters have asked to stop, as when the whole cluster is shut down. */

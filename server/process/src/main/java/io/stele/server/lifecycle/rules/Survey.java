@@ -12,6 +12,9 @@ import java.util.function.Predicate;
  * @param replicas how many of them, from the first, should be voters
  */
 public record Survey(List<PodStatus> pods, int replicas, ReplicaPods replicaPods) {
+    /** For {@link StopRule}: the {@code replicas} of hosts, whose number nobody has declared. */
+    public static final int UNPLANNED = 0;
+
     public Survey {
         pods = List.copyOf(pods);
     }
@@ -77,6 +80,15 @@ public record Survey(List<PodStatus> pods, int replicas, ReplicaPods replicaPods
     /** Whether a pod has a member of this list, and a quorum confirmed that member's answer. */
     boolean isServing(PodStatus list, int pod) {
         return pod(pod).state() == State.QUORUM && isRunning(list, pod);
+    }
+
+    /** The voters of a list that do not serve. */
+    public List<String> missingVoters(PodStatus list) {
+        return list.members().stream()
+                .filter(member -> member.isVoter())
+                .filter(member -> member.pod() == ListedMember.NO_POD || !isServing(list, member.pod()))
+                .map(ListedMember::name)
+                .toList();
     }
 
     boolean isRunning(PodStatus list, int pod) {

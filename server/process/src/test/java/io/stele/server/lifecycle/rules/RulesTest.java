@@ -34,6 +34,58 @@ class RulesTest {
     }
 
     @Test
+    void shouldStopOnlyIfTheOthersHaveAQuorumAmongThemselves() {
+        assertNull(StopRule.obstacle(0, linked("23", "13", "12"), StopPlace.ALONE));
+        assertNotNull(StopRule.obstacle(0, linked("23", "1", "1"), StopPlace.ALONE));
+        assertNotNull(StopRule.obstacle(0, linked("23", "13", "1"), StopPlace.ALONE));
+        assertNotNull(StopRule.obstacle(0, linked("23", null, "1"), StopPlace.ALONE));
+        assertNull(StopRule.obstacle(0, linked("23", null, "12"), StopPlace.ALONE));
+        assertNotNull(StopRule.obstacle(0, linked("2345", "13", "12", "15", "14"), StopPlace.ALONE));
+        assertNull(StopRule.obstacle(0, linked("2345", "134", "12", "12", "1"), StopPlace.ALONE));
+    }
+
+    @Test
+    void shouldCountNoLearnerForAStop() {
+        for (int voterCount = 1; voterCount <= 3; voterCount++) {
+            int count = voterCount;
+            List<ListedMember> members = IntStream.range(0, 4)
+                    .mapToObj(pod -> new ListedMember(pod + 1, pod, pod < count, true))
+                    .toList();
+            List<PodStatus> pods = IntStream.range(0, 4)
+                    .mapToObj(pod -> pod == 2
+                            ? PodStatus.without("p2", State.NO_MEMBER, "")
+                            : new PodStatus("p" + pod, State.QUORUM, 9, pod + 1, log(1, pod), members, ""))
+                    .toList();
+            assertEquals(count < 3, StopRule.obstacle(0, new Survey(pods, Survey.UNPLANNED), StopPlace.ALONE) == null);
+        }
+    }
+
+    /** Serving voters, each with the digits of the IDs that it is linked to. Null stands for an older release. */
+    private static Survey linked(String... links) {
+        List<PodStatus> pods = survey("Q".repeat(links.length)).pods().stream()
+                .map(pod -> {
+                    String own = links[(int) pod.memberId() - 1];
+                    List<Long> ids = own == null
+                            ? null
+                            : own.chars().mapToObj(digit -> (long) digit - '0').toList();
+                    return new PodStatus(
+                            pod.name(),
+                            pod.state(),
+                            9,
+                            pod.memberId(),
+                            null,
+                            pod.members(),
+                            "",
+                            null,
+                            false,
+                            LostWrites.NONE,
+                            ids);
+                })
+                .toList();
+        return new Survey(pods, links.length);
+    }
+
+    @Test
     void shouldGiveThePermitToOneProcessOnly() {
         BootstrapPermit permit = BootstrapPermit.open(1, 10).onReport(0, 5, 0);
         permit = permit.onReport(0, 5, permit.round()).onReport(0, 6, 0);
@@ -164,7 +216,8 @@ class RulesTest {
     private static Survey alone(LostWrites lostWrites) {
         List<ListedMember> members = List.of(new ListedMember(1, 0, true, true));
         return new Survey(
-                List.of(new PodStatus("p0", State.NO_QUORUM, 9, 1, log(0, 0), members, "", null, false, lostWrites)),
+                List.of(new PodStatus(
+                        "p0", State.NO_QUORUM, 9, 1, log(0, 0), members, "", null, false, lostWrites, null)),
                 1);
     }
 

@@ -156,7 +156,8 @@ final class Steps {
                 pod.failure(),
                 pod.volume(),
                 pod.isInviting(),
-                pod.lostWrites());
+                pod.lostWrites(),
+                null);
     }
 
     private Action action(World world, int self, Survey survey) {

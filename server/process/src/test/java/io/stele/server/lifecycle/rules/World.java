@@ -412,7 +412,8 @@ final class World {
                 "",
                 null,
                 pod.invites,
-                LostWrites.NONE);
+                LostWrites.NONE,
+                null);
     }
 
     /** Equal for two states if they are the same, except in the values of boot IDs and rounds. */

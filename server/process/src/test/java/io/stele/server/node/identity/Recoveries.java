@@ -75,7 +75,8 @@ final class Recoveries {
         MemberTimeline copy = flaw == Flaw.COPY_PASSES_FOR_ITS_ORIGINAL
                 ? timeline(peer)
                 : timeline(peer).at(List.of("http://staging"));
-        LineageReport answer = new LineageReport(copy, Lineage.NONE.after(copy), new MemberFacts(true, 0, List.of()));
+        LineageReport answer =
+                new LineageReport(copy, Lineage.NONE.after(copy), new MemberFacts(true, 0, List.of(), List.of()));
         world.require(
                 LineageRule.lostTo(timeline(self), peer.id + 1L, answer) == null
                         && !LineageRule.provesRemoval(timeline(self), peer.id + 1L, answer, 0),

@@ -193,7 +193,8 @@ final class Waits {
                 "",
                 null,
                 false,
-                lostWrites);
+                lostWrites,
+                null);
     }
 
     private static Survivor survivor(Host host) {

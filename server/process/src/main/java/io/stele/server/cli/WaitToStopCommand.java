@@ -1,0 +1,53 @@
+package io.stele.server.cli;
+
+import io.stele.server.host.Host;
+import io.stele.server.host.HostLifecycle;
+import io.stele.server.lifecycle.HostStop;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code stele wait-to-stop}. */
+@Command(
+        name = "wait-to-stop",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = "Wait until the quorum can spare this host's member, as the packaged service does before it"
+                + " stops. Exits with 1 if it cannot. Hosts that ask together take turns. Stop the member at once.")
+final class WaitToStopCommand implements Callable<Integer> {
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            description = "Give up once nothing has changed for this long (default: 90s).")
+    private String timeout;
+
+    /** From the packaged unit, which stops the member whatever the outcome. */
+    @Option(names = "--before-stop", hidden = true)
+    private boolean isBeforeStop;
+
+    @Mixin
+    private HostFile file;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Duration patience = timeout == null ? HostStop.PATIENCE : HostFile.duration("--timeout", timeout);
+        String systemd = isBeforeStop ? System.getenv(SystemdNotifier.VARIABLE) : null;
+        Host host = file.member();
+        SystemdNotifier.send(
+                systemd, "EXTEND_TIMEOUT_USEC=" + TimeUnit.MICROSECONDS.convert(HostStop.WAIT_MAX.plusMinutes(1)));
+        String obstacle = new HostLifecycle(host)
+                .awaitTurn(patience, false, line -> {
+                    file.print(line + (isBeforeStop ? "; 'systemctl kill stele' stops it at once" : ""));
+                    SystemdNotifier.send(systemd, "STATUS=" + line);
+                })
+                .obstacle();
+        if (obstacle != null) {
+            throw new IOException(obstacle + (isBeforeStop ? "; stopping it all the same" : ""));
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,156 @@
+package io.stele.server.lifecycle;
+
+import io.stele.server.lifecycle.rules.PodStatus;
+import io.stele.server.lifecycle.rules.StopRule;
+import io.stele.server.lifecycle.rules.Survey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Waits until {@link StopRule} lets a host's member stop.
+ *
+ * <p>On a host, a member of a release up to 0.8.0 cannot be put into the stop queue. While one runs, a stop also needs
+ * a lease with a fixed ID, which only one host can create at a time. Nobody renews or revokes that lease. It outlasts
+ * the member's stop, after which the survey shows that the member is missing.
+ */
+public final class HostStop {
+    /** "STELSTOP" in ASCII. */
+    public static final long LEASE_ID = 0x5354454c53544f50L;
+
+    public static final long LEASE_SECONDS = 20;
+
+    /** How long a wait lasts in which nothing changes. The restart of another member has to fit into it. */
+    public static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    /** Also ends a wait in which other members keep coming and going. */
+    public static final Duration WAIT_MAX = Duration.ofMinutes(15);
+
+    private static final int SELF = 0;
+
+    /** Longer than an election. A cluster that has no quorum for this long has none to lose. */
+    private static final long LEADERLESS_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The host's list of the members lags by a second. */
+    private static final long REFUSAL_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** What the host knows, and may do. */
+    public interface Site {
+        /** For the members as they are now, with the host's own first. */
+        Surveyor surveyor() throws IOException;
+
+        /** Creates the lease. False if it exists; true if the host has no credentials. */
+        boolean takeLease() throws IOException;
+    }
+
+    /**
+     * How the wait has ended.
+     *
+     * @param obstacle null if the member may stop
+     * @param voterCount 0 if no member has a quorum
+     */
+    public record Outcome(String obstacle, int voterCount) {}
+
+    private final Site site;
+    private final StopTurn turn;
+    private final Consumer<String> progress;
+    private long leaseEndNs = System.nanoTime();
+    private boolean hasSeenTurn;
+
+    public HostStop(Path dataDirectory, Site site, Consumer<String> progress) {
+        this.site = site;
+        this.progress = progress;
+        turn = new StopTurn(SELF, dataDirectory);
+    }
+
+    /** {@code mayRefuse}: whether to give up at once if voters are missing of which none has asked to stop. */
+    public Outcome await(Duration patience, boolean mayRefuse) throws IOException, InterruptedException {
+        Outcome outcome = null;
+        try {
+            outcome = poll(patience.toNanos(), mayRefuse);
+            return outcome;
+        } finally {
+            if (outcome == null || outcome.obstacle() != null) {
+                turn.leave();
+            }
+        }
+    }
+
+    private Outcome poll(long patienceNs, boolean mayRefuse) throws IOException, InterruptedException {
+        long startNs = System.nanoTime();
+        long ledNs = startNs;
+        long changedNs = startNs;
+        String reported = "";
+        while (true) {
+            StopTurn.Round round = turn.next(site.surveyor());
+            long nowNs = System.nanoTime();
+            PodStatus quorum = round.survey().quorum();
+            int voterCount = quorum == null ? 0 : quorum.voterCount();
+            ledNs = quorum == null ? ledNs : nowNs;
+            hasSeenTurn |= !round.place().ahead().isEmpty() || hasOlderRelease(round.survey());
+            Survey survey = new Survey(round.survey().pods(), Survey.UNPLANNED);
+            String obstacle = StopRule.obstacle(SELF, survey, round.place());
+            if (quorum == null && survey.pod(SELF).state() == PodStatus.State.SILENT) {
+                obstacle = "no member has answered in time";
+            }
+            if (obstacle == null && needsLease(survey) && nowNs - leaseEndNs >= 0) {
+                obstacle = takeLease();
+                if (obstacle == null) {
+                    continue; // only a survey that has begun under the lease counts
+                }
+            }
+            if (obstacle == null || nowNs - ledNs >= LEADERLESS_NS) {
+                return new Outcome(null, voterCount);
+            }
+            if (!obstacle.equals(reported) && !round.place().isPending()) {
+                progress.accept("waiting to stop the member: " + obstacle);
+                reported = obstacle;
+                changedNs = nowNs;
+            }
+            List<String> missing = quorum == null ? List.of() : survey.missingVoters(quorum);
+            boolean isHopeless = mayRefuse && !hasSeenTurn && !round.place().isPending() && !missing.isEmpty();
+            if (nowNs - changedNs >= (isHopeless ? Math.min(REFUSAL_NS, patienceNs) : patienceNs)
+                    || nowNs - startNs >= WAIT_MAX.toNanos()) {
+                return new Outcome(
+                        missing.isEmpty()
+                                ? "this member cannot stop yet: " + obstacle
+                                : "the cluster has no quorum without this member; first start or remove "
+                                        + String.join(", ", missing),
+                        voterCount);
+            }
+            round.pause();
+        }
+    }
+
+    private static boolean needsLease(Survey survey) {
+        PodStatus quorum = survey.quorum();
+        return quorum != null
+                && quorum.voterCount() > 2
+                && quorum.listedAt(SELF) != null
+                && quorum.listedAt(SELF).isVoter()
+                && survey.pod(SELF).state() != PodStatus.State.NO_QUORUM
+                && survey.pod(SELF).state() != PodStatus.State.NO_MEMBER
+                && hasOlderRelease(survey);
+    }
+
+    private static boolean hasOlderRelease(Survey survey) {
+        return survey.pods().stream().anyMatch(pod -> pod.state() == PodStatus.State.QUORUM && pod.linkedIds() == null);
+    }
+
+    /** Returns the obstacle, or null. The survey may use half of the lease's time, and the stop has the rest. */
+    private String takeLease() {
+        long askedNs = System.nanoTime();
+        try {
+            if (site.takeLease()) {
+                leaseEndNs = askedNs + TimeUnit.SECONDS.toNanos(LEASE_SECONDS) / 2;
+                return null;
+            }
+            return "it is the turn of another host";
+        } catch (IOException e) {
+            return "cannot take turns with members of an older release: " + e.getMessage();
+        }
+    }
+}
