@@ -37,8 +37,7 @@ final class Campaign {
     }
 
     /** Runs the numbers from {@code first} to {@code last}; returns the exit code. It also reports after a signal. */
-    int run(Series series, long first, long last, boolean ledger) throws InterruptedException {
-        Report report = new Report(series.what() + "s " + first + "..", series.options(), series.goals());
+    int run(Series series, long first, long last) throws InterruptedException {
         Thread hook = new Thread(this::stopEarly, "runs-stop");
         Runtime.getRuntime().addShutdownHook(hook);
         long startNs = System.nanoTime();
@@ -59,10 +58,7 @@ final class Campaign {
             List<Goal> excused = new ArrayList<>(series.goals().unreached(total));
             excused.removeAll(missed);
             Report.printGoals("not reached, and not required of these runs:", excused);
-            System.out.println(report.ledgerLine(total, done, violations.size(), seconds));
-            if (ledger) {
-                report.appendToLedger(total, done, violations.size(), seconds);
-            }
+            Report.printTotal(series, first, done, total, violations.size(), seconds);
             Report.printGoals("NEVER REACHED, although " + total.count(Total.RUNS) + " runs must reach them:", missed);
             if (!violations.isEmpty()) {
                 System.out.println(violations.size() + " of " + total.count(Total.RUNS) + " runs violated a check:");

@@ -8,13 +8,11 @@ import java.util.function.LongFunction;
  * Runs that differ only in a number, such as a seed.
  *
  * @param what the meaning of the number
- * @param options the options of the runs, for the ledger
  * @param isRandom whether the runs are unfiltered seeds, so that a long series must reach the goals
  * @param replay the command that repeats one run
  */
 record Series(
         String what,
-        String options,
         Goals goals,
         boolean isRandom,
         LongFunction<Verdict> run,

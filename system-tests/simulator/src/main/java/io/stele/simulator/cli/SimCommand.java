@@ -60,7 +60,7 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--hours",
             paramLabel = "H",
-            description = "run for H wall-clock hours, from a random seed or --from, and append a line to the ledger")
+            description = "run for H wall-clock hours, from a random seed or --from")
     private Double hours;
 
     @Option(names = "--from", paramLabel = "N", description = "first seed for --hours")
@@ -71,9 +71,6 @@ public final class SimCommand implements Callable<Integer> {
 
     @Option(names = "--threads", paramLabel = "T", description = "parallel runs (default: one for each core)")
     private int threads = Runtime.getRuntime().availableProcessors();
-
-    @Option(names = "--ledger", description = "append a line to system-tests/simulator/ledger.csv")
-    private boolean ledger;
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -94,8 +91,8 @@ public final class SimCommand implements Callable<Integer> {
         long last = seeds != null ? seeds.last() : hours != null ? Long.MAX_VALUE : first + SEEDS_DEFAULT - 1;
         long deadlineNs = hours == null ? Long.MAX_VALUE : (long) (hours * 3_600_000_000_000L);
         Series series = new Series(
-                node ? "node seed" : "cluster seed", twice ? "twice" : "", goals(), true, this::run, this::replay);
-        return new Campaign(threads, deadlineNs).run(series, first, last, ledger || hours != null);
+                node ? "node seed" : "cluster seed", goals(), true, this::run, this::replay);
+        return new Campaign(threads, deadlineNs).run(series, first, last);
     }
 
     private Goals goals() {

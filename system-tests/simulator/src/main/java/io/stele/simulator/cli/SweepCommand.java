@@ -43,9 +43,6 @@ final class SweepCommand implements Callable<Integer> {
     @Option(names = "--threads", paramLabel = "T", description = "parallel runs (default: one for each core)")
     private int threads = Runtime.getRuntime().availableProcessors();
 
-    @Option(names = "--ledger", description = "append a line to system-tests/simulator/ledger.csv")
-    private boolean ledger;
-
     @Override
     public Integer call() throws Exception {
         List<Script> scripts = Scripts.all();
@@ -84,13 +81,12 @@ final class SweepCommand implements Callable<Integer> {
         Campaign campaign = new Campaign(threads, Long.MAX_VALUE);
         Series series = new Series(
                 script.name() + " run",
-                "sweep",
                 Goals.of(Sometimes.Scope.NODE, Stream.empty()),
                 false,
                 number -> sweep.run(Sweep.point(1 + number / variants, (int) (number % variants), tears)),
                 number -> "bin/stele-sim sweep " + script.name() + " --point "
                         + Sweep.point(1 + number / variants, (int) (number % variants), tears));
-        return campaign.run(series, 0, calls * variants - 1, ledger);
+        return campaign.run(series, 0, calls * variants - 1);
     }
 
     private int runOne(Script script) {

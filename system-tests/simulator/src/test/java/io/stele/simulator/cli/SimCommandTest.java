@@ -18,11 +18,11 @@ class SimCommandTest {
     private String output;
 
     @Test
-    void shouldRunSeedsAndPrintALedgerLine() {
+    void shouldRunSeedsAndPrintTheirTotal() {
         assertEquals(0, run("--node", "--seeds", "1..3", "--twice"));
-        assertTrue(output.contains(",node seeds 1..3,twice,3,0,"), output);
+        assertTrue(output.contains("node seeds 1..3: 3 runs, 0 violations;"), output);
         assertEquals(0, run("--seeds", "7..8"));
-        assertTrue(output.contains(",cluster seeds 7..8,,2,0,"), output);
+        assertTrue(output.contains("cluster seeds 7..8: 2 runs, 0 violations;"), output);
     }
 
     @Test
