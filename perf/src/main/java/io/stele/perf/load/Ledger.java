@@ -108,6 +108,6 @@ final class Ledger {
                 counts,
                 List.of(),
                 null,
-                null);
+                null, null);
     }
 }

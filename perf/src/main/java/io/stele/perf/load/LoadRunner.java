@@ -46,11 +46,11 @@ public final class LoadRunner implements AutoCloseable {
     /** Runs a phase to its end. Throws if it is interrupted or out of space. */
     public PhaseResult run(Phase phase, PhaseListener listener) throws InterruptedException {
         PhaseResult result = measure(phase, listener);
-        if (result.invalid().contains(PhaseResult.INTERRUPTED)) {
+        if (result.earlyStop() == EarlyStop.INTERRUPTED) {
             throw new InterruptedException();
         }
         if (result.isStopped()) {
-            throw new BenchException(PhaseResult.OUT_OF_SPACE + ": set a rate, a shorter warm-up or smaller values");
+            throw new BenchException(EarlyStop.OUT_OF_SPACE.text() + ": set a rate, a shorter warm-up or smaller values");
         }
         return result;
     }

@@ -22,6 +22,7 @@ import org.HdrHistogram.Histogram;
  * @param invalid the reasons why the figures do not describe the server.
  * @param fleet null unless the workload has one.
  * @param overload null unless the cluster did not keep up with an open loop.
+ * @param earlyStop null unless the phase ended before its time.
  */
 public record PhaseResult(
         long startedAtMs,
@@ -35,10 +36,8 @@ public record PhaseResult(
         Counts counts,
         List<String> invalid,
         FleetResult fleet,
-        Overload overload) {
-    public static final String INTERRUPTED = "the run was interrupted";
-    public static final String OUT_OF_SPACE = "the run stopped early, to keep the store well below its quota";
-
+        Overload overload,
+        EarlyStop earlyStop) {
     private static final double KEPT_UP_SHARE = 0.95;
 
     /**
@@ -79,7 +78,7 @@ public record PhaseResult(
                 new Counts(0, 0, 0, 0, 0, 0),
                 List.of(),
                 null,
-                null);
+                null, null);
     }
 
     /** The operations that succeeded in less than a time of at most {@link Phase#TIMEOUT_NS} after they were due. */
@@ -111,14 +110,23 @@ public record PhaseResult(
 
     /** Whether it ended before its time, so that no further phase should follow. */
     public boolean isStopped() {
-        return invalid.contains(INTERRUPTED) || invalid.contains(OUT_OF_SPACE);
+        return earlyStop != null;
+    }
+
+    /** Marks the phase as stopped, and so as invalid. A null changes nothing. */
+    public PhaseResult stoppedBy(EarlyStop cause) {
+        return cause == null ? this : with(List.of(cause.text()), cause);
     }
 
     public PhaseResult withInvalid(List<String> reasons) {
+        return with(reasons, earlyStop);
+    }
+
+    private PhaseResult with(List<String> reasons, EarlyStop cause) {
         List<String> both =
                 Stream.concat(invalid.stream(), reasons.stream()).distinct().toList();
         return new PhaseResult(
-                startedAtMs, seconds, offered, lanes, service, beside, timeline, errors, counts, both, fleet, overload);
+                startedAtMs, seconds, offered, lanes, service, beside, timeline, errors, counts, both, fleet, overload, cause);
     }
 
     public PhaseResult withErrors(Map<String, Long> failures) {
@@ -134,7 +142,7 @@ public record PhaseResult(
                 counts,
                 invalid,
                 fleet,
-                overload);
+                overload, earlyStop);
     }
 
     public PhaseResult withFleet(FleetResult value) {
@@ -150,12 +158,12 @@ public record PhaseResult(
                 counts,
                 invalid,
                 value,
-                overload);
+                overload, earlyStop);
     }
 
     public PhaseResult withOverload(Overload value) {
         return new PhaseResult(
-                startedAtMs, seconds, offered, lanes, service, beside, timeline, errors, counts, invalid, fleet, value);
+                startedAtMs, seconds, offered, lanes, service, beside, timeline, errors, counts, invalid, fleet, value, earlyStop);
     }
 
     /** Adds what was measured beside the operations. */
@@ -172,7 +180,7 @@ public record PhaseResult(
                 counts,
                 invalid,
                 fleet,
-                overload);
+                overload, earlyStop);
     }
 
     /** Adds the operations of another phase. The caller knows whether they ran together or in turn. */
@@ -189,7 +197,7 @@ public record PhaseResult(
                         counts.plus(other.counts),
                         invalid,
                         fleet == null || other.fleet == null ? null : fleet.beside(other.fleet),
-                        overloadWith(other))
+                        overloadWith(other), earlyStop == null ? other.earlyStop : earlyStop)
                 .withInvalid(other.invalid);
     }
 

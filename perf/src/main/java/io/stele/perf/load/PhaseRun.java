@@ -91,8 +91,8 @@ final class PhaseRun {
             lengthNs = Math.max(lengthNs, slot.lastSuccessNs());
         }
         PhaseResult result = ledger.result(lengthNs, counts);
-        return result.withInvalid(isInterrupted ? List.of(PhaseResult.INTERRUPTED) : List.of())
-                .withInvalid(isOutOfSpace ? List.of(PhaseResult.OUT_OF_SPACE) : List.of())
+        return result.stoppedBy(isOutOfSpace ? EarlyStop.OUT_OF_SPACE : null)
+.stoppedBy(isInterrupted ? EarlyStop.INTERRUPTED : null)
                 .withInvalid(generator.reasons(
                         result.offered(), schedule.slots(), result.seconds(), result.isBehind(), result.service()));
     }

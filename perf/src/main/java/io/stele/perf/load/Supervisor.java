@@ -64,16 +64,16 @@ public final class Supervisor {
                 throw new InterruptedException();
             }
         } catch (InterruptedException e) {
-            stop(PhaseResult.INTERRUPTED, !ownsServers);
+            stop(EarlyStop.INTERRUPTED, !ownsServers);
         } catch (OutOfSpaceException e) {
-            stop(PhaseResult.OUT_OF_SPACE, true);
+            stop(EarlyStop.OUT_OF_SPACE, true);
         }
     }
 
     /** A request counts as unanswered only when it has had a whole timeout. */
-    private void stop(String reason, boolean expectsReplies) {
+    private void stop(EarlyStop cause, boolean expectsReplies) {
         isStopped = true;
-        invalid.add(0, reason + "; its checks are incomplete");
+        invalid.add(0, cause.text() + "; its checks are incomplete");
         if (expectsReplies) {
             long sinceNs = clock.nanoTime();
             while (outstanding.get() > 0 && clock.nanoTime() - sinceNs < Phase.TIMEOUT_NS) {
@@ -89,7 +89,7 @@ public final class Supervisor {
         Ledger.Listener unheard = (sample, completed, lanes) -> {};
         PhaseResult result =
                 new PhaseRun(schedule.orUntil(sender.failed), ONE_LANE, slot -> sender, clock, permit, unheard).run();
-        if (result.invalid().contains(PhaseResult.INTERRUPTED)) {
+        if (result.earlyStop() == EarlyStop.INTERRUPTED) {
             throw new InterruptedException();
         }
         if (result.isStopped() && !sender.failed.isDone()) {

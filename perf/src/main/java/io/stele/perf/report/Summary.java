@@ -52,6 +52,7 @@ import org.apache.commons.math3.stat.StatUtils;
  * @param conflicts  guarded writes that met another revision, and were sent again.
  * @param fleet      null unless the workload has one.
  * @param overload   null unless the cluster did not keep up with an open loop.
+ * @param stopped    whether the run ended before its time; false in the reports of releases up to 0.8.0.
  */
 public record Summary(
         int version,
@@ -81,7 +82,8 @@ public record Summary(
         List<Stage> stages,
         long conflicts,
         FleetResult fleet,
-        Overload overload) {
+        Overload overload,
+        boolean stopped) {
     public static final String RATE = "rate";
     static final int VERSION = 1;
 
@@ -134,7 +136,8 @@ public record Summary(
                 stages,
                 result.counts().conflicts(),
                 result.fleet(),
-                result.overload());
+                result.overload(),
+ result.isStopped());
     }
 
     private static Map<String, Latency> latencies(Map<String, Histogram> histograms) {
@@ -185,11 +188,6 @@ public record Summary(
     /** One of the {@link #figures}, with its unit. */
     public static String show(String figure, double value) {
         return figure.equals(RATE) ? Figures.count(value) + "/s" : Figures.time(value);
-    }
-
-    /** Whether the run ended before its time. */
-    public boolean stopped() {
-        return invalid.contains(PhaseResult.INTERRUPTED) || invalid.contains(PhaseResult.OUT_OF_SPACE);
     }
 
     public long errorCount() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.perf.load.EarlyStop;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Clock;
 import io.stele.perf.load.FakeStore;
@@ -122,7 +123,7 @@ class ReservationTest {
                 Reservation reservation = claim(false, 0);
                 LoadRunner runner = new LoadRunner(store::connect, 1, clock, reservation)) {
             assertEquals(
-                    compacts ? List.of() : List.of(PhaseResult.OUT_OF_SPACE),
+                    compacts ? List.of() : List.of(EarlyStop.OUT_OF_SPACE.text()),
                     runner.measure(puts, PhaseListener.NONE).invalid());
             assertTrue(store.space().used() <= QUOTA / 5 * 4);
         }
@@ -140,7 +141,7 @@ class ReservationTest {
         try (Reservation reservation = claimKeys(quota, digits);
                 LoadRunner runner = new LoadRunner(store::connect, 1, clock, reservation)) {
             assertEquals(
-                    List.of(PhaseResult.OUT_OF_SPACE),
+                    List.of(EarlyStop.OUT_OF_SPACE.text()),
                     runner.measure(puts, PhaseListener.NONE).invalid());
         }
     }
