@@ -23,7 +23,7 @@ final class CdsTrainingTest {
                 .with(Map.of("STELE_WAL_DIR", wal.toString(), "ETCD_WAL_DIR", wal.toString()))
                 .output("rehearse");
 
-        assertTrue(log.contains("of 24 sample requests succeeded"), log);
+        assertTrue(log.contains(" 24 of 24 sample requests succeeded"), log);
         assertFalse(Files.exists(wal));
     }
 }
