@@ -1,7 +1,7 @@
 package io.stele.perf.answer;
 
 import io.stele.perf.fleet.FleetRun;
-import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Reservation;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.BesideLane;
@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 
-/** One workload on one cluster, from the claim of its prefix to the clean-up. It can be measured many times. */
+/** One workload on one cluster, from the reservation of its prefix to the clean-up. It can be measured many times. */
 public final class Experiment implements AutoCloseable {
     static final String KEYS_MISSING =
             "keys of the run were missing: another client removed them, or no earlier run had --keep";
@@ -83,14 +83,14 @@ public final class Experiment implements AutoCloseable {
         seed = placement.seed;
     }
 
-    /** Connects, claims the prefix, creates the keys, watchers and leases, and warms up. */
+    /** Connects, reserves the prefix, creates the keys, watchers and leases, and warms up. */
     public void prepare() throws InterruptedException {
         progress.begin("connecting");
         target = site.open();
         closings.push(target::close);
         server = target.describe();
         members = members();
-        Permit permit = claim();
+        Permit permit = reserve();
         keys = workload.data().under(prefix, seed);
         events = new EventLag(workload.watchers(), keys, clock);
         closings.push(events::close);
@@ -146,7 +146,7 @@ public final class Experiment implements AutoCloseable {
     }
 
     /** A run that writes nothing owns nothing, and may read any prefix. */
-    private Permit claim() {
+    private Permit reserve() {
         prefix = placement.prefix;
         if (!loads() && !workload.mix().writes() && workload.leases().count() == 0) {
             return Permit.UNLIMITED;
@@ -154,7 +154,7 @@ public final class Experiment implements AutoCloseable {
         LoadKeys wanted = workload.data().under(prefix, seed);
         String shape = LoadKeys.shape(wanted.keyLength() - prefix.length()) + "|"
                 + (workload.fleet() == null ? WorkloadLeases.SHAPE : FleetRun.SHAPE);
-        Claim claim = new Claim(
+        Footprint footprint = new Footprint(
                 prefix,
                 placement.mayMove,
                 shape,
@@ -162,7 +162,7 @@ public final class Experiment implements AutoCloseable {
                 placement.runs == 0 ? 0 : estimate(wanted),
                 wanted.keyCount(),
                 wanted.keyLength());
-        reservation = Reservation.claim(target, claim, clock, progress::note);
+        reservation = Reservation.of(target, footprint, clock, progress::note);
         closings.push(reservation::close);
         prefix = reservation.prefix();
         return reservation;

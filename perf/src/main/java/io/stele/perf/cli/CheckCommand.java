@@ -1,7 +1,7 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.dev.crash.LeaderKills;
-import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Interruption;
 import io.stele.perf.guard.Reservation;
 import io.stele.perf.load.Access;
@@ -67,7 +67,7 @@ abstract class CheckCommand extends GuardedCommand {
     }
 
     /** Prints the findings, and returns whether they are clean. Without access options it uses plaintext. */
-    final boolean passes(AccessOptions access, Claim claim, Check check) throws IOException, InterruptedException {
+    final boolean passes(AccessOptions access, Footprint footprint, Check check) throws IOException, InterruptedException {
         require(members == 0 || target.equals("stele"), "--members starts stele, not " + target);
         try (LeaderKills own = members > 0 ? new LeaderKills(members, serverFlags) : null) {
             AccessOptions.Connection cluster = own == null && access != null
@@ -76,7 +76,7 @@ abstract class CheckCommand extends GuardedCommand {
                             own == null ? endpoints : own.endpoints(),
                             access == null ? Access.PLAINTEXT : access.toAccess());
             try (Target opened = console().open(target, cluster);
-                    Reservation reservation = claim(opened, claim)) {
+                    Reservation reservation = reserve(opened, footprint)) {
                 String server = opened.describe();
                 print(server);
                 Supervisor supervisor = supervisor(reservation);

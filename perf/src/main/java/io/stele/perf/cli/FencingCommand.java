@@ -3,7 +3,7 @@ package io.stele.perf.cli;
 import io.stele.perf.dev.fencing.FencingPlan;
 import io.stele.perf.dev.fencing.FencingResult;
 import io.stele.perf.dev.fencing.FencingRun;
-import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Footprint;
 import io.stele.perf.load.Permit;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
@@ -60,11 +60,11 @@ final class FencingCommand extends CheckCommand {
         require(target.equals("stele"), "fencing supports only --target stele");
         FencingPlan plan = new FencingPlan(runs, batch, ttl, pause * ttl * SECOND_MS);
         Consumer<Integer> progress = done -> print("runs " + Figures.count(done) + " of " + Figures.count(runs));
-        Claim claim =
-                Claim.under("stele-bench-fencing/", "(lock|guarded|unguarded)/.*", 0, (double) runs * BYTES_PER_RUN);
+        Footprint footprint =
+                Footprint.under("stele-bench-fencing/", "(lock|guarded|unguarded)/.*", 0, (double) runs * BYTES_PER_RUN);
         Check check = (cluster, opened, reservation, own, supervisor) ->
                 report(plan, FencingRun.run(plan, reservation.prefix(), cluster.endpoints(), progress));
-        return passes(null, claim, check) && isShown ? 0 : 1;
+        return passes(null, footprint, check) && isShown ? 0 : 1;
     }
 
     private Findings report(FencingPlan plan, FencingResult result) {

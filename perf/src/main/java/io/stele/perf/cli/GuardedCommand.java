@@ -1,6 +1,6 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Interruption;
 import io.stele.perf.guard.Reservation;
 import io.stele.perf.load.Supervisor;
@@ -43,8 +43,8 @@ abstract class GuardedCommand extends ConsoleCommand {
         }
     }
 
-    final Reservation claim(Target target, Claim claim) {
-        return Reservation.claim(target, claim, new SystemClock(), console().err()::println);
+    final Reservation reserve(Target target, Footprint footprint) {
+        return Reservation.of(target, footprint, new SystemClock(), console().err()::println);
     }
 
     final Supervisor supervisor(Reservation reservation) {

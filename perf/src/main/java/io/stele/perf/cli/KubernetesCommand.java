@@ -1,6 +1,6 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Reservation;
 import io.stele.perf.kubernetes.KubernetesResult;
 import io.stele.perf.kubernetes.KubernetesRun;
@@ -114,8 +114,8 @@ final class KubernetesCommand extends GuardedCommand {
         endpoint = cluster.endpoints().get(0);
         Access login = peer == null ? cluster.access() : access.toAccess();
         List<String> servers = peer == null ? List.of(endpoint) : List.of(endpoint, peer);
-        Claim measured = KubernetesRun.claim(prefix, objects, valueSize);
-        Claim warmUp = KubernetesRun.claim(Claim.newPrefix(prefix), objects / WARM_UP_PART, valueSize);
+        Footprint measured = KubernetesRun.footprint(prefix, objects, valueSize);
+        Footprint warmUp = KubernetesRun.footprint(Footprint.newPrefix(prefix), objects / WARM_UP_PART, valueSize);
         List<AutoCloseable> opened = new ArrayList<>();
         Closeable cleanUp = () -> CloseHelper.closeAll(opened);
         try (cleanUp) {
@@ -126,8 +126,8 @@ final class KubernetesCommand extends GuardedCommand {
                 Target target = closedFirst(
                         opened, console().open("etcd", new AccessOptions.Connection(List.of(server), login)));
                 print(server + " is " + target.describe());
-                plans.add(plan(closedFirst(opened, claim(target, measured)), objects));
-                warmUps.add(plan(closedFirst(opened, claim(target, warmUp)), objects / WARM_UP_PART));
+                plans.add(plan(closedFirst(opened, reserve(target, measured)), objects));
+                warmUps.add(plan(closedFirst(opened, reserve(target, warmUp)), objects / WARM_UP_PART));
                 memories.add(closedFirst(opened, ServerMemory.of(server.equals(peer) ? peerPid : pid, server)));
             }
             replay(warmUps, servers, login, memories);

@@ -1,6 +1,6 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Footprint;
 import io.stele.perf.lease.LeasePlan;
 import io.stele.perf.lease.LeaseResult;
 import io.stele.perf.lease.LeaseRun;
@@ -70,7 +70,7 @@ final class LeaseCommand extends CheckCommand {
         require(leases > 0 && ttl > 0 && connections > 0 && inFlight > 0, "counts and times must be positive");
         require(kills == 0 || members > 1, "--kills needs --members");
         int electionMs = electionTimeoutMs > 0 ? electionTimeoutMs : target.equals("etcd") ? 1000 : 250;
-        Claim claim = Claim.under("lease/", "\\d{10}", leases, (double) leases * Permit.storedBytes(KEY_LENGTH, 0))
+        Footprint footprint = Footprint.under("lease/", "\\d{10}", leases, (double) leases * Permit.storedBytes(KEY_LENGTH, 0))
                 .withKeys(leases, KEY_LENGTH);
         Check check = (cluster, opened, reservation, own, supervisor) -> {
             LeasePlan plan = new LeasePlan(
@@ -91,7 +91,7 @@ final class LeaseCommand extends CheckCommand {
             LeaseResult result = LeaseRun.run(plan, target, cluster.access(), cluster.endpoints(), kill, supervisor);
             return report(plan, result, supervisor);
         };
-        return passes(access, claim, check) ? 0 : 1;
+        return passes(access, footprint, check) ? 0 : 1;
     }
 
     private Findings report(LeasePlan plan, LeaseResult result, Supervisor supervisor) {

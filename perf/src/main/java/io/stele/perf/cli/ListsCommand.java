@@ -1,6 +1,6 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Reservation;
 import io.stele.perf.lists.ListsPlan;
 import io.stele.perf.lists.ListsResult;
@@ -71,10 +71,10 @@ final class ListsCommand extends GuardedCommand {
         endpoint = cluster.endpoints().get(0);
         double bytes = (double) keys * Permit.storedBytes(KEY_LENGTH, valueSize)
                 + 2.0 * ALONE_MS / 1000 * puts * Permit.storedBytes(KEY_LENGTH, ListsRun.PUT_LENGTH);
-        Claim claim = Claim.under("lists/", "(listed|beside)/\\d+", 0, bytes)
+        Footprint footprint = Footprint.under("lists/", "(listed|beside)/\\d+", 0, bytes)
                 .withKeys((long) keys + ListsRun.PUT_KEYS, KEY_LENGTH);
         try (Target target = console().open("etcd", cluster);
-                Reservation reservation = claim(target, claim);
+                Reservation reservation = reserve(target, footprint);
                 ServerMemory memory = ServerMemory.of(pid, endpoint)) {
             print(target.describe());
             ListsPlan plan = new ListsPlan(reservation.prefix(), keys, valueSize, lists, stream, puts, ALONE_MS);

@@ -1,6 +1,6 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Reservation;
 import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Permit;
@@ -113,14 +113,14 @@ final class WatchCommand extends CheckCommand {
         require(killEvery.isZero() || members > 1, "--kill-every needs --members");
         double puts =
                 (double) behind + (double) rate * (double) duration.plus(warmUp).toSeconds();
-        Claim claim = Claim.under("watch/", "\\d{10,}", 0, puts * Permit.storedBytes(KEY_LENGTH, valueSize))
+        Footprint footprint = Footprint.under("watch/", "\\d{10,}", 0, puts * Permit.storedBytes(KEY_LENGTH, valueSize))
                 .withKeys(keys, KEY_LENGTH);
         Check check = (cluster, opened, reservation, own, supervisor) -> report(
                 own == null
                         ? runOnOthers(plan(reservation), cluster, opened, supervisor)
                         : WatchRun.run(plan(reservation), target, cluster.access(), own, own::put, supervisor),
                 supervisor.isStopped());
-        return passes(access, claim, check) ? 0 : 1;
+        return passes(access, footprint, check) ? 0 : 1;
     }
 
     private WatchPlan plan(Reservation reservation) {

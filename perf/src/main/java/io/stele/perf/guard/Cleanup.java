@@ -34,7 +34,7 @@ public final class Cleanup {
         return cleaned;
     }
 
-    /** Keys of another shape, which another client has put under the prefix since the claim, stay. */
+    /** Keys of another shape, which another client has put under the prefix since the reservation, stay. */
     static void deleteKeys(Store store, String prefix, Marker marker) {
         Predicate<String> isOwn = Pattern.compile(Pattern.quote(prefix) + "(?:" + marker.shape() + ")")
                 .asMatchPredicate();

@@ -32,7 +32,7 @@ final class QuotaBudget {
     private static final String USED = "etcd_mvcc_db_total_size_in_use_in_bytes";
 
     private final Target target;
-    private final Claim claim;
+    private final Footprint footprint;
     private final long quota;
     private final boolean countsFreePages;
     private final boolean readsStatus;
@@ -52,9 +52,9 @@ final class QuotaBudget {
     private long reservedAtLook;
     private volatile long limit = Long.MAX_VALUE;
 
-    QuotaBudget(Target target, Claim claim, long nowNs, Consumer<String> notes) {
+    QuotaBudget(Target target, Footprint footprint, long nowNs, Consumer<String> notes) {
         this.target = target;
-        this.claim = claim;
+        this.footprint = footprint;
         refreshedNs = nowNs;
         countsFreePages = target.countsFreePages();
         List<Store.Space> known = new ArrayList<>(fromStatus());
@@ -141,7 +141,7 @@ final class QuotaBudget {
 
     /** The store's size does not show the tombstones that the clean-up will add. */
     private long room(long used, long writeCount) {
-        long tombstones = Math.min(claim.keys(), writeCount) * Permit.tombstoneBytes(claim.keyLength());
+        long tombstones = Math.min(footprint.keys(), writeCount) * Permit.tombstoneBytes(footprint.keyLength());
         return Math.max(0, quota / 100 * PERCENT_MAX - used - excess - tombstones);
     }
 

@@ -38,42 +38,42 @@ public final class Reservation implements Permit, AutoCloseable {
     }
 
     /** Checks the quota and the prefix, and writes nothing if either forbids the run. */
-    public static Reservation claim(Target target, Claim wanted, Clock clock, Consumer<String> notes) {
+    public static Reservation of(Target target, Footprint wanted, Clock clock, Consumer<String> notes) {
         QuotaBudget budget = new QuotaBudget(target, wanted, clock.nanoTime(), notes);
         budget.require(wanted.bytes());
         Marker marker = Marker.of(wanted);
-        Claim claim = wanted;
-        for (int moves = 0; !take(target.store(), claim, marker); moves++) {
-            if (!claim.mayMove() || moves == MOVES_MAX) {
-                throw new BenchException("other keys exist under " + claim.prefix()
+        Footprint footprint = wanted;
+        for (int moves = 0; !take(target.store(), footprint, marker); moves++) {
+            if (!footprint.mayMove() || moves == MOVES_MAX) {
+                throw new BenchException("other keys exist under " + footprint.prefix()
                         + ", so nothing was written: choose a prefix that is not in use");
             }
-            claim = claim.moved();
+            footprint = footprint.moved();
         }
-        return new Reservation(target.store(), claim.prefix(), marker, budget, clock, notes);
+        return new Reservation(target.store(), footprint.prefix(), marker, budget, clock, notes);
     }
 
-    private static boolean take(Store store, Claim claim, Marker own) {
-        String end = Cleanup.end(claim.prefix());
-        if (store.keys(claim.prefix(), end, 1).isEmpty()) { // the comparison would read every key of a full prefix
-            store.putIfEmpty(claim.prefix(), end, own.text());
+    private static boolean take(Store store, Footprint footprint, Marker own) {
+        String end = Cleanup.end(footprint.prefix());
+        if (store.keys(footprint.prefix(), end, 1).isEmpty()) { // the comparison would read every key of a full prefix
+            store.putIfEmpty(footprint.prefix(), end, own.text());
         }
-        Marker found = Marker.read(store, claim.prefix()).orElse(null);
+        Marker found = Marker.read(store, footprint.prefix()).orElse(null);
         if (found == null || !found.shape().equals(own.shape())) {
             return false;
         }
         if (found.equals(own) || found.isKept()) {
             return true;
         }
-        if (!claim.mayMove()) {
+        if (!footprint.mayMove()) {
             if (found.leases() > 0) { // only its marker names them
-                throw new BenchException("another run has " + claim.prefix()
-                        + ", so nothing was written: if it was killed, stele-bench clean " + claim.prefix()
+                throw new BenchException("another run has " + footprint.prefix()
+                        + ", so nothing was written: if it was killed, stele-bench clean " + footprint.prefix()
                         + " removes what it has left");
             }
-            store.put(claim.prefix(), own.text());
+            store.put(footprint.prefix(), own.text());
         }
-        return !claim.mayMove();
+        return !footprint.mayMove();
     }
 
     /** Refuses what affects a whole store, unless that store has never been used. */

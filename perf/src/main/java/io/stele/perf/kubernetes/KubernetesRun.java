@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.mvccpb.KeyValue;
-import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Footprint;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Pacing;
@@ -93,8 +93,8 @@ public final class KubernetesRun implements AutoCloseable {
     private long compactNext;
 
     /** What a run of so many objects needs of a store. Each object is created and updated once. */
-    public static Claim claim(String prefix, int objects, int valueLength) {
-        return new Claim(
+    public static Footprint footprint(String prefix, int objects, int valueLength) {
+        return new Footprint(
                 prefix,
                 false,
                 "(pods|events)/default/object-\\d{8}|" + COMPACT_KEY,
@@ -271,13 +271,13 @@ public final class KubernetesRun implements AutoCloseable {
         }
         try {
             long revision = compactNext;
-            TxnResponse claim = writer.claimCompaction(
+            TxnResponse turn = writer.claimCompaction(
                             ByteString.copyFromUtf8(plan.prefix() + COMPACT_KEY), compactVersion, lastRevision.get())
                     .join();
-            compactNext = claim.getHeader().getRevision();
-            if (!claim.getSucceeded()) {
+            compactNext = turn.getHeader().getRevision();
+            if (!turn.getSucceeded()) {
                 compactVersion =
-                        claim.getResponses(0).getResponseRange().getKvs(0).getVersion();
+                        turn.getResponses(0).getResponseRange().getKvs(0).getVersion();
                 return;
             }
             compactVersion++;

@@ -202,7 +202,7 @@ final class PhaseRun {
     }
 
     /** The number of a closed loop's next operation, or {@link #NO_TICKET} where the phase has enough. */
-    long claim() {
+    long nextTicket() {
         if (isEnough || schedule.isOver().getAsBoolean()) {
             return NO_TICKET;
         }

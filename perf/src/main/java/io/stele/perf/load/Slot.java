@@ -56,7 +56,7 @@ final class Slot implements Completion {
     /** Closed loop: starts operations until the phase ends or one is in flight. */
     void drive() {
         int inlineReplies = 0;
-        for (long ticket = run.claim(); ticket != PhaseRun.NO_TICKET; ticket = run.claim()) {
+        for (long ticket = run.nextTicket(); ticket != PhaseRun.NO_TICKET; ticket = run.nextTicket()) {
             if (start(ticket, run.nowNs())) {
                 return;
             }

@@ -34,9 +34,9 @@ class ReservationTest {
     private final SimClock clock = new SimClock();
     private final FakeStore store = new FakeStore(clock.server(0, () -> 10 * SimClock.MS));
 
-    private Reservation claim(boolean mayMove, double bytes) {
+    private Reservation reserve(boolean mayMove, double bytes) {
         store.quota(QUOTA);
-        return Reservation.claim(store, new Claim("p/run/", mayMove, "\\d{5}", 2, bytes), clock, note -> {});
+        return Reservation.of(store, new Footprint("p/run/", mayMove, "\\d{5}", 2, bytes), clock, note -> {});
     }
 
     private List<String> keys() {
@@ -47,8 +47,8 @@ class ReservationTest {
     @ValueSource(strings = {"p/run/", "p/run/00001", "p/run/ÿ"})
     void shouldRefuseOrAvoidAPrefixInUse(String foreign) {
         store.put(foreign, "theirs");
-        assertThrows(BenchException.class, () -> claim(false, 0));
-        try (Reservation moved = claim(true, 0)) {
+        assertThrows(BenchException.class, () -> reserve(false, 0));
+        try (Reservation moved = reserve(true, 0)) {
             assertNotEquals("p/run/", moved.prefix());
         }
         assertEquals(List.of(), Cleanup.clean(store, "p/"));
@@ -62,7 +62,7 @@ class ReservationTest {
         Random random = new Random(seed);
         Set<String> foreign = new TreeSet<>(List.of("p/run", "p/run0"));
         long neighbour;
-        try (Reservation reservation = claim(false, 0)) {
+        try (Reservation reservation = reserve(false, 0)) {
             random.ints(15_000, 10_000, 99_999).forEach(number -> store.put("p/run/" + number, ""));
             random.ints(50, 0, 99_999).forEach(number -> foreign.add("p/run/" + number + "x"));
             foreign.forEach(key -> store.put(key, ""));
@@ -76,11 +76,11 @@ class ReservationTest {
 
     @Test
     void shouldLeaveKeptKeysUntilTheyAreCleaned() {
-        try (Reservation fill = claim(true, 0)) {
+        try (Reservation fill = reserve(true, 0)) {
             store.put("p/run/00001", "");
             fill.keep();
         }
-        try (Reservation later = claim(true, 0)) {
+        try (Reservation later = reserve(true, 0)) {
             assertEquals("p/run/", later.prefix());
         }
         assertEquals(2, keys().size());
@@ -91,7 +91,7 @@ class ReservationTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void shouldLeaveNothingOfTwoRunsOnOnePrefix(int firstToEnd) {
-        List<Reservation> runs = List.of(claimKeys(QUOTA, 5), claimKeys(QUOTA, 5));
+        List<Reservation> runs = List.of(reserveKeys(QUOTA, 5), reserveKeys(QUOTA, 5));
         runs.get(firstToEnd).close();
         store.put("p/run/00001", "");
         runs.get(1 - firstToEnd).close();
@@ -100,7 +100,7 @@ class ReservationTest {
 
     @Test
     void shouldWriteNothingIfTheEstimateDoesNotFit() {
-        assertThrows(BenchException.class, () -> claim(false, 0.81 * QUOTA));
+        assertThrows(BenchException.class, () -> reserve(false, 0.81 * QUOTA));
         assertEquals(0, store.space().used());
     }
 
@@ -120,7 +120,7 @@ class ReservationTest {
                 0,
                 1);
         try (compactions;
-                Reservation reservation = claim(false, 0);
+                Reservation reservation = reserve(false, 0);
                 LoadRunner runner = new LoadRunner(store::connect, 1, clock, reservation)) {
             assertEquals(
                     compacts ? List.of() : List.of(EarlyStop.OUT_OF_SPACE.text()),
@@ -129,16 +129,16 @@ class ReservationTest {
         }
     }
 
-    private Reservation claimKeys(long quota, int digits) {
+    private Reservation reserveKeys(long quota, int digits) {
         store.quota(quota);
-        Claim claim = new Claim("p/run/", false, LoadKeys.shape(digits), 0, 0, 99_999, 6 + digits);
-        return Reservation.claim(store, claim, clock, note -> {});
+        Footprint footprint = new Footprint("p/run/", false, LoadKeys.shape(digits), 0, 0, 99_999, 6 + digits);
+        return Reservation.of(store, footprint, clock, note -> {});
     }
 
     /** Puts 100 new keys a second until the guard stops it, and cleans up. */
     private void fill(long quota, int digits, int valueLength) {
         Phase puts = Phase.load(new LoadKeys("p/run/", 6 + digits, 99_999, valueLength, 1), 1, 1);
-        try (Reservation reservation = claimKeys(quota, digits);
+        try (Reservation reservation = reserveKeys(quota, digits);
                 LoadRunner runner = new LoadRunner(store::connect, 1, clock, reservation)) {
             assertEquals(
                     List.of(EarlyStop.OUT_OF_SPACE.text()),
@@ -175,7 +175,7 @@ class ReservationTest {
 
     @Test
     void shouldRemoveAWriteThatWasStillUnderWay() {
-        try (Reservation reservation = claim(false, 0)) {
+        try (Reservation reservation = reserve(false, 0)) {
             store.put(reservation.prefix() + "00002", "");
             store.putLate(reservation.prefix() + "00001");
         }
@@ -184,8 +184,8 @@ class ReservationTest {
 
     @Test
     void shouldNotForgetTheLeasesOfAKilledRun() {
-        store.grant(claim(false, 0).lease(0), 3600).join();
-        assertThrows(BenchException.class, () -> claim(false, 0));
+        store.grant(reserve(false, 0).lease(0), 3600).join();
+        assertThrows(BenchException.class, () -> reserve(false, 0));
         Cleanup.clean(store, "p/run/");
         assertEquals(List.of(), store.leases());
     }
@@ -193,7 +193,7 @@ class ReservationTest {
     @Test
     void shouldWriteNothingToAFullStore() {
         store.fragment(QUOTA);
-        assertThrows(BenchException.class, () -> claim(false, 0));
+        assertThrows(BenchException.class, () -> reserve(false, 0));
         assertEquals(0, store.space().used());
     }
 
@@ -212,6 +212,6 @@ class ReservationTest {
             fill(disk, 5, random.nextInt(5000, 100_000));
         }
         assertTrue(free.getAsLong() > segment && free.getAsLong() < 0.6 * disk, free.getAsLong() + " of " + disk);
-        assertThrows(BenchException.class, () -> claim(false, (double) free.getAsLong()));
+        assertThrows(BenchException.class, () -> reserve(false, (double) free.getAsLong()));
     }
 }

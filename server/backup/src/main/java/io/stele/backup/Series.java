@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  *     ....snap                    see {@link BackupFile}
  *     log-AFTER/....log           segments, in groups of a few hundred; AFTER is that of the group's first
  *     MEMBER.idle                 a {@link Point}: no entry had followed it by its time
- *     0.idle                      the {@link Claim}
+ *     0.idle                      the {@link OwnerMark}
  *     MEMBER-KIND-TIME.partial    a file that is being written
  * </pre>
  *
@@ -43,7 +43,7 @@ public record Series(BackupStore store, String name, long clusterId, long startI
      * The top level of a series. Snapshots and groups are in log order.
      *
      * @param groups the index in each group's name
-     * @param idleFiles the paths of the idle marks and the claim
+     * @param idleFiles the paths of the idle marks and the owner mark
      * @param unknown the paths that are not part of a backup
      */
     public record Listing(
@@ -157,7 +157,7 @@ public record Series(BackupStore store, String name, long clusterId, long startI
         return name + "/" + Long.toHexString(memberId) + ".idle";
     }
 
-    public String claimPath() {
+    public String ownerMarkPath() {
         return idlePath(0);
     }
 

@@ -57,14 +57,14 @@ final class RequestValidator {
     private DirectBuffer buffer;
     private boolean keyTooLong;
 
-    /** The claims of the two branches of a transaction, one set per depth. */
+    /** The changed keys of the two branches of a transaction, one set per depth. */
     private static final class Level {
-        final KeyClaims then;
-        final KeyClaims otherwise;
+        final ChangedKeys then;
+        final ChangedKeys otherwise;
 
         Level(long seed) {
-            then = new KeyClaims(seed);
-            otherwise = new KeyClaims(seed);
+            then = new ChangedKeys(seed);
+            otherwise = new ChangedKeys(seed);
         }
     }
 
@@ -148,7 +148,7 @@ final class RequestValidator {
         }
         sequence.position(start);
         sequence.next();
-        return claimBranches(0) ? null : ApiError.DUPLICATE_KEY;
+        return collectBranches(0) ? null : ApiError.DUPLICATE_KEY;
     }
 
     /** On a TxnRequest; leaves the sequence after its last part. */
@@ -220,8 +220,8 @@ final class RequestValidator {
         keyTooLong |= key.length() > keyLengthMax;
     }
 
-    /** On a TxnRequest: fills both of a level's claims; false when a key is changed twice. */
-    private boolean claimBranches(int depth) {
+    /** On a TxnRequest: fills both of a level's sets; false when a key is changed twice. */
+    private boolean collectBranches(int depth) {
         sequence.decode(txn);
         long compares = txn.compareCount();
         long successes = txn.successCount();
@@ -229,20 +229,20 @@ final class RequestValidator {
         for (long i = 0; i < compares; i++) {
             sequence.next();
         }
-        return claim(levels[depth].then.clear(buffer), successes, depth)
-                && claim(levels[depth].otherwise.clear(buffer), failures, depth);
+        return collect(levels[depth].then.clear(buffer), successes, depth)
+                && collect(levels[depth].otherwise.clear(buffer), failures, depth);
     }
 
     /**
-     * Claims the keys of one branch. Its own deletions come first; then its inner transactions one by one, each seeing
-     * the deletions of those before it but not of those after it; its own puts last.
+     * Collects the keys of one branch. Its own deletions come first; then its inner transactions one by one, each
+     * seeing the deletions of those before it but not of those after it; its own puts last.
      */
-    private boolean claim(KeyClaims claims, long operations, int depth) {
+    private boolean collect(ChangedKeys changed, long operations, int depth) {
         int start = sequence.position();
         for (long i = 0; i < operations; i++) {
             sequence.next();
             if (sequence.templateId() == DeleteRangeRequestDecoder.TEMPLATE_ID) {
-                claimDeletion(claims);
+                collectDeletion(changed);
             }
             sequence.skipParts();
         }
@@ -250,7 +250,7 @@ final class RequestValidator {
         for (long i = 0; i < operations; i++) {
             sequence.next();
             if (sequence.templateId() == TxnRequestDecoder.TEMPLATE_ID) {
-                if (!claimInner(claims, depth + 1)) {
+                if (!collectInner(changed, depth + 1)) {
                     return false;
                 }
             }
@@ -258,7 +258,7 @@ final class RequestValidator {
         sequence.position(start);
         for (long i = 0; i < operations; i++) {
             sequence.next();
-            if (sequence.templateId() == PutRequestDecoder.TEMPLATE_ID && !claimPut(claims)) {
+            if (sequence.templateId() == PutRequestDecoder.TEMPLATE_ID && !collectPut(changed)) {
                 return false;
             }
             sequence.skipParts();
@@ -266,29 +266,29 @@ final class RequestValidator {
         return true;
     }
 
-    private void claimDeletion(KeyClaims claims) {
+    private void collectDeletion(ChangedKeys changed) {
         BytesView key = keys.wrap(sequence).key();
-        claims.addDeletion(
+        changed.addDeletion(
                 key.offset(),
                 key.length(),
                 keys.rangeEnd().offset(),
                 keys.rangeEnd().length());
     }
 
-    private boolean claimPut(KeyClaims claims) {
+    private boolean collectPut(ChangedKeys changed) {
         BytesView key = put.wrap(sequence).key();
-        return !claims.isDeleted(key.offset(), key.length()) && claims.addPut(key.offset(), key.length());
+        return !changed.isDeleted(key.offset(), key.length()) && changed.addPut(key.offset(), key.length());
     }
 
-    private boolean claimInner(KeyClaims claims, int depth) {
-        if (!claimBranches(depth)) {
+    private boolean collectInner(ChangedKeys changed, int depth) {
+        if (!collectBranches(depth)) {
             return false;
         }
-        KeyClaims then = levels[depth].then;
-        KeyClaims otherwise = levels[depth].otherwise;
-        KeyClaims.KeySet puts = then.puts();
+        ChangedKeys then = levels[depth].then;
+        ChangedKeys otherwise = levels[depth].otherwise;
+        ChangedKeys.KeySet puts = then.puts();
         for (int i = 0; i < puts.count(); i++) {
-            if (claims.isDeleted(puts.offset(i), puts.length(i)) || !claims.addPut(puts.offset(i), puts.length(i))) {
+            if (changed.isDeleted(puts.offset(i), puts.length(i)) || !changed.addPut(puts.offset(i), puts.length(i))) {
                 return false;
             }
         }
@@ -297,14 +297,14 @@ final class RequestValidator {
             int offset = puts.offset(i);
             int length = puts.length(i);
             // Both branches may put one key: only one of them will be taken.
-            boolean claimed = claims.isPut(offset, length) && !then.isPut(offset, length);
-            if (claimed || claims.isDeleted(offset, length)) {
+            boolean isPutTwice = changed.isPut(offset, length) && !then.isPut(offset, length);
+            if (isPutTwice || changed.isDeleted(offset, length)) {
                 return false;
             }
-            claims.addPut(offset, length);
+            changed.addPut(offset, length);
         }
-        claims.addDeletions(then);
-        claims.addDeletions(otherwise);
+        changed.addDeletions(then);
+        changed.addDeletions(otherwise);
         return true;
     }
 }

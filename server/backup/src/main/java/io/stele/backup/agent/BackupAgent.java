@@ -200,11 +200,12 @@ public final class BackupAgent {
         } else {
             publishProgress();
             boolean isWriter = view.isLeader() || tail.writerId() == context.memberId();
-            // These two come first, because a full destination has no room for a claim.
+            // These two come first, because a full destination has no room for an owner mark.
             deleteOldFiles(isWriter, view.timeMs());
             verifier.onPoll(pollNs);
-            // Two copies may inherit at the same moment. Reading the claim back stops the one that was overwritten.
-            hasJustInherited = keepClaim(view) && !hasJustInherited;
+            // Two copies may inherit at the same moment. Reading the owner mark back stops the one that was
+            // overwritten.
+            hasJustInherited = keepOwnerMark(view) && !hasJustInherited;
             if (hasJustInherited) {
                 nextPollNs = pollNs;
                 return;
@@ -215,17 +216,17 @@ public final class BackupAgent {
     }
 
     /**
-     * Returns whether the member has just inherited the claim. A failure here does not hold up the log: a destination
-     * may accept new files while it refuses to replace one.
+     * Returns whether the member has just inherited the owner mark. A failure here does not hold up the log: a
+     * destination may accept new files while it refuses to replace one.
      */
-    private boolean keepClaim(NodeView view) {
+    private boolean keepOwnerMark(NodeView view) {
         try {
             boolean hasInherited = ownership.keep(tail, view, isFinishing, pollNs);
-            problems.onSuccess(Activity.CLAIM);
+            problems.onSuccess(Activity.OWNER_MARK);
             return hasInherited;
         } catch (IOException | UnavailableException e) {
             log.abort();
-            problems.onFailure(Activity.CLAIM, e, pollNs);
+            problems.onFailure(Activity.OWNER_MARK, e, pollNs);
             return false;
         }
     }
@@ -278,12 +279,12 @@ public final class BackupAgent {
         long forkIndex = choice.forkIndex(tails, view);
         boolean isFork = forkIndex >= 0;
         Point first = isFork ? view.applied() : mayLink ? view.oldest() : view.start();
-        boolean wasClaimed = start.isClaimed();
+        boolean wasTaken = start.isTaken();
         SeriesTail started =
                 start.advance(choice.emptySeries(), isFork ? forkIndex : first.index(), isFork, view.timeMs(), pollNs);
         if (started == null) {
             searchAgain();
-            nextPollNs = start.isClaimed() && !wasClaimed ? pollNs : nextPollNs;
+            nextPollNs = start.isTaken() && !wasTaken ? pollNs : nextPollNs;
             return;
         }
         ownership.onBeginning(started.series, first.index());

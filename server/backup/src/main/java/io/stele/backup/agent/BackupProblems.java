@@ -18,7 +18,7 @@ final class BackupProblems {
     /** What can fail, and recover, independently. */
     enum Activity {
         LOG,
-        CLAIM,
+        OWNER_MARK,
         SNAPSHOT,
         VERIFICATION,
         RETENTION

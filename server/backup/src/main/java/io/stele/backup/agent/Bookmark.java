@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Up to INDEX, the series has this member's log. PLACE identifies where the file was written, so that a copy in
- * another place inherits nothing. UNTIL, in seconds, is later than each claim of the series that this directory has
- * seen, and than each idle mark that it has written. Releases before 0.5.0 wrote neither PLACE nor UNTIL.
+ * another place inherits nothing. UNTIL, in seconds, is later than each owner mark of the series that this directory
+ * has seen, and than each idle mark that it has written. Releases before 0.5.0 wrote neither PLACE nor UNTIL.
  */
 public final class Bookmark {
     /** The file in the data directory. {@code --force-new-cluster} empties it, because a new timeline begins there. */

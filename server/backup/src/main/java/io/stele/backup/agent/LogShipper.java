@@ -1,7 +1,7 @@
 package io.stele.backup.agent;
 
 import io.stele.backup.BackupFile;
-import io.stele.backup.Claim;
+import io.stele.backup.OwnerMark;
 import io.stele.backup.Point;
 import io.stele.backup.SegmentDescriptor;
 import io.stele.backup.Series;
@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Writes log segments, idle marks and claims, on the backup's thread. */
+/** Writes log segments, idle marks and owner marks, on the backup's thread. */
 final class LogShipper {
     /** Told when a segment has been published. */
     @FunctionalInterface
@@ -56,9 +56,9 @@ final class LogShipper {
         replace(series.idlePath(memberId), SegmentDescriptor.encode(series.clusterId(), point));
     }
 
-    void writeClaim(Series claimed, Claim claim) throws IOException {
-        series = claimed;
-        replace(series.claimPath(), claim.encode(series.clusterId()));
+    void writeOwnerMark(Series owned, OwnerMark ownerMark) throws IOException {
+        series = owned;
+        replace(series.ownerMarkPath(), ownerMark.encode(series.clusterId()));
     }
 
     private void replace(String path, byte[] content) throws IOException {

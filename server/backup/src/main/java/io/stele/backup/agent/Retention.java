@@ -99,7 +99,7 @@ final class Retention {
         List<String> paths = tail.listing().idleFiles();
         idleTimesMs.keySet().retainAll(paths);
         for (String path : paths) {
-            if (path.equals(tail.series.claimPath()) || !isStale(tail, path, nowMs)) {
+            if (path.equals(tail.series.ownerMarkPath()) || !isStale(tail, path, nowMs)) {
                 continue;
             }
             try {

@@ -99,7 +99,9 @@ final class SeriesChoice {
         return tails;
     }
 
-    /** Releases up to 0.7.0 renew no claim, so only an idle mark shows that one has run after this image was taken. */
+    /**
+     * Releases up to 0.7.0 renew no owner mark, so only an idle mark shows that one has run after this image was taken.
+     */
     private void checkIdleMark() throws IOException {
         Series last = bookmark.series(store);
         if (!isIdleMarkChecked && last != null && bookmark.untilMs() > 0) {
@@ -230,7 +232,7 @@ final class SeriesChoice {
     private void review(List<SeriesTail> tails, NodeView view) {
         if (!ownership.rightTo(chosen, true).allowsWriting()) {
             // Only the writing ends here. The member returns to the series if the holder turns out to be a peer.
-            leave("a process that this member has not met has claimed it; waiting to learn whether that is a peer");
+            leave("a process that this member has not met has taken it; waiting to learn whether that is a peer");
             return;
         }
         int position = tails.indexOf(chosen);

@@ -9,8 +9,8 @@ import java.util.List;
  * Lets only one of the members that share a destination begin a series, without a lock.
  *
  * <ol>
- *   <li>A member creates a series with only a claim, and then lists the destination again.
- *   <li>It begins the log if that listing shows no other empty series whose claim is running.
+ *   <li>A member creates a series with only an owner mark, and then lists the destination again.
+ *   <li>It begins the log if that listing shows no other empty series whose owner mark is running.
  *   <li>Otherwise the member whose series has the higher name withdraws, and the other waits for that.
  * </ol>
  *
@@ -25,7 +25,7 @@ final class SeriesStart {
     /** Its name is used again after a failure, because its remains may be undeletable. */
     private Series proposed;
 
-    private boolean isClaimed;
+    private boolean isTaken;
 
     SeriesStart(AgentContext context, Ownership ownership, long seed) {
         this.context = context;
@@ -34,9 +34,9 @@ final class SeriesStart {
         nonce = (short) Long.hashCode(seed);
     }
 
-    /** Whether this member has claimed a series that has no log yet. */
-    boolean isClaimed() {
-        return isClaimed;
+    /** Whether this member owns a series that has no log yet. */
+    boolean isTaken() {
+        return isTaken;
     }
 
     /**
@@ -47,7 +47,7 @@ final class SeriesStart {
      */
     SeriesTail advance(List<SeriesTail> empty, long index, boolean isFork, long nowMs, long nowNs) throws IOException {
         List<String> rivals = empty.stream()
-                .filter(tail -> !tail.series.equals(proposed) && !tail.claimWatch.hasLapsed())
+                .filter(tail -> !tail.series.equals(proposed) && !tail.ownerWatch.hasLapsed())
                 .map(tail -> tail.series.name())
                 .toList();
         if (proposed != null
@@ -62,19 +62,19 @@ final class SeriesStart {
         if (proposed == null) {
             proposed = Series.of(store, context.clusterId(), nowMs, index, nonce++, isFork);
         }
-        if (!isClaimed || !rivals.isEmpty()) {
+        if (!isTaken || !rivals.isEmpty()) {
             store.createDirectory(proposed.name());
-            ownership.claimNew(proposed, nowNs);
-            isClaimed = true;
+            ownership.takeNew(proposed, nowNs);
+            isTaken = true;
             return null;
         }
         for (SeriesTail tail : empty) {
-            if (tail.series.equals(proposed) && tail.claimWatch.claim() != null) {
+            if (tail.series.equals(proposed) && tail.ownerWatch.ownerMark() != null) {
                 return tail;
             }
         }
-        isClaimed = false;
-        throw new IOException(store.describe(proposed.claimPath()) + " was written, but does not exist or is damaged");
+        isTaken = false;
+        throw new IOException(store.describe(proposed.ownerMarkPath()) + " was written, but does not exist or is damaged");
     }
 
     /** The member now uses a series: the proposed one, or another. */
@@ -83,14 +83,14 @@ final class SeriesStart {
             withdraw();
         }
         proposed = null;
-        isClaimed = false;
+        isTaken = false;
     }
 
     private void withdraw() throws IOException {
         Series withdrawn = proposed;
         proposed = null;
-        isClaimed = false;
-        store.delete(withdrawn.claimPath());
+        isTaken = false;
+        store.delete(withdrawn.ownerMarkPath());
         store.delete(withdrawn.name());
     }
 }

@@ -27,7 +27,7 @@ final class SeriesTail {
     private static final int DAMAGED_FILES_MAX = 16;
 
     final Series series;
-    final ClaimWatch claimWatch;
+    final OwnerWatch ownerWatch;
     final SeriesEvidence evidence = new SeriesEvidence();
 
     private final Set<BackupFile> damaged = new HashSet<>();
@@ -47,7 +47,7 @@ final class SeriesTail {
 
     SeriesTail(Series series, NanoClock clock, EpochClock wallClock) {
         this.series = series;
-        claimWatch = new ClaimWatch(series, clock, wallClock);
+        ownerWatch = new OwnerWatch(series, clock, wallClock);
     }
 
     /** Lists the series again. A last segment that is damaged is passed over, so that its entries are written again. */
@@ -68,7 +68,7 @@ final class SeriesTail {
         }
         tipFile = last;
         tip = last == null ? null : tip;
-        claimWatch.refresh(listing); // last, because a series has a claim before it has a log
+        ownerWatch.refresh(listing); // last, because a series has an owner mark before it has a log
     }
 
     /** If only an even earlier group continues the snapshot, the log seems broken, which costs a new snapshot. */

@@ -3,7 +3,7 @@ package io.stele.backup.destination;
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
-import io.stele.backup.Claim;
+import io.stele.backup.OwnerMark;
 import io.stele.backup.MissingKeyException;
 import io.stele.backup.Series;
 import io.stele.backup.UnavailableException;
@@ -143,9 +143,9 @@ public final class Pruning {
         }
         List<Long> timesMs = new ArrayList<>();
         listing.partials().forEach(partial -> timesMs.add(partial.timeMs()));
-        if (listing.idleFiles().contains(series.claimPath())) {
+        if (listing.idleFiles().contains(series.ownerMarkPath())) {
             try {
-                timesMs.add(Claim.read(series).timeMs());
+                timesMs.add(OwnerMark.read(series).timeMs());
             } catch (BackupException | MissingKeyException | NoSuchFileException e) {
                 return false; // its age is unknown
             }

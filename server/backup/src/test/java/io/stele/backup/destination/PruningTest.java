@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
-import io.stele.backup.Claim;
+import io.stele.backup.OwnerMark;
 import io.stele.backup.DirectoryStore;
 import io.stele.backup.Point;
 import io.stele.backup.SegmentDescriptor;
@@ -56,16 +56,16 @@ final class PruningTest {
     }
 
     @Test
-    void shouldDeleteASeriesWithOnlyAClaimOnceThatIsADayOld() throws IOException {
-        Series restorable = claimed(1, 100);
+    void shouldDeleteASeriesWithOnlyAnOwnerMarkOnceThatIsADayOld() throws IOException {
+        Series restorable = owned(1, 100);
         snapshot(restorable, 10);
-        Series abandoned = claimed(2, 100);
-        Series renewed = claimed(3, 101);
-        Series uploading = claimed(4, 100);
+        Series abandoned = owned(2, 100);
+        Series renewed = owned(3, 101);
+        Series uploading = owned(4, 100);
         write(uploading.partialPath(MEMBER, "log", 101), new byte[0]);
         Series damaged = series(5, 0);
-        write(damaged.claimPath(), new byte[3]);
-        Series begun = claimed(6, 100); // its only segment has no state, so no timeline lists it
+        write(damaged.ownerMarkPath(), new byte[3]);
+        Series begun = owned(6, 100); // its only segment has no state, so no timeline lists it
         write(
                 BackupFile.segment(begun.groupPath(5), 5, new Point(5, 1, 0, 0, 5, 0), MEMBER, 1000)
                         .path(),
@@ -87,9 +87,9 @@ final class PruningTest {
         return Stream.of(series).map(Series::name).toList();
     }
 
-    private Series claimed(long clusterId, long timeMs) throws IOException {
+    private Series owned(long clusterId, long timeMs) throws IOException {
         Series series = series(clusterId, 0);
-        write(series.claimPath(), new Claim(MEMBER, 1, timeMs, timeMs, 4).encode(clusterId));
+        write(series.ownerMarkPath(), new OwnerMark(MEMBER, 1, timeMs, timeMs, 4).encode(clusterId));
         return series;
     }
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.backup.Claim;
+import io.stele.backup.OwnerMark;
 import io.stele.backup.DirectoryStore;
 import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
@@ -34,7 +34,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member whose view of its cluster is outdated does not begin, fork or claim a series, or call the cluster idle. */
+/**
+ * A member whose view of its cluster is outdated does not begin, fork or take a series, or call the cluster idle.
+ */
 @Tag("slow")
 final class BackupDeposedLeaderTest implements SimPeerFaults {
     /** Twenty intervals, so that a deposed leader outlasts every wait of the backup before it steps down. */
@@ -62,12 +64,12 @@ final class BackupDeposedLeaderTest implements SimPeerFaults {
     void shouldKeepTheSeriesWhenAPausedLeaderFindsItAhead(boolean peersRestart) throws IOException {
         Member deposed = start(3, true);
         depose(deposed, peersRestart);
-        Claim successors = Claim.read(onlySeries());
+        OwnerMark successors = OwnerMark.read(onlySeries());
 
         resume(deposed);
         for (int i = 0; i < 2 * ELECTION_MS; i++) {
             cluster.round();
-            assertEquals(successors.bootId(), Claim.read(onlySeries()).bootId());
+            assertEquals(successors.bootId(), OwnerMark.read(onlySeries()).bootId());
         }
 
         assertHealsToOneTimeline();
@@ -87,17 +89,17 @@ final class BackupDeposedLeaderTest implements SimPeerFaults {
     }
 
     @Test
-    void shouldInheritTheSeriesAlthoughAPausedLeadersClaimLandsLate() throws IOException {
+    void shouldInheritTheSeriesAlthoughAPausedLeadersOwnerMarkLandsLate() throws IOException {
         Member deposed = start(3, true);
         deposed.pausedUntilNs = Long.MAX_VALUE;
         isolate(deposed);
         cluster.others(deposed).forEach(Member::killAndStart);
         cluster.rounds(100);
         Series series = onlySeries();
-        Claim last = Claim.read(series);
-        Claim late =
-                new Claim(last.memberId(), last.bootId(), last.serial() + 100, last.timeMs() + 100, last.leaseMs());
-        Files.write(site.directory().resolve(series.claimPath()), late.encode(series.clusterId()));
+        OwnerMark last = OwnerMark.read(series);
+        OwnerMark late =
+                new OwnerMark(last.memberId(), last.bootId(), last.serial() + 100, last.timeMs() + 100, last.leaseMs());
+        Files.write(site.directory().resolve(series.ownerMarkPath()), late.encode(series.clusterId()));
         writeAtNewestLeader();
         cluster.rounds(ELECTION_MS);
 
@@ -105,7 +107,7 @@ final class BackupDeposedLeaderTest implements SimPeerFaults {
         onlySeries();
     }
 
-    /** While the leader's mount hangs, one follower holds the claim, and the other has never met that process. */
+    /** While the leader's mount hangs, one follower holds the owner mark, and the other has never met that process. */
     @Test
     void shouldNotTakeAnUnreachableFollowerForACopy() throws IOException {
         Member leader = start(3, true);
@@ -116,7 +118,7 @@ final class BackupDeposedLeaderTest implements SimPeerFaults {
         cut(holder, other);
         holder.killAndStart();
         cluster.rounds(ELECTION_MS);
-        assertEquals(holder.id(), Claim.read(onlySeries()).memberId());
+        assertEquals(holder.id(), OwnerMark.read(onlySeries()).memberId());
 
         other.isBackupHanging = false;
         cluster.rounds(2 * ELECTION_MS);

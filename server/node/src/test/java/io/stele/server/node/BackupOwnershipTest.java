@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.backup.Claim;
+import io.stele.backup.OwnerMark;
 import io.stele.backup.DirectoryStore;
 import io.stele.backup.Series;
 import io.stele.backup.restore.BackupTimeline;
@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 final class BackupOwnershipTest {
-    /** Longer than a bookmark runs ahead of the claim. */
+    /** Longer than a bookmark runs ahead of the owner mark. */
     private static final int AGEING_ROUNDS = 3000;
 
     @TempDir
@@ -119,16 +119,16 @@ final class BackupOwnershipTest {
         assertRestoresOnlyItsOwnState(copy, original);
     }
 
-    /** A clone of a running VM renews the claim under the same boot ID. */
+    /** A clone of a running VM renews the owner mark under the same boot ID. */
     @Test
-    void shouldLeaveASeriesThatACloneOfTheProcessHasClaimed() throws IOException {
+    void shouldLeaveASeriesThatACloneOfTheProcessHasTaken() throws IOException {
         start(1, true);
         Series series = Series.parse(
                 DirectoryStore.forReading(original.directory()),
                 seriesInUse().iterator().next());
-        Claim own = Claim.read(series);
-        Claim clones = new Claim(own.memberId(), own.bootId(), own.serial() + 100, own.timeMs() + 100, own.leaseMs());
-        Files.write(original.directory().resolve(series.claimPath()), clones.encode(series.clusterId()));
+        OwnerMark own = OwnerMark.read(series);
+        OwnerMark clones = new OwnerMark(own.memberId(), own.bootId(), own.serial() + 100, own.timeMs() + 100, own.leaseMs());
+        Files.write(original.directory().resolve(series.ownerMarkPath()), clones.encode(series.clusterId()));
         List<Path> before = files(original.directory(), "");
 
         assertFalse(seriesInUse().contains(series.name()));
@@ -139,7 +139,7 @@ final class BackupOwnershipTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldReplaceADamagedClaimOnlyInTheSeriesInUse(boolean isRunning) throws IOException {
+    void shouldReplaceADamagedOwnerMarkOnlyInTheSeriesInUse(boolean isRunning) throws IOException {
         start(1, true);
         String series = seriesInUse().iterator().next();
         Files.write(original.directory().resolve(series).resolve("0.idle"), new byte[3]);
@@ -150,10 +150,10 @@ final class BackupOwnershipTest {
         assertEquals(isRunning, seriesInUse().contains(series));
     }
 
-    /** Releases up to 0.7.0 write no claim. */
+    /** Releases up to 0.7.0 write no owner mark. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void shouldContinueASeriesWithoutAClaim(int size) throws IOException {
+    void shouldContinueASeriesWithoutAnOwnerMark(int size) throws IOException {
         start(size, true);
         Set<String> series = seriesInUse();
         running().forEach(Member::stop);
@@ -196,7 +196,7 @@ final class BackupOwnershipTest {
     /** Some buckets lock their objects, or limit how often one may be replaced. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void shouldContinueTheLogWhileTheClaimCannotBeReplaced(int size) throws IOException {
+    void shouldContinueTheLogWhileTheOwnerMarkCannotBeReplaced(int size) throws IOException {
         start(size, true);
         Set<String> series = seriesInUse();
         original.refusesReplacement = true;

@@ -49,7 +49,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Of a range's long values the node finds only the places. The connection's I/O thread copies and verifies them.
  *
- * <p>An open reply delays the removal of compacted versions or the reuse of pages. It gives way to {@link SpaceClaims}
+ * <p>An open reply delays the removal of compacted versions or the reuse of pages. It gives way to {@link SpaceNeeds}
  * and to {@link WaitingReads}, after the {@link ReaderTimeouts}.
  */
 final class LongReplies {
@@ -318,12 +318,12 @@ final class LongReplies {
     }
 
     /** Ends the replies that have kept others from what they need for too long. Call it at every tick. */
-    void giveWay(SpaceClaims claims, long nowNs) {
+    void giveWay(SpaceNeeds needs, long nowNs) {
         long pauseNs = Math.max(0, time.awakeNs() - checkedAwakeNs - CHECK_GAP_NS_MAX);
         long elapsedNs = Math.max(0, nowNs - checkedNs - pauseNs);
         checkedAwakeNs = time.awakeNs();
         checkedNs = nowNs;
-        if (openCount == 0 || (waiting.isEmpty() && !heap.isFull() && !claims.isAnyOpen())) {
+        if (openCount == 0 || (waiting.isEmpty() && !heap.isFull() && !needs.isAnyOpen())) {
             return;
         }
         MutableInteger wantedCount = new MutableInteger(waiting.count());
@@ -331,11 +331,11 @@ final class LongReplies {
             if (hasRoom(reply) && !mustWait(reply, nowNs)) {
                 return;
             }
-            String claim = claims.on(reply.read());
-            reply.blockedNs += claim == null ? 0 : elapsedNs;
+            String need = needs.on(reply.read());
+            reply.blockedNs += need == null ? 0 : elapsedNs;
             boolean isStalled = nowNs - turn.servedNs >= ReaderTimeouts.BLOCKING_NS;
-            if (claim != null && (isStalled || reply.blockedNs >= ReaderTimeouts.BLOCKING_NS)) {
-                abort(turn, reply, Limit.BLOCKING_READER, claim);
+            if (need != null && (isStalled || reply.blockedNs >= ReaderTimeouts.BLOCKING_NS)) {
+                abort(turn, reply, Limit.BLOCKING_READER, need);
             } else if (isStalled
                     && (heap.isFull() || (keepsReadsWaiting(reply) && wantedCount.getAndDecrement() > 0))) {
                 abort(turn, reply, Limit.BLOCKING_READER, "other reads wait for its memory");

@@ -86,7 +86,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final Consumer<Envelope> sendBack;
     private final LongReplies longReplies;
     private final DelayedReplies delayed;
-    private final SpaceClaims spaceClaims;
+    private final SpaceNeeds spaceNeeds;
     private final Completions completions;
     private final MemberRequests members;
     private final LeaseKeeper leaseKeeper;
@@ -137,7 +137,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         proposals = new Proposals(state, pending, window, held, responder, config, log);
         longReplies = new LongReplies(state, connections, responder, time, fairShare::mustRest);
         delayed = new DelayedReplies(state, responder, longReplies);
-        spaceClaims = new SpaceClaims(state, proposals.quota(), delayed);
+        spaceNeeds = new SpaceNeeds(state, proposals.quota(), delayed);
         forwarded = new ForwardedRequests(config, raft, peers, responder, this::onArrival, connections, delayed, held);
         sendBack = forwarded::sendBack;
         members = new MemberRequests(config, log, state, peers, pending, responder, replica, time.nanoTime());
@@ -440,7 +440,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     public int expire(long nowNs) {
         access.onTick(nowNs);
         ioThreads.onTick(nowNs);
-        longReplies.giveWay(spaceClaims, nowNs);
+        longReplies.giveWay(spaceNeeds, nowNs);
         return completions.expire(nowNs)
                 + reads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)
                 + committedReads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)

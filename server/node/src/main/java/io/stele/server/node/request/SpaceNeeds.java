@@ -4,12 +4,12 @@ import io.stele.machine.kv.SlicedRead;
 import io.stele.server.node.state.StateView;
 
 /** Decides whether the disk, the quota or a physical compaction needs the space that a read holds. */
-record SpaceClaims(StateView state, QuotaGuard quota, DelayedReplies delayed) {
+record SpaceNeeds(StateView state, QuotaGuard quota, DelayedReplies delayed) {
     boolean isAnyOpen() {
         return state.isDiskLow() || quota.needsSweep() || delayed.awaitsSweep();
     }
 
-    /** The claim, as a cause for the client and the log; null if there is none. */
+    /** The need, as a cause for the client and the log; null if there is none. */
     String on(SlicedRead read) {
         boolean delaysSweep = read.heldRevision() < state.machine().compactRevision();
         if (state.isDiskLow() && (delaysSweep || (read.pinsPages() && state.areManyPagesPinned()))) {

@@ -1,7 +1,7 @@
 package io.stele.backup.agent;
 
 import io.stele.backup.BackupException;
-import io.stele.backup.Claim;
+import io.stele.backup.OwnerMark;
 import io.stele.backup.Series;
 import io.stele.storage.file.UnsupportedVersionException;
 import java.io.IOException;
@@ -12,23 +12,23 @@ import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link Claim} of one series as it was last read, and whether its holder still renews it. */
-final class ClaimWatch {
+/** The {@link OwnerMark} of one series as it was last read, and whether its holder still renews it. */
+final class OwnerWatch {
     /** One renewal may have been under way when its writer was paused or killed. The next one needs a quorum. */
     static final int RENEWALS_AS_PROOF = 2;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClaimWatch.class);
+    private static final Logger LOG = LoggerFactory.getLogger(OwnerWatch.class);
 
     private final Series series;
     private final NanoClock clock;
     private final EpochClock wallClock;
-    private Claim claim;
+    private OwnerMark ownerMark;
     private long firstSeenNs;
     private boolean isUnreadable;
     private long renewalCount;
     private boolean hasLapsed;
 
-    ClaimWatch(Series series, NanoClock clock, EpochClock wallClock) {
+    OwnerWatch(Series series, NanoClock clock, EpochClock wallClock) {
         this.series = series;
         this.clock = clock;
         this.wallClock = wallClock;
@@ -38,32 +38,32 @@ final class ClaimWatch {
     void refresh(Series.Listing listing) throws IOException {
         long beforeNs = clock.nanoTime();
         long beforeMs = wallClock.time();
-        Claim found = read(listing);
-        if (found != null && !found.equals(claim)) {
-            boolean isRenewal = claim != null && claim.bootId() == found.bootId() && found.leaseMs() > 0;
+        OwnerMark found = read(listing);
+        if (found != null && !found.equals(ownerMark)) {
+            boolean isRenewal = ownerMark != null && ownerMark.bootId() == found.bootId() && found.leaseMs() > 0;
             renewalCount = isRenewal ? renewalCount + 1 : 0;
             firstSeenNs = clock.nanoTime();
         }
-        claim = found;
-        hasLapsed = claim == null
-                || claim.leaseMs() == 0
-                || beforeMs - claim.timeMs() >= claim.leaseMs()
-                || TimeUnit.NANOSECONDS.toMillis(beforeNs - firstSeenNs) >= claim.leaseMs();
+        ownerMark = found;
+        hasLapsed = ownerMark == null
+                || ownerMark.leaseMs() == 0
+                || beforeMs - ownerMark.timeMs() >= ownerMark.leaseMs()
+                || TimeUnit.NANOSECONDS.toMillis(beforeNs - firstSeenNs) >= ownerMark.leaseMs();
     }
 
-    private Claim read(Series.Listing listing) throws IOException {
+    private OwnerMark read(Series.Listing listing) throws IOException {
         try {
-            Claim found = Claim.read(series);
+            OwnerMark found = OwnerMark.read(series);
             isUnreadable = false;
             return found;
         } catch (NoSuchFileException e) {
-            if (listing.idleFiles().contains(series.claimPath())) {
-                throw new IOException(series.store().describe(series.claimPath()) + " is listed but does not exist", e);
+            if (listing.idleFiles().contains(series.ownerMarkPath())) {
+                throw new IOException(series.store().describe(series.ownerMarkPath()) + " is listed but does not exist", e);
             }
             isUnreadable = false;
         } catch (BackupException | UnsupportedVersionException e) {
             if (!isUnreadable) {
-                LOG.warn("backup: cannot tell which member has claimed a series: {}", e.getMessage());
+                LOG.warn("backup: cannot tell which member owns a series: {}", e.getMessage());
             }
             isUnreadable = true;
         }
@@ -71,8 +71,8 @@ final class ClaimWatch {
     }
 
     /** Null if the series has none, or if it {@link #isUnreadable}. */
-    Claim claim() {
-        return claim;
+    OwnerMark ownerMark() {
+        return ownerMark;
     }
 
     /** Whether the file is damaged, or needs a key or a release that this member lacks. */
@@ -80,9 +80,9 @@ final class ClaimWatch {
         return isUnreadable;
     }
 
-    /** How often this process has seen the present holder renew the claim. */
+    /** How often this process has seen the present holder renew the owner mark. */
     long renewalCount() {
-        return claim == null ? 0 : renewalCount;
+        return ownerMark == null ? 0 : renewalCount;
     }
 
     /** Whether the renewals show that the holder and this process have run at the same time. */
@@ -90,7 +90,7 @@ final class ClaimWatch {
         return renewalCount() >= RENEWALS_AS_PROOF;
     }
 
-    /** Whether the holder has stopped, or has not renewed the claim within its lease. */
+    /** Whether the holder has stopped, or has not renewed the owner mark within its lease. */
     boolean hasLapsed() {
         return hasLapsed;
     }

@@ -23,10 +23,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * releases up to 0.7.0 read it as a mark that matches no state, and delete it with its series.
  *
  * @param bootId identifies one run of the member's process
- * @param serial rises with each claim of a series. It is in milliseconds, and at least {@code timeMs}.
- * @param leaseMs the process means to renew the claim within this time; 0 if it is stopping
+ * @param serial rises with each owner mark of a series. It is in milliseconds, and at least {@code timeMs}.
+ * @param leaseMs the process means to renew the owner mark within this time; 0 if it is stopping
  */
-public record Claim(long memberId, long bootId, long serial, long timeMs, long leaseMs) {
+public record OwnerMark(long memberId, long bootId, long serial, long timeMs, long leaseMs) {
     private static final int CRC = POINT_LENGTH;
     private static final int MEMBER = CRC + Integer.BYTES;
     private static final int BOOT = MEMBER + Long.BYTES;
@@ -35,18 +35,18 @@ public record Claim(long memberId, long bootId, long serial, long timeMs, long l
     private static final int LENGTH = LEASE + Long.BYTES;
 
     /** Throws {@link BackupException} if the file is damaged. */
-    public static Claim read(Series series) throws IOException {
+    public static OwnerMark read(Series series) throws IOException {
         byte[] bytes;
-        try (InputStream in = series.store().read(series.claimPath(), 0)) {
+        try (InputStream in = series.store().read(series.ownerMarkPath(), 0)) {
             bytes = in.readNBytes(LENGTH);
         }
-        String file = series.store().describe(series.claimPath());
+        String file = series.store().describe(series.ownerMarkPath());
         Point point = SegmentDescriptor.decode(bytes, series.clusterId(), file);
         UnsafeBuffer buffer = new UnsafeBuffer(bytes);
         if (bytes.length < LENGTH || buffer.getInt(CRC, LITTLE_ENDIAN) != crc(buffer)) {
             throw new BackupException(file + " is damaged");
         }
-        return new Claim(
+        return new OwnerMark(
                 buffer.getLong(MEMBER, LITTLE_ENDIAN),
                 buffer.getLong(BOOT, LITTLE_ENDIAN),
                 buffer.getLong(SERIAL, LITTLE_ENDIAN),

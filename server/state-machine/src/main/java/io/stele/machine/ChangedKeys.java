@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
  * Keys that a list of operations puts and deletes, as slices of the request: for finding a key that would be changed
  * twice. Puts and deletions of single keys are hash sets; deleted ranges are kept disjoint and sorted.
  */
-final class KeyClaims {
+final class ChangedKeys {
     private final KeySet puts;
     private final KeySet deletedKeys;
     private DirectBuffer request;
@@ -20,12 +20,12 @@ final class KeyClaims {
     private int rangeCount;
 
     /** @param seed see {@link io.stele.machine.record.MachineLimits#keySeed} */
-    KeyClaims(long seed) {
+    ChangedKeys(long seed) {
         puts = new KeySet(seed);
         deletedKeys = new KeySet(seed);
     }
 
-    KeyClaims clear(DirectBuffer newRequest) {
+    ChangedKeys clear(DirectBuffer newRequest) {
         request = newRequest;
         puts.clear(newRequest);
         deletedKeys.clear(newRequest);
@@ -43,7 +43,7 @@ final class KeyClaims {
 
     /**
      * Claims a deleted range as etcd does: an end of one zero byte is taken literally, not as unbounded, and a range
-     * that ends before it starts claims nothing.
+     * that ends before it starts changed nothing.
      */
     void addDeletion(int offset, int length, int endOffset, int endLength) {
         if (endLength == 0) {
@@ -61,7 +61,7 @@ final class KeyClaims {
         return i < rangeCount && compareStart(i, offset, length) <= 0;
     }
 
-    void addDeletions(KeyClaims other) {
+    void addDeletions(ChangedKeys other) {
         for (int i = 0; i < other.deletedKeys.count(); i++) {
             deletedKeys.add(other.deletedKeys.offset(i), other.deletedKeys.length(i));
         }
