@@ -76,7 +76,8 @@ public final class Merge {
                         part.operations(), part.keys(), part.bytes(), part.empty(), part.unsent(), part.conflicts()),
                 part.invalid().stream().map(reason -> directory + ": " + reason).toList(),
                 part.fleet(),
-                part.overload(), null);
+                part.overload(),
+                null);
     }
 
     private static String tag(Histogram interval) {

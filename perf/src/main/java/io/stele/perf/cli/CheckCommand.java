@@ -67,7 +67,8 @@ abstract class CheckCommand extends GuardedCommand {
     }
 
     /** Prints the findings, and returns whether they are clean. Without access options it uses plaintext. */
-    final boolean passes(AccessOptions access, Footprint footprint, Check check) throws IOException, InterruptedException {
+    final boolean passes(AccessOptions access, Footprint footprint, Check check)
+            throws IOException, InterruptedException {
         require(members == 0 || target.equals("stele"), "--members starts stele, not " + target);
         try (LeaderKills own = members > 0 ? new LeaderKills(members, serverFlags) : null) {
             AccessOptions.Connection cluster = own == null && access != null

@@ -60,8 +60,8 @@ final class FencingCommand extends CheckCommand {
         require(target.equals("stele"), "fencing supports only --target stele");
         FencingPlan plan = new FencingPlan(runs, batch, ttl, pause * ttl * SECOND_MS);
         Consumer<Integer> progress = done -> print("runs " + Figures.count(done) + " of " + Figures.count(runs));
-        Footprint footprint =
-                Footprint.under("stele-bench-fencing/", "(lock|guarded|unguarded)/.*", 0, (double) runs * BYTES_PER_RUN);
+        Footprint footprint = Footprint.under(
+                "stele-bench-fencing/", "(lock|guarded|unguarded)/.*", 0, (double) runs * BYTES_PER_RUN);
         Check check = (cluster, opened, reservation, own, supervisor) ->
                 report(plan, FencingRun.run(plan, reservation.prefix(), cluster.endpoints(), progress));
         return passes(null, footprint, check) && isShown ? 0 : 1;

@@ -12,7 +12,8 @@ import java.security.SecureRandom;
  * @param bytes an estimate of what it adds to the store, as far as that is known beforehand
  * @param keys how many keys it may create through its permit, each of which the clean-up turns into a tombstone
  */
-public record Footprint(String prefix, boolean mayMove, String shape, int leases, double bytes, long keys, int keyLength) {
+public record Footprint(
+        String prefix, boolean mayMove, String shape, int leases, double bytes, long keys, int keyLength) {
     private static final int NAME_LENGTH = 4;
 
     /** For a run whose estimate covers all its writes and its clean-up. */

@@ -17,7 +17,8 @@ record Marker(boolean isKept, long run, int leases, String shape) {
             Pattern.compile("stele-bench (running|kept) ([0-7][0-9a-f]{15}) leases=(\\d{1,9}) keys=(.*)");
 
     static Marker of(Footprint footprint) {
-        return new Marker(false, new SecureRandom().nextLong(1L << 60, 1L << 62), footprint.leases(), footprint.shape());
+        return new Marker(
+                false, new SecureRandom().nextLong(1L << 60, 1L << 62), footprint.leases(), footprint.shape());
     }
 
     static Optional<Marker> read(Store store, String prefix) {

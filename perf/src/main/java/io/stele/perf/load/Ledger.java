@@ -108,6 +108,7 @@ final class Ledger {
                 counts,
                 List.of(),
                 null,
-                null, null);
+                null,
+                null);
     }
 }

@@ -50,7 +50,8 @@ public final class LoadRunner implements AutoCloseable {
             throw new InterruptedException();
         }
         if (result.isStopped()) {
-            throw new BenchException(EarlyStop.OUT_OF_SPACE.text() + ": set a rate, a shorter warm-up or smaller values");
+            throw new BenchException(
+                    EarlyStop.OUT_OF_SPACE.text() + ": set a rate, a shorter warm-up or smaller values");
         }
         return result;
     }

@@ -78,7 +78,8 @@ public record PhaseResult(
                 new Counts(0, 0, 0, 0, 0, 0),
                 List.of(),
                 null,
-                null, null);
+                null,
+                null);
     }
 
     /** The operations that succeeded in less than a time of at most {@link Phase#TIMEOUT_NS} after they were due. */
@@ -126,7 +127,19 @@ public record PhaseResult(
         List<String> both =
                 Stream.concat(invalid.stream(), reasons.stream()).distinct().toList();
         return new PhaseResult(
-                startedAtMs, seconds, offered, lanes, service, beside, timeline, errors, counts, both, fleet, overload, cause);
+                startedAtMs,
+                seconds,
+                offered,
+                lanes,
+                service,
+                beside,
+                timeline,
+                errors,
+                counts,
+                both,
+                fleet,
+                overload,
+                cause);
     }
 
     public PhaseResult withErrors(Map<String, Long> failures) {
@@ -142,7 +155,8 @@ public record PhaseResult(
                 counts,
                 invalid,
                 fleet,
-                overload, earlyStop);
+                overload,
+                earlyStop);
     }
 
     public PhaseResult withFleet(FleetResult value) {
@@ -158,12 +172,25 @@ public record PhaseResult(
                 counts,
                 invalid,
                 value,
-                overload, earlyStop);
+                overload,
+                earlyStop);
     }
 
     public PhaseResult withOverload(Overload value) {
         return new PhaseResult(
-                startedAtMs, seconds, offered, lanes, service, beside, timeline, errors, counts, invalid, fleet, value, earlyStop);
+                startedAtMs,
+                seconds,
+                offered,
+                lanes,
+                service,
+                beside,
+                timeline,
+                errors,
+                counts,
+                invalid,
+                fleet,
+                value,
+                earlyStop);
     }
 
     /** Adds what was measured beside the operations. */
@@ -180,7 +207,8 @@ public record PhaseResult(
                 counts,
                 invalid,
                 fleet,
-                overload, earlyStop);
+                overload,
+                earlyStop);
     }
 
     /** Adds the operations of another phase. The caller knows whether they ran together or in turn. */
@@ -197,7 +225,8 @@ public record PhaseResult(
                         counts.plus(other.counts),
                         invalid,
                         fleet == null || other.fleet == null ? null : fleet.beside(other.fleet),
-                        overloadWith(other), earlyStop == null ? other.earlyStop : earlyStop)
+                        overloadWith(other),
+                        earlyStop == null ? other.earlyStop : earlyStop)
                 .withInvalid(other.invalid);
     }
 

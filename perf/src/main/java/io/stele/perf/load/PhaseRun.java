@@ -92,7 +92,7 @@ final class PhaseRun {
         }
         PhaseResult result = ledger.result(lengthNs, counts);
         return result.stoppedBy(isOutOfSpace ? EarlyStop.OUT_OF_SPACE : null)
-.stoppedBy(isInterrupted ? EarlyStop.INTERRUPTED : null)
+                .stoppedBy(isInterrupted ? EarlyStop.INTERRUPTED : null)
                 .withInvalid(generator.reasons(
                         result.offered(), schedule.slots(), result.seconds(), result.isBehind(), result.service()));
     }

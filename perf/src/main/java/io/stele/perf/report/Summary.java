@@ -137,7 +137,7 @@ public record Summary(
                 result.counts().conflicts(),
                 result.fleet(),
                 result.overload(),
- result.isStopped());
+                result.isStopped());
     }
 
     private static Map<String, Latency> latencies(Map<String, Histogram> histograms) {

@@ -71,7 +71,8 @@ class RegressionTest {
                     counts,
                     List.of(),
                     null,
-                    null, null));
+                    null,
+                    null));
         }
         Collections.shuffle(slices, random);
         return slices;

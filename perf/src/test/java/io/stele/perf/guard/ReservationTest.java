@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.perf.load.EarlyStop;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Clock;
+import io.stele.perf.load.EarlyStop;
 import io.stele.perf.load.FakeStore;
 import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.LoadRunner;
@@ -15,7 +15,6 @@ import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseListener;
-import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.SimClock;
 import java.util.List;
 import java.util.Optional;

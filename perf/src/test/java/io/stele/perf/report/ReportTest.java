@@ -63,7 +63,8 @@ class ReportTest {
                 new PhaseResult.Counts(1000, 1000, 256_000, 0, 0, 0),
                 List.of(),
                 null,
-                null, null);
+                null,
+                null);
         var subject =
                 new Summary.Subject("put", server, List.of(), "some load", Map.of("clients", "1", "in-flight", "1"));
         return Summary.of(
@@ -204,7 +205,8 @@ class ReportTest {
                 new PhaseResult.Counts(0, 0, 0, 0, 5, 0),
                 List.of(),
                 null,
-                null, null);
+                null,
+                null);
         Summary summary = Summary.of(
                 new Summary.Subject("put", "stele 1", List.of(), "", Map.of()),
                 Map.of(),
@@ -247,7 +249,8 @@ class ReportTest {
                 new PhaseResult.Counts(0, 0, 0, 0, 0, 0),
                 List.of(),
                 null,
-                null, null);
+                null,
+                null);
         var subject = new Summary.Subject("put", "stele 1", List.of(), "", Map.of("clients", "9", "in-flight", "1"));
         Summary b = Summary.of(subject, a.machine(), nothing, VERDICT, List.of(), null);
         String text = new Comparison(List.of(a), List.of(b)).text();

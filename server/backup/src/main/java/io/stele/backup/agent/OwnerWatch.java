@@ -58,7 +58,8 @@ final class OwnerWatch {
             return found;
         } catch (NoSuchFileException e) {
             if (listing.idleFiles().contains(series.ownerMarkPath())) {
-                throw new IOException(series.store().describe(series.ownerMarkPath()) + " is listed but does not exist", e);
+                throw new IOException(
+                        series.store().describe(series.ownerMarkPath()) + " is listed but does not exist", e);
             }
             isUnreadable = false;
         } catch (BackupException | UnsupportedVersionException e) {

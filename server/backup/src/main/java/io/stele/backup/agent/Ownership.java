@@ -93,7 +93,9 @@ final class Ownership {
             return bookmark.names(tail.series) && !watch.isUnreadable() ? ofHeir : Right.NONE;
         }
         if (ownerMark.bootId() == bootId) {
-            return ownerMark.serial() <= attemptedSerials.getOrDefault(tail.series.name(), -1L) ? Right.HELD : Right.NONE;
+            return ownerMark.serial() <= attemptedSerials.getOrDefault(tail.series.name(), -1L)
+                    ? Right.HELD
+                    : Right.NONE;
         }
         if (peerBootIds.contains(ownerMark.bootId())) {
             return Right.HELD;

@@ -74,7 +74,8 @@ final class SeriesStart {
             }
         }
         isTaken = false;
-        throw new IOException(store.describe(proposed.ownerMarkPath()) + " was written, but does not exist or is damaged");
+        throw new IOException(
+                store.describe(proposed.ownerMarkPath()) + " was written, but does not exist or is damaged");
     }
 
     /** The member now uses a series: the proposed one, or another. */

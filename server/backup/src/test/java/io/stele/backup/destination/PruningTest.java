@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
-import io.stele.backup.OwnerMark;
 import io.stele.backup.DirectoryStore;
+import io.stele.backup.OwnerMark;
 import io.stele.backup.Point;
 import io.stele.backup.SegmentDescriptor;
 import io.stele.backup.Series;

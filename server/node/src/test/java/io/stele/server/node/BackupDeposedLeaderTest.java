@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.backup.OwnerMark;
 import io.stele.backup.DirectoryStore;
+import io.stele.backup.OwnerMark;
 import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
 import io.stele.backup.restore.Target;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.backup.OwnerMark;
 import io.stele.backup.DirectoryStore;
+import io.stele.backup.OwnerMark;
 import io.stele.backup.Series;
 import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Catalog;
@@ -127,7 +127,8 @@ final class BackupOwnershipTest {
                 DirectoryStore.forReading(original.directory()),
                 seriesInUse().iterator().next());
         OwnerMark own = OwnerMark.read(series);
-        OwnerMark clones = new OwnerMark(own.memberId(), own.bootId(), own.serial() + 100, own.timeMs() + 100, own.leaseMs());
+        OwnerMark clones =
+                new OwnerMark(own.memberId(), own.bootId(), own.serial() + 100, own.timeMs() + 100, own.leaseMs());
         Files.write(original.directory().resolve(series.ownerMarkPath()), clones.encode(series.clusterId()));
         List<Path> before = files(original.directory(), "");
 

@@ -11,9 +11,4 @@ import java.util.function.LongFunction;
  * @param isRandom whether the runs are unfiltered seeds, so that a long series must reach the goals
  * @param replay the command that repeats one run
  */
-record Series(
-        String what,
-        Goals goals,
-        boolean isRandom,
-        LongFunction<Verdict> run,
-        LongFunction<String> replay) {}
+record Series(String what, Goals goals, boolean isRandom, LongFunction<Verdict> run, LongFunction<String> replay) {}

@@ -90,8 +90,7 @@ public final class SimCommand implements Callable<Integer> {
         long first = seeds != null ? seeds.first() : from != null ? from : hours != null ? System.nanoTime() >>> 8 : 1;
         long last = seeds != null ? seeds.last() : hours != null ? Long.MAX_VALUE : first + SEEDS_DEFAULT - 1;
         long deadlineNs = hours == null ? Long.MAX_VALUE : (long) (hours * 3_600_000_000_000L);
-        Series series = new Series(
-                node ? "node seed" : "cluster seed", goals(), true, this::run, this::replay);
+        Series series = new Series(node ? "node seed" : "cluster seed", goals(), true, this::run, this::replay);
         return new Campaign(threads, deadlineNs).run(series, first, last);
     }
 
