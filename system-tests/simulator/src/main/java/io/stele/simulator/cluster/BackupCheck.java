@@ -74,7 +74,7 @@ final class BackupCheck {
         BackupFile file = BackupFile.parse(path.substring(0, path.lastIndexOf('/')), name);
         Series series = Series.parse(directory, path.substring(0, path.indexOf('/')));
         try {
-            if (file == null && !path.equals(series.claimPath())) {
+            if (file == null && !path.equals(series.ownerMarkPath())) {
                 checkIdleMark(SegmentReader.readPoint(directory, series.clusterId(), path));
             } else if (file != null && !file.isSnapshot()) {
                 checkSegment(series, file);
