@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stele.perf.load.EarlyStop;
 import io.stele.harness.Program;
 import io.stele.perf.cli.BenchCommand;
 import io.stele.perf.cli.Console;
 import io.stele.perf.load.Access;
-import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
 import io.stele.perf.process.ProcessCluster;
@@ -37,7 +37,7 @@ class EtcdQuotaTest {
             String command = "put --no-estimate --warm-up=0 --total=9999 --endpoints=" + etcd.endpoint(0) + " " + flags;
             BenchCommand.commandLine(new Console(Targets::open, writer, writer, false))
                     .execute(command.split(" ", -1));
-            assertTrue(output.toString().contains(PhaseResult.OUT_OF_SPACE), output.toString());
+            assertTrue(output.toString().contains(EarlyStop.OUT_OF_SPACE.text()), output.toString());
             try (Target target = Targets.open("etcd", List.of(etcd.endpoint(0)), Access.PLAINTEXT, 1, 1)) {
                 Store store = target.store();
                 store.compact(); // commits the backend, whose size is then current

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.perf.load.EarlyStop;
 import io.stele.perf.kubernetes.KubernetesResult;
 import io.stele.perf.kubernetes.KubernetesRun;
 import io.stele.perf.kubernetes.ObjectPlan;
@@ -16,7 +17,6 @@ import io.stele.perf.lists.ListsRun;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Permit;
-import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.SystemClock;
 import io.stele.perf.load.Target;
@@ -141,7 +141,7 @@ class StoppedRunTest {
     }
 
     private static void assertStopped(Stop stop, Supervisor supervisor) {
-        String reason = stop == Stop.QUOTA ? PhaseResult.OUT_OF_SPACE : PhaseResult.INTERRUPTED;
+        String reason = stop == Stop.QUOTA ? EarlyStop.OUT_OF_SPACE.text() : EarlyStop.INTERRUPTED.text();
         assertFalse(Thread.interrupted());
         assertTrue(supervisor.invalid().get(0).startsWith(reason), supervisor.invalid()::toString);
         assertEquals(List.of(), supervisor.violations());
