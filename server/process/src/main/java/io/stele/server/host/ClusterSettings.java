@@ -130,7 +130,7 @@ public final class ClusterSettings {
     static Fields addTo(Fields reply, Host host) {
         inEffect(host).forEach((flag, value) -> reply.with(PREFIX + flag, value));
         files(host).forEach(file -> reply.with(DIGEST_PREFIX + file.name(), file.digest()));
-        return reply.with(FLAGS, String.join(",", FlagClass.CLUSTER.flags()));
+        return reply.with("has-budgets", true).with(FLAGS, String.join(",", FlagClass.CLUSTER.flags()));
     }
 
     static Fields addForJoin(Fields reply, Host host) throws IOException {
@@ -156,7 +156,12 @@ public final class ClusterSettings {
 
     static List<String> reportedIn(Fields report) {
         if (isComplete(report)) {
-            return Host.items(report.text(FLAGS));
+            // Release 0.8.0 reports its default, which the operator has not chosen and which would become a fixed limit
+            // here.
+            String old = report.flag("has-budgets") ? "" : "max-connections-per-address=7500";
+            return Host.items(report.text(FLAGS)).stream()
+                    .filter(flag -> !old.equals(flag + "=" + valueIn(report, flag)))
+                    .toList();
         }
         return valueIn(report, MODE).isEmpty() ? List.of() : OF_RELEASE_0_7;
     }

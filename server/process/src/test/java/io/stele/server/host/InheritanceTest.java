@@ -82,6 +82,17 @@ class InheritanceTest {
     }
 
     @Test
+    void shouldIgnoreTheDefaultLimitPerAddressOfAnOlderRelease() throws IOException {
+        String flag = "max-connections-per-address";
+        Fields old = new Fields().with("settings", flag).with("setting." + flag, 7500);
+        assertEquals(List.of(), ClusterSettings.differences(report, old, "m1"));
+        inherit(old, Owner.CALLER);
+        assertEquals("", settings.value(flag));
+        inherit(report.with("setting." + flag, 7500), Owner.CALLER);
+        assertEquals("7500", settings.value(flag));
+    }
+
+    @Test
     void shouldSayWhatCannotBeCopied() throws IOException {
         inherit(
                 report.with("settings", "backup-dir,newer-flag")
