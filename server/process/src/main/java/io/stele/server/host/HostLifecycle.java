@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class HostLifecycle implements HostStop.Site {
     private static final Logger LOG = LoggerFactory.getLogger(HostLifecycle.class);
     private static final int SELF = 0;
+    private static final String NOUN = "host";
     private static final long POLL_MS = 2_000;
     private static final long REQUEST_AGE_MS_MAX = TimeUnit.MINUTES.toMillis(10);
 
@@ -148,9 +149,10 @@ public final class HostLifecycle implements HostStop.Site {
                 throw new ConfigException("--lost: '" + name + "' is none of the other members, " + others);
             }
         }
-        String refusal = RecoveryRule.refusal(new RecoveryRequest(kind, lost, false), SELF, host.hasData(), survey);
+        RecoveryRequest request = new RecoveryRequest(kind, lost, false, NOUN);
+        String refusal = RecoveryRule.refusal(request, SELF, host.hasData(), survey);
         if (refusal != null) {
-            throw new IllegalStateException("refusing to begin a new cluster: " + forHosts(refusal));
+            throw new IllegalStateException("refusing to begin a new cluster: " + refusal);
         }
     }
 
@@ -176,11 +178,11 @@ public final class HostLifecycle implements HostStop.Site {
         long ageMs = Math.abs(
                 System.currentTimeMillis() - Files.getLastModifiedTime(file).toMillis());
         RecoveryRequest request =
-                new RecoveryRequest(RecoveryRequest.Kind.RECOVER, Files.readAllLines(file), ageMs > REQUEST_AGE_MS_MAX);
+                new RecoveryRequest(RecoveryRequest.Kind.RECOVER, Files.readAllLines(file), ageMs > REQUEST_AGE_MS_MAX, NOUN);
         VolumeState.Data data = host.hasData() ? VolumeState.Data.UNREADABLE : VolumeState.Data.NONE;
         StartRule.Decision decision = StartRule.decide(SELF, new VolumeState(data, false, request), surveyWithOwnLog());
         Owner.delete(file);
-        LOG.warn("stele recover: {}", forHosts(decision.reason()));
+        LOG.warn("stele recover: {}", decision.reason());
         return decision.action() == StartRule.Action.RECOVER;
     }
 
@@ -203,18 +205,14 @@ public final class HostLifecycle implements HostStop.Site {
         return new Surveyor(new Roster(members, members.size()), host.config());
     }
 
-    /** Rewords the reason for a host, because the rule's own text names the chart's commands. */
+    /** The rule's own reasons to wait name the chart's commands. */
     private static String reasonToWait(StartRule.Decision decision, Survey survey) {
         if (decision.action() == StartRule.Action.REFUSE) {
-            return forHosts(decision.reason());
+            return decision.reason();
         }
         return survey.quorum() != null
                 ? "this host is not a member; run 'stele join' with a new token"
                 : "no quorum answers; mount the data disk or start the other members, or else run"
                         + " 'stele recover' on a host that has data, or 'stele restore'";
-    }
-
-    private static String forHosts(String reason) {
-        return reason.replaceAll("\\b(a|that|this|these) pod", "$1 host");
     }
 }

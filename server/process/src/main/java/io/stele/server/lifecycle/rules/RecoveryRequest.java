@@ -7,8 +7,9 @@ import java.util.List;
  *
  * @param lostPods names of the pods and members whose data the operator gives up
  * @param isExpired whether it is too old to be meant for the present outage
+ * @param noun what a refusal calls a member's place: "pod" or "host"
  */
-public record RecoveryRequest(Kind kind, List<String> lostPods, boolean isExpired) {
+public record RecoveryRequest(Kind kind, List<String> lostPods, boolean isExpired, String noun) {
     /** Where the new cluster's data comes from. */
     public enum Kind {
         /** The pod's own data. */
@@ -21,5 +22,9 @@ public record RecoveryRequest(Kind kind, List<String> lostPods, boolean isExpire
 
     public RecoveryRequest {
         lostPods = List.copyOf(lostPods);
+    }
+
+    public RecoveryRequest(Kind kind, List<String> lostPods, boolean isExpired) {
+        this(kind, lostPods, isExpired, "pod");
     }
 }

@@ -33,7 +33,7 @@ public final class RecoveryRule {
         }
         String name = survey.pod(self).name();
         if (request.kind() != Kind.RESTORE && !hasData) {
-            return name + " has no data; choose a pod that has, or restore a backup";
+            return name + " has no data; choose a " + request.noun() + " that has, or restore a backup";
         }
         if (request.kind() == Kind.RECOVER && misplaced != null) {
             return "the volume of " + name + " belongs to the member at " + misplaced.peerUrl()
@@ -57,7 +57,7 @@ public final class RecoveryRule {
                     + " leader; if it does not, follow their /health, or name the damaged members in --lost";
         }
         return switch (request.kind()) {
-            case RECOVER -> newerSurvivor(survey.pod(self), lost, survey);
+            case RECOVER -> newerSurvivor(survey.pod(self), request, survey);
             case MOVE -> newerVolume(moved, lost, survey);
             case RESTORE -> null;
         };
@@ -144,7 +144,8 @@ public final class RecoveryRule {
                 + " members of the other origin in --lost";
     }
 
-    private static String newerSurvivor(PodStatus own, List<String> lost, Survey survey) {
+    private static String newerSurvivor(PodStatus own, RecoveryRequest request, Survey survey) {
+        List<String> lost = request.lostPods();
         if (own.survivor() != null && own.survivor().isFenced()) {
             return "the state of " + own.name() + " is damaged; recover from another member, or restore a backup";
         }
@@ -186,6 +187,6 @@ public final class RecoveryRule {
                 + own.survivor().log() + ")"
                 + (newest.survivor().isFenced()
                         ? ", but its state is damaged; to give up those writes, name it in --lost"
-                        : "; recover from that pod, or name it in --lost");
+                        : "; recover from that " + request.noun() + ", or name it in --lost");
     }
 }

@@ -203,6 +203,14 @@ class RulesTest {
     }
 
     @Test
+    void shouldRefuseARecoveryInTheWordsOfItsPlace() {
+        RecoveryRequest onHost = new RecoveryRequest(Kind.RECOVER, List.of(), false, "host");
+        assertTrue(RecoveryRule.refusal(onHost, 3, true, survey("eeemm")).contains("recover from that host,"));
+        assertTrue(RecoveryRule.refusal(onHost, 0, false, survey("eeemm")).contains("choose a host that"));
+        assertTrue(recovery(3, "eeemm").contains("recover from that pod,"));
+    }
+
+    @Test
     void shouldNotExpectAnElectionFromMembersThatWaitForLostWrites() {
         for (Kind kind : List.of(Kind.RECOVER, Kind.RESTORE)) {
             assertTrue(refusal(kind, 0, alone(LostWrites.NONE)).contains("should elect a leader"));
