@@ -121,7 +121,7 @@ public final class HostLifecycle implements HostStop.Site {
     public HostStop.Outcome awaitTurn(Duration patience, boolean mayRefuse, Consumer<String> progress)
             throws IOException, InterruptedException {
         return members.size() == 1
-                ? new HostStop.Outcome(null, 1)
+                ? HostStop.Outcome.ALONE
                 : new HostStop(host.config().dataDirectory(), this, progress).await(patience, mayRefuse);
     }
 

@@ -52,7 +52,10 @@ public final class HostStop {
      * @param obstacle null if the member may stop
      * @param voterCount 0 if no member has a quorum
      */
-    public record Outcome(String obstacle, int voterCount) {}
+    public record Outcome(String obstacle, int voterCount) {
+        /** For a single member or a read replica, whose stop concerns no other member. */
+        public static final Outcome ALONE = new Outcome(null, 1);
+    }
 
     private final Site site;
     private final StopTurn turn;
@@ -88,9 +91,12 @@ public final class HostStop {
             StopTurn.Round round = turn.next(site.surveyor());
             long nowNs = System.nanoTime();
             PodStatus quorum = round.survey().quorum();
+            if ((quorum == null ? round.survey().pod(SELF) : quorum).listsReplicaAt(SELF)) {
+                return Outcome.ALONE;
+            }
             int voterCount = quorum == null ? 0 : quorum.voterCount();
             ledNs = quorum == null ? ledNs : nowNs;
-            hasSeenTurn |= !round.place().ahead().isEmpty() || hasOlderRelease(round.survey());
+            hasSeenTurn |= StopRule.isVoterAhead(round.survey(), round.place()) || hasOlderRelease(round.survey());
             Survey survey = new Survey(round.survey().pods(), Survey.UNPLANNED);
             String obstacle = StopRule.obstacle(SELF, survey, round.place());
             if (quorum == null && survey.pod(SELF).state() == PodStatus.State.SILENT) {

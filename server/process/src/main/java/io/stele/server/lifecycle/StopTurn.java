@@ -35,7 +35,7 @@ final class StopTurn {
     /** Takes a place in the replicated stop queue, or keeps it, and asks all members. */
     Round next(Surveyor surveyor) throws IOException {
         StopPlace place = StopRequests.join(directory);
-        Survey survey = surveyor.survey();
+        Survey survey = surveyor.surveyForStop(self);
         long nowNs = System.nanoTime();
         State own = survey.pod(self).state();
         if (own == State.QUORUM || (own != State.NO_QUORUM && !place.isPending())) {

@@ -9,6 +9,7 @@ import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.LostWrites;
 import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.PodStatus.State;
+import io.stele.server.lifecycle.rules.StopRule;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.network.PeerNetwork;
 import io.stele.server.node.lineage.LineageReport;
@@ -97,6 +98,26 @@ public final class Surveyor {
 
     /** For a pod that knows that its own member is not running. */
     Survey surveyWithout(int self, boolean asksVolumes) {
+        return collect(askAll(self, asksVolumes));
+    }
+
+    /** For {@link StopRule}. It waits for no read replica, and a read replica's survey waits for no other member. */
+    Survey surveyForStop(int self) {
+        List<CompletableFuture<PodStatus>> statuses = askAll(ListedMember.NO_POD, false);
+        for (int i = 0; i < statuses.size(); i++) {
+            int answered = i;
+            var unused = statuses.get(answered).thenAccept(answer -> {
+                for (int pod = 0; pod < statuses.size(); pod++) {
+                    if (StopRule.canSkip(self, pod, answered, answer)) {
+                        statuses.get(pod).complete(PodStatus.without(roster.name(pod), State.SILENT, "not needed"));
+                    }
+                }
+            });
+        }
+        return collect(statuses);
+    }
+
+    private List<CompletableFuture<PodStatus>> askAll(int self, boolean asksVolumes) {
         List<CompletableFuture<PodStatus>> statuses = new ArrayList<>();
         for (int i = 0; i < roster.pods().size(); i++) {
             int pod = i;
@@ -111,6 +132,10 @@ public final class Surveyor {
                                             POD_TIMEOUT_MS,
                                             TimeUnit.MILLISECONDS));
         }
+        return statuses;
+    }
+
+    private Survey collect(List<CompletableFuture<PodStatus>> statuses) {
         List<PodStatus> ofVoters = statuses.stream()
                 .limit(roster.replicaPods().first())
                 .map(CompletableFuture::join)

@@ -96,6 +96,10 @@ public record PodStatus(
         return null;
     }
 
+    public boolean listsReplicaAt(int pod) {
+        return listedAt(pod) != null && listedAt(pod).isReplica();
+    }
+
     /** Whether this list has the member. */
     public boolean lists(long otherClusterId, long otherMemberId) {
         for (ListedMember member : members) {

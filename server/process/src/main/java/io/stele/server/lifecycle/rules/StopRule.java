@@ -69,6 +69,19 @@ public final class StopRule {
         return remains.test(leader) && Survey.voterCount(list, remains.and(isLinked)) >= list.majority();
     }
 
+    /** Whether one answer shows that {@link #obstacle} can do without that of another pod. */
+    public static boolean canSkip(int self, int pod, int answered, PodStatus answer) {
+        return (answered == self || answer.state() == PodStatus.State.QUORUM)
+                && (answer.listsReplicaAt(self) || answer.listsReplicaAt(pod));
+    }
+
+    /** Whether a voter has asked to stop earlier. It keeps its place until it is back. */
+    public static boolean isVoterAhead(Survey survey, StopPlace place) {
+        return survey.quorum() != null
+                && survey.quorum().members().stream()
+                        .anyMatch(member -> member.isVoter() && place.ahead().contains(member.id()));
+    }
+
     /** Whether all voters have asked to stop, as when the whole cluster is shut down. */
     public static boolean isShutdown(int self, Survey survey, StopPlace place) {
         return survey.quorum() != null

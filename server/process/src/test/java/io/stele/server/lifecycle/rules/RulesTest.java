@@ -142,6 +142,18 @@ class RulesTest {
         Survey survey = withReplica("QQQQx", 3, true, 1);
         assertNull(StopRule.obstacle(0, survey, new StopPlace(false, List.of(4L), List.of())));
         assertNull(StopRule.obstacle(3, survey, new StopPlace(true, List.of(), List.of())));
+        assertFalse(StopRule.isVoterAhead(survey, new StopPlace(false, List.of(4L), List.of(2L))));
+        assertTrue(StopRule.isVoterAhead(survey, new StopPlace(false, List.of(4L, 2L), List.of())));
+    }
+
+    @Test
+    void shouldWaitForNoAnswerOfOrForAReadReplica() {
+        Survey survey = withReplica("Qmmmx", 3, true, 1);
+        assertTrue(StopRule.canSkip(1, 3, 0, survey.pod(0)));
+        assertTrue(StopRule.canSkip(1, 3, 1, survey.pod(1)));
+        assertTrue(StopRule.canSkip(3, 2, 3, survey.pod(3)));
+        assertFalse(StopRule.canSkip(1, 2, 0, survey.pod(0)));
+        assertFalse(StopRule.canSkip(1, 3, 2, survey.pod(2)), "another member's list may be old");
     }
 
     /** Three voters and member 4, in a roster whose last two pods are for read replicas. */
