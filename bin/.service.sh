@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # The steps of stele.service around its member.
 set -euo pipefail
+shopt -s extglob
 bin=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 
 case ${1:-} in
@@ -12,9 +13,18 @@ case ${1:-} in
         chmod 700 $state
         [[ $(stat -c %u $state) == "$(id -u "${USER:=root}")" ]] || chown -R "${USER:=root}:" $state
         ;;
+    # As root, because other users may have no way to ask systemd. Notes that the member will not start again.
+    purpose)
+        jobs=$(systemctl list-jobs --full --no-legend)
+        if [[ $jobs == *" $2 "*( )"stop "* && $jobs != *@(reboot|kexec).target* ]]; then
+            (umask 022 && echo "${INVOCATION_ID:-}" >/run/stele-stays-off)
+        fi
+        ;;
     # As the service's user. A member that has exited needs no turn, and a command of 'stele' has taken it already.
     stop)
         if [[ -z ${MAINPID:-} ]] || grep -qsxF "${INVOCATION_ID:-none}" /run/stele-may-stop; then exit; fi
+        # If all members are being stopped for good, none comes back, so a long wait would only delay that.
+        if grep -qsxF "${INVOCATION_ID:-none}" /run/stele-stays-off; then set -- stop --timeout 15s "${@:2}"; fi
         exec "$bin/stele" wait-to-stop --before-stop "${@:2}"
         ;;
     *) echo "${0##*/}: only stele.service runs this" >&2 && exit 2 ;;

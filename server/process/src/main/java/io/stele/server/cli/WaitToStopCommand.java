@@ -40,7 +40,7 @@ final class WaitToStopCommand implements Callable<Integer> {
         SystemdNotifier.send(
                 systemd, "EXTEND_TIMEOUT_USEC=" + TimeUnit.MICROSECONDS.convert(HostStop.WAIT_MAX.plusMinutes(1)));
         String obstacle = new HostLifecycle(host)
-                .awaitTurn(patience, false, line -> {
+                .awaitTurn(patience, isBeforeStop ? HostStop.Fallback.STOP : HostStop.Fallback.REPORT, line -> {
                     file.print(line + (isBeforeStop ? "; 'systemctl kill stele' stops it at once" : ""));
                     SystemdNotifier.send(systemd, "STATUS=" + line);
                 })

@@ -118,11 +118,11 @@ public final class HostLifecycle implements HostStop.Site {
     }
 
     /** See {@link HostStop#await}. */
-    public HostStop.Outcome awaitTurn(Duration patience, boolean mayRefuse, Consumer<String> progress)
+    public HostStop.Outcome awaitTurn(Duration patience, HostStop.Fallback fallback, Consumer<String> progress)
             throws IOException, InterruptedException {
         return members.size() == 1
                 ? HostStop.Outcome.ALONE
-                : new HostStop(host.config().dataDirectory(), this, progress).await(patience, mayRefuse);
+                : new HostStop(host.config().dataDirectory(), this, progress).await(patience, fallback);
     }
 
     /** The running member's record has its own name and address, even if the settings were edited since. */

@@ -120,8 +120,9 @@ public final class Preflight {
     /** The last check, which concludes them all. It waits until the host's running member may stop. */
     public void awaitStop(Host present) throws IOException, InterruptedException {
         conclude();
-        Duration patience = ignored.contains("quorum") ? Duration.ZERO : HostStop.PATIENCE;
-        HostStop.Outcome outcome = new HostLifecycle(present).awaitTurn(patience, true, out);
+        HostStop.Outcome outcome = ignored.contains("quorum")
+                ? new HostLifecycle(present).awaitTurn(Duration.ZERO, HostStop.Fallback.STOP, out)
+                : new HostLifecycle(present).awaitTurn(HostStop.PATIENCE, HostStop.Fallback.REFUSE, out);
         if (outcome.obstacle() != null) {
             fail("quorum", outcome.obstacle());
         } else if (outcome.voterCount() == 0

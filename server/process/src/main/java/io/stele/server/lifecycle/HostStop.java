@@ -6,7 +6,9 @@ import io.stele.server.lifecycle.rules.Survey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -26,7 +28,7 @@ public final class HostStop {
     /** How long a wait lasts in which nothing changes. The restart of another member has to fit into it. */
     public static final Duration PATIENCE = Duration.ofSeconds(90);
 
-    /** Also ends a wait in which other members keep coming and going. */
+    /** Ends a wait whatever happens in it. */
     public static final Duration WAIT_MAX = Duration.ofMinutes(15);
 
     private static final int SELF = 0;
@@ -34,8 +36,22 @@ public final class HostStop {
     /** Longer than an election. A cluster that has no quorum for this long has none to lose. */
     private static final long LEADERLESS_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The host's list of the members lags by a second. */
-    private static final long REFUSAL_NS = TimeUnit.SECONDS.toNanos(2);
+    /** What the caller does if the wait fails. */
+    public enum Fallback {
+        /** It only reports that. */
+        REPORT(Long.MAX_VALUE),
+        /** It refuses its work, and should say so early. The host's list of the members lags by a second. */
+        REFUSE(2),
+        /** It stops the member all the same. The time is enough for the restart of a member that has crashed. */
+        STOP(15);
+
+        /** How long to wait for missing voters that have not stopped in turn. */
+        private final long graceNs;
+
+        Fallback(long graceSeconds) {
+            graceNs = TimeUnit.SECONDS.toNanos(graceSeconds);
+        }
+    }
 
     /** What the host knows, and may do. */
     public interface Site {
@@ -69,24 +85,24 @@ public final class HostStop {
         turn = new StopTurn(SELF, dataDirectory);
     }
 
-    /** {@code mayRefuse}: whether to give up at once if voters are missing of which none has asked to stop. */
-    public Outcome await(Duration patience, boolean mayRefuse) throws IOException, InterruptedException {
+    /** A member that stops all the same keeps its place in the queue, so that no other counts on it. */
+    public Outcome await(Duration patience, Fallback fallback) throws IOException, InterruptedException {
         Outcome outcome = null;
         try {
-            outcome = poll(patience.toNanos(), mayRefuse);
+            outcome = poll(patience.toNanos(), fallback);
             return outcome;
         } finally {
-            if (outcome == null || outcome.obstacle() != null) {
+            if (outcome == null || (outcome.obstacle() != null && fallback != Fallback.STOP)) {
                 turn.leave();
             }
         }
     }
 
-    private Outcome poll(long patienceNs, boolean mayRefuse) throws IOException, InterruptedException {
+    private Outcome poll(long patienceNs, Fallback fallback) throws IOException, InterruptedException {
         long startNs = System.nanoTime();
         long ledNs = startNs;
         long changedNs = startNs;
-        String reported = "";
+        Set<String> reported = new HashSet<>();
         while (true) {
             StopTurn.Round round = turn.next(site.surveyor());
             long nowNs = System.nanoTime();
@@ -111,14 +127,14 @@ public final class HostStop {
             if (obstacle == null || nowNs - ledNs >= LEADERLESS_NS) {
                 return new Outcome(null, voterCount);
             }
-            if (!obstacle.equals(reported) && !round.place().isPending()) {
+            // An obstacle that returns is no progress: a member may be failing again and again.
+            if (!round.place().isPending() && reported.add(obstacle)) {
                 progress.accept("waiting to stop the member: " + obstacle);
-                reported = obstacle;
                 changedNs = nowNs;
             }
             List<String> missing = quorum == null ? List.of() : survey.missingVoters(quorum);
-            boolean isHopeless = mayRefuse && !hasSeenTurn && !round.place().isPending() && !missing.isEmpty();
-            if (nowNs - changedNs >= (isHopeless ? Math.min(REFUSAL_NS, patienceNs) : patienceNs)
+            boolean isHopeless = !hasSeenTurn && !round.place().isPending() && !missing.isEmpty();
+            if (nowNs - changedNs >= (isHopeless ? Math.min(fallback.graceNs, patienceNs) : patienceNs)
                     || nowNs - startNs >= WAIT_MAX.toNanos()) {
                 return new Outcome(
                         missing.isEmpty()
