@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,9 +57,19 @@ final class HostFile implements SettingsChange.Command {
 
     /** Reads server flags without this shell's environment, which the service does not have. */
     static CommandLine parse(List<String> flags, CommandLine.IDefaultValueProvider defaults) {
+        return parseWith(flags, today -> defaults);
+    }
+
+    /** The host of a member that was started with these flags, and with this process's environment. */
+    static Host startedWith(List<String> flags) {
+        return hostOf(parseWith(flags, today -> ServerOptions.defaults(System.getenv(), today)));
+    }
+
+    private static CommandLine parseWith(
+            List<String> flags, Function<String[], CommandLine.IDefaultValueProvider> defaults) {
         CommandLine command = Main.commandLine(flags);
         String[] today = EtcdFlags.today(command.getCommandSpec(), flags.toArray(String[]::new));
-        command.setDefaultValueProvider(defaults);
+        command.setDefaultValueProvider(defaults.apply(today));
         try {
             command.parseArgs(today);
         } catch (CommandLine.ParameterException e) {

@@ -1,10 +1,15 @@
 package io.stele.server.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.stele.server.host.Host;
 import io.stele.server.host.HostLifecycle;
 import io.stele.server.lifecycle.HostStop;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -36,7 +41,7 @@ final class WaitToStopCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Duration patience = timeout == null ? HostStop.PATIENCE : HostFile.duration("--timeout", timeout);
         String systemd = isBeforeStop ? System.getenv(SystemdNotifier.VARIABLE) : null;
-        Host host = file.member();
+        Host host = isBeforeStop ? unitsMember() : file.member();
         SystemdNotifier.send(
                 systemd, "EXTEND_TIMEOUT_USEC=" + TimeUnit.MICROSECONDS.convert(HostStop.WAIT_MAX.plusMinutes(1)));
         String obstacle = new HostLifecycle(host)
@@ -49,5 +54,16 @@ final class WaitToStopCommand implements Callable<Integer> {
             throw new IOException(obstacle + (isBeforeStop ? "; stopping it all the same" : ""));
         }
         return 0;
+    }
+
+    /** A drop-in may give the member other flags, another file or variables. A wrapper's process hides the flags. */
+    private Host unitsMember() throws IOException {
+        Path process = Path.of("/proc", System.getenv().getOrDefault("MAINPID", "0"), "cmdline");
+        List<String> words = Files.isReadable(process)
+                ? List.of(new String(Files.readAllBytes(process), UTF_8).split("\0", -1))
+                : List.of();
+        int main = words.indexOf(Main.class.getName());
+        List<String> flags = main < 0 ? null : words.subList(main + 1, words.size() - 1);
+        return flags == null || Subcommands.isFirst(flags) ? file.member() : HostFile.startedWith(flags);
     }
 }
