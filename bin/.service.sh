@@ -7,11 +7,14 @@ bin=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 case ${1:-} in
     # As root. Does what StateDirectory= would, which fails if the directory is a link.
     directory)
-        state=/var/lib/stele
+        state=/var/lib/stele user=${USER:-root}
         if [[ -L $state ]]; then exit; fi
-        mkdir -p $state
-        chmod 700 $state
-        [[ $(stat -c %u $state) == "$(id -u "${USER:=root}")" ]] || chown -R "${USER:=root}:" $state
+        [[ -d $state ]] || install -d -m 700 $state
+        # A directory that the user has already stays as it is. On NFS, root may not even change its mode.
+        if [[ $(stat -c %u $state) != "$(id -u "$user")" ]]; then
+            chmod 700 $state
+            chown -R "$user:" $state
+        fi
         ;;
     # As root, because other users may have no way to ask systemd. Notes that the member will not start again.
     purpose)
