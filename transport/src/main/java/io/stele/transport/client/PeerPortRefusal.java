@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.buffer.ByteBuf;
 
-/** Tells a gRPC or HTTP client that it has connected to a peer port, in the protocol that it used. */
+/**
+ * Tells an HTTP client that it has connected to a peer port.
+ *
+ * <p>A gRPC client gets the same HTTP/1 response, so only the log tells its user. After an HTTP/2 handshake, it would
+ * send this port a share of its requests, and reconnect without a backoff.
+ */
 final class PeerPortRefusal {
     static final String TEXT = "this is a peer port; send requests to a client URL";
-
-    private static final int HTTP2_PROTOCOL_ERROR = 1;
 
     private PeerPortRefusal() {}
 
@@ -16,8 +19,7 @@ final class PeerPortRefusal {
     static ByteBuf reply(ByteBuf received) {
         String start = received.toString(received.readerIndex(), Math.min(3, received.readableBytes()), US_ASCII);
         return switch (start) {
-            case "PRI" -> PlaintextRefusal.goAway(received.alloc().buffer(), HTTP2_PROTOCOL_ERROR, TEXT);
-            case "GET", "HEA", "POS", "PUT", "DEL" ->
+            case "PRI", "GET", "HEA", "POS", "PUT", "DEL" ->
                 received.alloc()
                         .buffer()
                         .writeBytes(("HTTP/1.0 400 Bad Request\r\n\r\n" + TEXT + "\n").getBytes(US_ASCII));

@@ -24,15 +24,17 @@ final class PlaintextRefusal {
         return switch (start) {
             case "ST" ->
                 new Handshakes(context).goodbye(allocator, GoodbyeReason.TLS_REQUIRED, FrameDescriptor.TLS_REQUIRED);
-            case "PR" -> goAway(allocator.buffer(), HTTP2_INADEQUATE_SECURITY, FrameDescriptor.TLS_REQUIRED);
+            case "PR" -> goAway(allocator.buffer());
             default -> allocator.buffer().writeBytes(HTTP.getBytes(US_ASCII));
         };
     }
 
-    static ByteBuf goAway(ByteBuf out, int errorCode, String text) {
+    private static ByteBuf goAway(ByteBuf out) {
         frameHeader(out, HTTP2_SETTINGS, 0);
-        frameHeader(out, HTTP2_GOAWAY, 2 * Integer.BYTES + text.length());
-        return out.writeInt(0).writeInt(errorCode).writeBytes(text.getBytes(US_ASCII));
+        frameHeader(out, HTTP2_GOAWAY, 2 * Integer.BYTES + FrameDescriptor.TLS_REQUIRED.length());
+        return out.writeInt(0)
+                .writeInt(HTTP2_INADEQUATE_SECURITY)
+                .writeBytes(FrameDescriptor.TLS_REQUIRED.getBytes(US_ASCII));
     }
 
     private static void frameHeader(ByteBuf out, int type, int length) {

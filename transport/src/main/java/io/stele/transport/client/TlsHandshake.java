@@ -142,7 +142,9 @@ final class TlsHandshake extends ChannelDuplexHandler {
             context.fireChannelRead(bytes);
             handOver();
         } else {
-            context.writeAndFlush(PlaintextRefusal.reply(bytes, channel.alloc(), link.context()));
+            ByteBuf refusal = point.isPeerPort() ? PeerPortRefusal.reply(bytes) : null;
+            context.writeAndFlush(
+                    refusal == null ? PlaintextRefusal.reply(bytes, channel.alloc(), link.context()) : refusal);
             bytes.release();
             reject("the client sent plaintext to a TLS port; it must use an https:// URL");
         }
@@ -240,7 +242,8 @@ final class TlsHandshake extends ChannelDuplexHandler {
             return;
         }
         state = State.REJECTED;
-        link.goodbye(GoodbyeReason.UNAUTHENTICATED, channel, "TLS handshake failed: " + cause);
+        String hint = point.isPeerPort() ? "; this is a peer port, so a client must use a client URL" : "";
+        link.goodbye(GoodbyeReason.UNAUTHENTICATED, channel, "TLS handshake failed: " + cause + hint);
         deadline.cancel(false);
         deadline = context.executor().schedule(this::abort, LINGER_MS, TimeUnit.MILLISECONDS);
         context.executor()

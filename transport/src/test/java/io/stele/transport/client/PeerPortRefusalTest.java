@@ -10,19 +10,12 @@ import io.netty.buffer.Unpooled;
 import org.junit.jupiter.api.Test;
 
 class PeerPortRefusalTest {
-    private static final int FRAME_HEADER_LENGTH = 9;
-    private static final int GOAWAY = 7;
-
     @Test
-    void shouldAnswerInTheClientsProtocol() {
+    void shouldNameThePortWithoutCompletingAnHttp2Handshake() {
         String http = reply("GET /health HTTP/1.1\r\n").toString(ISO_8859_1);
         assertTrue(http.startsWith("HTTP/1.0 400") && http.contains("this is a peer port"), http);
 
-        ByteBuf goAway = reply("PRI * HTTP/2.0\r\n").skipBytes(FRAME_HEADER_LENGTH);
-        assertEquals(goAway.readableBytes() - FRAME_HEADER_LENGTH, goAway.readMedium());
-        assertEquals(GOAWAY, goAway.readByte());
-        assertTrue(goAway.toString(ISO_8859_1).endsWith(PeerPortRefusal.TEXT));
-
+        assertEquals(http, reply("PRI * HTTP/2.0\r\n").toString(ISO_8859_1));
         assertNull(reply("G"));
     }
 

@@ -1,5 +1,6 @@
 package io.stele.transport.client;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -314,6 +315,17 @@ class TlsListenerTest {
         assertNull(fixture.connect(elsewhere).connection);
         fixture.awaitLog("the peer connects from 127.0.0.1");
         fixture.connect(1, elsewhere).put(1);
+    }
+
+    @Test
+    void shouldNameAPeerPortToAClientWithoutTlsAndInTheLog() throws IOException {
+        context.address(ANY_PORT, PortUse.MEMBERS, List.of(), security(TlsProvider.JDK, ca.settings(server)));
+        fixture = new TlsFixture(context);
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), fixture.link.ports()[0])) {
+            socket.getOutputStream().write("GET /health HTTP/1.1\r\n\r\n".getBytes(US_ASCII));
+            fixture.awaitLog("this is a peer port");
+            assertTrue(new String(socket.getInputStream().readAllBytes(), US_ASCII).contains(PeerPortRefusal.TEXT));
+        }
     }
 
     @Test
