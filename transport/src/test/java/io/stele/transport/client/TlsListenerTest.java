@@ -321,7 +321,8 @@ class TlsListenerTest {
     void shouldNameAPeerPortToAClientWithoutTlsAndInTheLog() throws IOException {
         context.address(ANY_PORT, PortUse.MEMBERS, List.of(), security(TlsProvider.JDK, ca.settings(server)));
         fixture = new TlsFixture(context);
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), fixture.link.ports()[0])) {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), fixture.link.ports()[0])) {
             socket.getOutputStream().write("GET /health HTTP/1.1\r\n\r\n".getBytes(US_ASCII));
             fixture.awaitLog("this is a peer port");
             assertTrue(new String(socket.getInputStream().readAllBytes(), US_ASCII).contains(PeerPortRefusal.TEXT));

@@ -177,8 +177,8 @@ public final class HostLifecycle implements HostStop.Site {
         }
         long ageMs = Math.abs(
                 System.currentTimeMillis() - Files.getLastModifiedTime(file).toMillis());
-        RecoveryRequest request =
-                new RecoveryRequest(RecoveryRequest.Kind.RECOVER, Files.readAllLines(file), ageMs > REQUEST_AGE_MS_MAX, NOUN);
+        RecoveryRequest request = new RecoveryRequest(
+                RecoveryRequest.Kind.RECOVER, Files.readAllLines(file), ageMs > REQUEST_AGE_MS_MAX, NOUN);
         VolumeState.Data data = host.hasData() ? VolumeState.Data.UNREADABLE : VolumeState.Data.NONE;
         StartRule.Decision decision = StartRule.decide(SELF, new VolumeState(data, false, request), surveyWithOwnLog());
         Owner.delete(file);
