@@ -2,6 +2,7 @@ package io.stele.server.node.identity;
 
 import java.util.Arrays;
 import java.util.List;
+import org.agrona.collections.LongHashSet;
 
 /**
  * Checks that a state is no dead end. If the faults end, each intact majority of the current voters elects a leader by
@@ -9,6 +10,8 @@ import java.util.List;
  *
  * <p>A change takes effect when a member learns of its commit. So the majority must also be one of the newest
  * configuration that one of its members knows.
+ *
+ * <p>A member that was recovered, restored or declared lost has left the cluster, although the model keeps its list.
  */
 final class Progress {
     /** Enough for two rollbacks to be found, and for a repair at one entry in each round. */
@@ -16,6 +19,7 @@ final class Progress {
 
     private final Steps steps;
     private final Handshakes handshakes;
+    private final LongHashSet passed = new LongHashSet();
 
     Progress(Steps steps, Handshakes handshakes) {
         this.steps = steps;
@@ -25,24 +29,33 @@ final class Progress {
     /** The state in which a property is broken, or null. */
     World counterExample(World world) {
         Members current = world.members();
+        int remaining = 0;
         int intact = 0;
         for (Host host : world.hosts) {
-            intact |= host.forgot == 0 && !host.isStray && !host.disk.hasFloor() ? host.bit() : 0;
+            if (Steps.areServing(host, host)) {
+                remaining |= current.isVoter(host) ? host.bit() : 0;
+                intact |= host.forgot == 0 && !host.isStray && !host.disk.hasFloor() ? host.bit() : 0;
+            }
         }
         int majority = 0;
         for (int set = 1; set <= current.voters(); set++) {
             boolean isSmallest = Integer.bitCount(set) == current.voterCount() / 2 + 1;
             if (isSmallest && (set & ~(intact & current.voters())) == 0 && isKnownMajority(world, set)) {
                 majority = set;
-                World end = run(world, set, set);
+                World end = isRepeated(world, set) ? world : run(world, set, set);
                 if (end.violated != null) {
                     return end;
                 }
             }
         }
-        boolean needsRepair = majority != 0 && (current.voters() & ~intact) != 0;
-        World end = needsRepair ? run(world, majority, current.voters()) : world;
+        boolean needsRepair = majority != 0 && (remaining & ~intact) != 0;
+        World end = needsRepair && !isRepeated(world, remaining) ? run(world, majority, remaining) : world;
         return end.violated == null ? null : end;
+    }
+
+    /** With a replica, many states differ only in members that a run does not read. */
+    private boolean isRepeated(World world, int set) {
+        return world.scenario.hasReplica() && !passed.add(new Fingerprint(world, false).of(set));
     }
 
     private static boolean isKnownMajority(World world, int set) {

@@ -140,7 +140,7 @@ enum Scenario {
 
     /** A voter that a copy does not take in leaves that copy without a quorum, until the operator has moved it. */
     boolean checksProgress() {
-        return (changesMembers() || this == REPLICA_OF_TWO) && this != COPY_WITH_A_NEW_VOTER;
+        return (changesMembers() || hasReplica()) && this != COPY_WITH_A_NEW_VOTER;
     }
 
     /**
