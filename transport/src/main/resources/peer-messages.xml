@@ -289,6 +289,8 @@
         <field name="leads" id="16" type="int8" sinceVersion="6" description="1: the sender is the leader of its term"/>
         <field name="hasHistory" id="17" type="int8" sinceVersion="6" description="1: the sender has, or has lost, log entries other than entry 1 of term 1"/>
         <field name="lostTerm" id="18" type="int64" sinceVersion="7" description="The term of the sender's unbounded vote floor, until it knows of a later leader; else 0"/>
+        <field name="listsVoter" id="19" type="int8" sinceVersion="8" description="1: the sender counts the receiver as a voter; absent: 1"/>
+        <field name="vouchedBootId" id="20" type="int64" sinceVersion="8" description="The receiver's boot ID, if the sender is an intact voter that lists it as a read replica, and whose log has no later change of membership; else 0"/>
     </sbe:message>
 
     <sbe:message name="ProvisionalPeer" id="25" sinceVersion="2" description="A member that the receiver may not know yet">

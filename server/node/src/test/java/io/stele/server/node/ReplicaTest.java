@@ -13,6 +13,7 @@ import io.stele.membership.MembershipChange;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.continuation.Continuation.Outcome;
 import io.stele.server.node.watch.Received;
+import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.Superblock;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.Caller;
@@ -46,11 +47,18 @@ final class ReplicaTest {
     /** Separates some members from the rest, or only delays the entries that are sent to them. */
     private static final class Network implements SimPeerFaults {
         private final Set<Long> apart = new HashSet<>();
+        private final Set<Long> mute = new HashSet<>();
         private boolean passesHeartbeats;
         private long bulkDelayNs = -1;
 
+        /** The only member that gets frames from the mute ones. */
+        private long hearsMute;
+
         @Override
         public long delayNs(long from, long to, StreamKind streamKind, int length) {
+            if (mute.contains(from) && to != hearsMute) {
+                return -1;
+            }
             if (apart.contains(from) == apart.contains(to) || (passesHeartbeats && streamKind == StreamKind.URGENT)) {
                 return 0;
             }
@@ -284,6 +292,93 @@ final class ReplicaTest {
         assertEquals(UNHEALTHY, replica.getNow("lost", false));
         assertEquals("yes", replica.getNow("lost", true));
         assertEquals("none", cluster.leader().getNow("lost", false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldForceNoElectionWithAnOldOrEmptiedDisk(boolean isEmptied) {
+        cluster = new SimCluster(3, network);
+        List<Member> replicas = List.of(addReplica("r1"), addReplica("r2"));
+        List<SimDisk> images = replicas.stream().map(this::oldImage).toList();
+        Member leader = cluster.leader();
+        long term = leader.node.raft().term();
+        assertEquals("ok", leader.putNow("k", "later"));
+
+        replicas.forEach(Member::kill);
+        for (int i = 0; i < replicas.size(); i++) {
+            replicas.get(i).host.restore(isEmptied ? new SimDisk() : images.get(i));
+            replicas.get(i).start();
+        }
+        for (Member replica : replicas) {
+            untilCurrent(replica);
+            assertEquals("later", replica.getNow("k", false));
+            cluster.until("the floor has ended", () -> replica.node.superblock().voteFloorTerm() == 0);
+        }
+        assertEquals("ok", leader.change(MemberOperation.PROMOTE, replicas.get(0).id(), ""));
+        cluster.rounds(3_000);
+        assertEquals(term, cluster.leader().node.raft().term());
+    }
+
+    /** The followers have the promotion in their logs, and cannot know whether the leader has committed it. */
+    @Test
+    void shouldAbstainOnADiskFromBeforeAPossiblePromotion() {
+        cluster = new SimCluster(3, network);
+        Member leader = cluster.leader();
+        List<Member> followers = cluster.others(leader);
+        Member replica = addReplica("r1");
+        SimDisk image = oldImage(replica);
+        long term = leader.node.raft().term();
+
+        followers.forEach(follower -> network.mute.add(follower.id()));
+        network.hearsMute = replica.id();
+        leader.sendChange(1, MemberOperation.PROMOTE, replica.id(), "");
+        cluster.until(
+                "the followers have the promotion",
+                () -> followers.stream().allMatch(each -> each.node.raft().isMembershipChangePending()));
+        leader.kill();
+        replica.kill();
+        replica.host.restore(image);
+        replica.start();
+        cluster.rounds(3_000);
+        assertEquals(term, replica.node.superblock().voteFloorTerm());
+
+        network.mute.clear();
+        leader.start();
+        cluster.until("it votes", () -> replica.machine().members().membership().isVoter(replica.id()));
+        assertTrue(replica.node.raft().term() > term + 60_000, "it may have voted in any recent term");
+    }
+
+    @Test
+    void shouldCatchUpAfterAllVotersWereReplacedWhileItWasOff() {
+        cluster = new SimCluster(3, network);
+        List<Member> voters = List.copyOf(cluster.members);
+        Member replica = addReplica("r1");
+        replica.stop();
+        for (Member old : voters) {
+            String name = "new-" + old.name;
+            long oldId = old.id();
+            old.stop();
+            cluster.rounds(500);
+            Member leader = cluster.leader();
+            assertEquals("ok", leader.change(MemberOperation.REPLACE, oldId, "http://" + name + ":2380"));
+            Member added = cluster.join(name, leader.idOf(name));
+            cluster.untilReady(added);
+            cluster.until("it votes", () -> added.machine().members().membership().isVoter(added.id()));
+        }
+        assertEquals("ok", cluster.leader().putNow("k", "among new voters"));
+
+        replica.start();
+        untilCurrent(replica);
+        assertEquals("among new voters", replica.getNow("k", false));
+    }
+
+    /** An image from before a start that the peers remember. */
+    private SimDisk oldImage(Member replica) {
+        SimDisk image = replica.host.image();
+        replica.restart();
+        untilCurrent(replica);
+        cluster.rounds(300);
+        return image;
     }
 
     private Member addReplica(String name) {

@@ -93,8 +93,18 @@ public record Incarnation(long stored, long used) {
         return peer.origin().isProvisional() || peer.isBlank() || peerLostTerm != 0;
     }
 
-    /** The last term in which a rolled-back member may have voted, or acknowledged an entry. */
-    public static long abstentionTerm(long term, long peerTerm) {
-        return Math.max(term, peerTerm) + ABSTENTION_TERMS;
+    /**
+     * The last term in which a rolled-back member may have voted, or acknowledged an entry. No quorum has counted on a
+     * read replica, so it forces no election.
+     *
+     * @param isReplica if so, the member must prove that before it takes part again
+     */
+    public static long abstentionTerm(long term, long peerTerm, boolean isReplica) {
+        return Math.max(term, peerTerm) + (isReplica ? 0 : ABSTENTION_TERMS);
+    }
+
+    /** Whether a voter can tell that its log has no promotion of a member that it lists as a read replica. */
+    public static boolean mayVouch(LocalMember voter, boolean isChangePending) {
+        return voter.isAcknowledged() && !voter.hasLostEntries() && !isChangePending;
     }
 }

@@ -22,6 +22,8 @@ final class HandshakeCodec {
             IntroductionDecoder.hasHistoryEncodingOffset() + IntroductionDecoder.hasHistoryEncodingLength();
     private static final int BLOCK_LENGTH_WITH_LOST_TERM =
             IntroductionDecoder.lostTermEncodingOffset() + IntroductionDecoder.lostTermEncodingLength();
+    private static final int BLOCK_LENGTH_WITH_REPLICA =
+            IntroductionDecoder.vouchedBootIdEncodingOffset() + IntroductionDecoder.vouchedBootIdEncodingLength();
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -67,6 +69,14 @@ final class HandshakeCodec {
 
     long lostTerm() {
         return header.blockLength() < BLOCK_LENGTH_WITH_LOST_TERM ? 0 : decoder.lostTerm();
+    }
+
+    boolean listsVoter() {
+        return header.blockLength() < BLOCK_LENGTH_WITH_REPLICA || decoder.listsVoter() != 0;
+    }
+
+    boolean vouchesFor(long bootId) {
+        return !listsVoter() && decoder.vouchedBootId() != 0 && decoder.vouchedBootId() == bootId;
     }
 
     int clusterLevel() {

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A new process asks its peers which incarnation number they remember of it ({@link PeerIncarnations}). It
  *       exchanges no Raft message before one of them has answered.
  *   <li>A higher number than its own reveals a rollback. The member then gives up voting in far more terms than can
- *       have passed, and sets an unbounded vote floor.
+ *       have passed, and sets an unbounded vote floor. A read replica skips no term ({@link ReplicaProof}).
  *   <li>After their answers it saves the next number ({@link OwnIncarnation}). The peers save that too, and then
  *       acknowledge it.
  *   <li>The member neither votes nor campaigns until a quorum has acknowledged the number ({@link Witnesses}).
@@ -49,6 +49,7 @@ public final class IncarnationHandshake {
     private final OriginCheck origins;
     private final OwnIncarnation own;
     private final PeerIncarnations remembered;
+    private final ReplicaProof replicaProof = new ReplicaProof();
     private final HandshakeCodec codec = new HandshakeCodec();
 
     private long nextSendNs;
@@ -198,6 +199,10 @@ public final class IncarnationHandshake {
         boolean tells = origins.mayTellIncarnation(memberId);
         boolean recalls = tells && remembered.isComparable(memberId);
         Membership applied = state.machine().members().membership();
+        boolean vouches = state.machine().members().isReplica(memberId)
+                && applied.isVoter(raft.memberId())
+                && !applied.isJoint()
+                && Incarnation.mayVouch(self, raft.isMembershipChangePending());
         codec.write(
                         tells ? own.current().own() : 0,
                         config.bootId(),
@@ -216,6 +221,8 @@ public final class IncarnationHandshake {
                 .originStatus((short) metadata.origin().status().code())
                 .leads((byte) (raft.isLeader() ? 1 : 0))
                 .lostTerm(own.lostTerm())
+                .listsVoter((byte) (witnesses.isVoter(memberId) ? 1 : 0))
+                .vouchedBootId(vouches ? peers.bootId(memberId) : 0)
                 .hasHistory((byte) (self.hasData() ? 1 : 0));
         peers.send(memberId, StreamKind.URGENT, codec.buffer(), 0, codec.length());
     }
@@ -263,6 +270,10 @@ public final class IncarnationHandshake {
                         + peers.describe(memberId) + " has seen incarnation " + number
                         + ", and this process has " + metadata.incarnation());
         }
+        if (replicaProof.isAwaited() && !settlesReplica(memberId, handshake)) {
+            peers.forgetAnswers();
+            return;
+        }
         // A peer's own question may have left before it heard from this process, and then withholds the number.
         boolean isAnswer = handshake.asks() == 0;
         if (isAnswer && number == 0 && wasAddedWithoutThisVoter(memberId)) {
@@ -279,6 +290,27 @@ public final class IncarnationHandshake {
             own.onAnswer(memberId, codec.lostTerm());
         }
         witnesses.warnIfUnheard(memberId, isAnswer && own.current().own() == 0, handshake.knownBootId() != 0, nowNs);
+    }
+
+    /** By this member's own list, and by that of the peer whose handshake was read last. */
+    private boolean mayBeReplica() {
+        return !codec.listsVoter()
+ && !raft.membership().isVoter(raft.memberId())
+ && peers.replicaIds().contains(raft.memberId());
+    }
+
+    /** Returns whether the handshake has ended the wait of a rolled-back read replica. */
+    private boolean settlesReplica(long memberId, IntroductionDecoder handshake) {
+        if (!mayBeReplica()) {
+            LOG.warn(
+                    "member {} counts this member as a voter, so it stays out of elections until it has caught up",
+                    peers.describe(memberId));
+            log.abstainThrough(Incarnation.abstentionTerm(raft.term(), handshake.term(), false));
+            replicaProof.await(false);
+        } else if (codec.vouchesFor(config.bootId())) {
+            replicaProof.onVouched(memberId, handshake.memberDigest(), handshake.voterCount());
+        }
+        return !replicaProof.isAwaited();
     }
 
     /**
@@ -299,16 +331,19 @@ public final class IncarnationHandshake {
         LOG.error(
                 "rollback detected: member {} has seen incarnation {} of this member, and the data"
                         + " directory has {}. It was restored or emptied, its disk is not mounted, or a second"
-                        + " process has this member ID."
-                        + " This member stays out of elections until it has caught up",
+                        + " process has this member ID. {}",
                 peers.describe(memberId),
                 knownIncarnation,
-                metadata.incarnation());
+                metadata.incarnation(),
+                mayBeReplica()
+                        ? "This read replica catches up once it has reached a majority of the voters"
+                        : "This member stays out of elections until it has caught up");
     }
 
     private void onRollback(long memberId, long usedIncarnation, long peerTerm, long nowNs) {
         witnesses.clear();
-        log.abstainThrough(Incarnation.abstentionTerm(raft.term(), peerTerm));
+        replicaProof.await(mayBeReplica());
+        log.abstainThrough(Incarnation.abstentionTerm(raft.term(), peerTerm, replicaProof.isAwaited()));
         origins.onRecognizedBy(memberId);
         own.onRollback(usedIncarnation);
         nextRepeatNs = nowNs;

@@ -238,6 +238,11 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         hasAnyAnswered = true;
     }
 
+    /** Stops all Raft messages until the next answer. */
+    void forgetAnswers() {
+        hasAnyAnswered = false;
+    }
+
     boolean hasAnyAnswered() {
         return hasAnyAnswered;
     }

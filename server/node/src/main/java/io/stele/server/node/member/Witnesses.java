@@ -3,6 +3,7 @@ package io.stele.server.node.member;
 import io.stele.consensus.RaftStatus;
 import io.stele.membership.Membership;
 import io.stele.server.node.state.StateView;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.LongHashSet;
 import org.slf4j.Logger;
@@ -64,6 +65,14 @@ final class Witnesses {
     void clear() {
         isAcknowledged = false;
         acknowledgedBy.clear();
+    }
+
+    /** Whether the peer's answers count for this member. */
+    boolean isVoter(long memberId) {
+        Membership membership = raft.membership();
+        return membership.isEmpty()
+                ? Arrays.stream(peers.seedVoterIds()).anyMatch(id -> id == memberId)
+                : membership.isVoter(memberId);
     }
 
     /** Whether these peers and this member are a quorum. A member is never its own only witness. */

@@ -97,6 +97,7 @@ record Fingerprint(World world, boolean mayFail) {
             hash = mix(mix(mix(hash, disk(host.image)), host.image.incarnation), host.image.period);
             hash = mix(hash, host.image.origin.matches(host.origin()));
         }
+        hash = host.awaitsProof ? mix(hash, host.vouchedBy) : hash;
         return mix(hash, mayLoseDisk() ? host.tookPartIn : 0);
     }
 

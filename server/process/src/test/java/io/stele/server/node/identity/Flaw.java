@@ -22,6 +22,7 @@ enum Flaw {
     PROVISIONAL_NUMBER_ALWAYS_COUNTS("Do not judge a member by an abandoned bootstrap", Scenario.BOOTSTRAPS),
     NO_FLOOR_AFTER_ROLLBACK("Abstain after a rollback", Scenario.LOST_DISKS),
     NO_ABSTENTION("Abstain after a rollback", Scenario.LOST_DISKS),
+    REPLICA_BELIEVES_ONE_LIST("Abstain after a rollback", Scenario.PROMOTED_REPLICA),
     IGNORES_UNLISTED_MEMBERS("Hear the members that the list lacks", Scenario.GROWTH),
     COUNTS_ONLY_LISTED_WITNESSES("Hear the members that the list lacks", Scenario.REPLACEMENT),
     KEEPS_FORKED_LOG("Set aside what a sole voter has committed on an old disk", Scenario.GROWTH, Rule.FORKED_LOG),

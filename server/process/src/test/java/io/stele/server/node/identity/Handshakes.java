@@ -26,6 +26,7 @@ final class Handshakes {
         host.isAnswered = !world.scenario.has(Fault.OVERTAKEN_ANSWER);
         host.answeredBy = 0;
         host.acknowledgedBy = 0;
+        host.awaitsProof = false;
         host.hasPeriod = false;
         host.formerOrigin = null;
         for (Host peer : world.hosts) {
@@ -103,6 +104,10 @@ final class Handshakes {
     }
 
     private void onAnswer(World world, Host self, Host peer, boolean isAdmitted) {
+        if (self.awaitsProof) {
+            self.isAnswered = false;
+            return;
+        }
         self.isAnswered |= isAdmitted;
         int answeredBy = self.answeredBy | (isAdmitted && counts(self, peer) ? peer.bit() : 0);
         self.answeredBy = world.scenario.changesMembers() && self.isRiseDue ? answeredBy : 0;
@@ -128,7 +133,7 @@ final class Handshakes {
 
     void rise(Host host, boolean hasQuorumAnswered, boolean knowsLeader) {
         boolean isUnbounded = host.disk.hasFloor() && host.disk.floorIndex == WalSalvage.UNKNOWN;
-        if (host.isRiseDue && Incarnation.mayRise(hasQuorumAnswered, knowsLeader, isUnbounded)) {
+        if (host.isRiseDue && !host.awaitsProof && Incarnation.mayRise(hasQuorumAnswered, knowsLeader, isUnbounded)) {
             host.disk.incarnation = host.incarnation().next();
             host.isRiseDue = false;
             host.answeredBy = 0;
@@ -155,11 +160,45 @@ final class Handshakes {
             compare(world, self, peer);
             record(self, peer);
         }
+        if (self.awaitsProof) {
+            settleReplica(world, self, peer);
+        }
         boolean isKnownProcess = (self.disk.rememberedProcesses & peer.bit()) != 0;
         if (flaw == Flaw.NO_RISE_AFTER_A_CHANGE && isKnownProcess && peer.forgot == 0) {
             witness(self, peer); // the promise to detect an image stays, although no new number backs it
         }
         return true;
+    }
+
+    private static boolean mayBeReplica(World world, Host self, Host peer) {
+        return world.scenario.startsAsReplica(self)
+                && !peer.members().isVoter(self)
+                && !self.members().isVoter(self);
+    }
+
+    private void settleReplica(World world, Host self, Host peer) {
+        if (!mayBeReplica(world, self, peer)) {
+            abstain(world, self, peer);
+        } else if (flaw == Flaw.REPLICA_BELIEVES_ONE_LIST) {
+            self.awaitsProof = false;
+        } else if (Incarnation.mayVouch(peer, peer.isChangePending())) {
+            self.vouchedBy |= peer.bit();
+            self.awaitsProof = !peer.members().isMajority(self.vouchedBy);
+        }
+    }
+
+    private void abstain(World world, Host self, Host peer) {
+        self.awaitsProof = mayBeReplica(world, self, peer);
+        self.vouchedBy = 0;
+        long term = Incarnation.abstentionTerm(self.term(), peer.term(), self.awaitsProof);
+        world.require(
+                !world.scenario.isReplica(self) || term <= Math.max(self.term(), peer.term()),
+                Property.REPLICA_FORCES_NO_ELECTION);
+        self.follow(flaw == Flaw.NO_ABSTENTION ? peer.term() : term);
+        self.disk.vote = self.id;
+        if (flaw != Flaw.NO_FLOOR_AFTER_ROLLBACK) {
+            self.disk.raiseFloor(WalSalvage.UNKNOWN, self.term());
+        }
     }
 
     private void compare(World world, Host self, Host peer) {
@@ -218,11 +257,7 @@ final class Handshakes {
     private void onRollback(World world, Host self, Host peer) {
         world.require(
                 !self.hasContinued && !isKnownFromAnAbandonedBootstrap(world, self, peer), Property.NO_FALSE_ROLLBACK);
-        self.follow(flaw == Flaw.NO_ABSTENTION ? peer.term() : Incarnation.abstentionTerm(self.term(), peer.term()));
-        self.disk.vote = self.id;
-        if (flaw != Flaw.NO_FLOOR_AFTER_ROLLBACK) {
-            self.disk.raiseFloor(WalSalvage.UNKNOWN, self.term());
-        }
+        abstain(world, self, peer);
         ClusterOrigin origin = peer.reportTo(self).origin();
         if (!origin.isProvisional() && OriginRules.mayAdopt(self, origin)) {
             leaveFor(self, origin);

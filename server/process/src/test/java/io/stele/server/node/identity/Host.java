@@ -25,6 +25,11 @@ final class Host implements LocalMember {
 
     int acknowledgedBy;
 
+    /** As {@code ReplicaProof}: whether it waits for the voters' word, and a bit for each one that has given it. */
+    boolean awaitsProof;
+
+    int vouchedBy;
+
     /** Not null only within a step. */
     ClusterOrigin stagedOrigin;
 
@@ -73,6 +78,8 @@ final class Host implements LocalMember {
         copy.isAnswered = isAnswered;
         copy.answeredBy = answeredBy;
         copy.acknowledgedBy = acknowledgedBy;
+        copy.awaitsProof = awaitsProof;
+        copy.vouchedBy = vouchedBy;
         copy.isStray = isStray;
         copy.hasContinued = hasContinued;
         return copy;
@@ -95,6 +102,10 @@ final class Host implements LocalMember {
 
     boolean hasState() {
         return disk.initial.voters() != 0;
+    }
+
+    boolean isChangePending() {
+        return disk.log.stream().skip(commit).anyMatch(entry -> entry.change() != null);
     }
 
     boolean isSoleVoter() {

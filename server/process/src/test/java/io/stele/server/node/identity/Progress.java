@@ -6,7 +6,7 @@ import org.agrona.collections.LongHashSet;
 
 /**
  * Checks that a state is no dead end. If the faults end, each intact majority of the current voters elects a leader by
- * itself. If the other voters are connected too, that leader repairs them.
+ * itself. If the other voters are connected too, that leader repairs them, and a replica that waits for their word.
  *
  * <p>A change takes effect when a member learns of its commit. So the majority must also be one of the newest
  * configuration that one of its members knows.
@@ -33,7 +33,7 @@ final class Progress {
         int intact = 0;
         for (Host host : world.hosts) {
             if (Steps.areServing(host, host)) {
-                remaining |= current.isVoter(host) ? host.bit() : 0;
+                remaining |= current.isVoter(host) || host.awaitsProof ? host.bit() : 0;
                 intact |= host.forgot == 0 && !host.isStray && !host.disk.hasFloor() ? host.bit() : 0;
             }
         }

@@ -147,8 +147,7 @@ final class Replication {
     }
 
     static boolean mayChange(Host leader) {
-        boolean isPending = leader.disk.log.stream().skip(leader.commit).anyMatch(entry -> entry.change() != null);
-        return leader.leads && !leader.isStray && leader.commitTerm() == leader.term() && !isPending;
+        return leader.leads && !leader.isStray && leader.commitTerm() == leader.term() && !leader.isChangePending();
     }
 
     void change(World world, Host leader, Members next) {

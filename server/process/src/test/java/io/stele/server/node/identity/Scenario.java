@@ -32,6 +32,8 @@ enum Scenario {
     REPLICA(Start.THREE_AND_A_REPLICA, 1, 1, 1, Fault.general()),
     /** Two lost disks leave no intact voter, and the replica may have the only copy of a write. */
     REPLICA_OF_TWO(Start.TWO_AND_A_REPLICA, 2, 1, 1, Fault.CRASH, Fault.CUT_WAL, Fault.EMPTY_DISK, Fault.IMAGE),
+    /** The replica may return to a disk from before its promotion. */
+    PROMOTED_REPLICA(Start.TWO_AND_A_FUTURE_VOTER, 1, 1, 1, Fault.REVERT, Fault.EMPTY_DISK),
     GROWING_COPY(Start.COPIED, 1, 2, 1, Fault.CRASH),
     /** This copy never gets a quorum. */
     COPY_WITH_A_NEW_VOTER(Start.COPIED_AFTER_AN_ADDITION, 1, 1, 0, Fault.CRASH),
@@ -66,6 +68,8 @@ enum Scenario {
         /** The last host is a read replica. Each member has an image of a minute ago. */
         THREE_AND_A_REPLICA(true, false),
         TWO_AND_A_REPLICA(true, false),
+        /** The same, and the replica is then promoted. */
+        TWO_AND_A_FUTURE_VOTER(true, false),
         /** A copy of a sole voter, which then adds two more, and may get its own URL at any time. */
         COPIED(true, false),
         /** The original had added a second voter, which had not started. */
@@ -102,6 +106,7 @@ enum Scenario {
             case BEFORE_A_REPLACEMENT -> List.of(Members.THREE, Members.of(0, 1, 2, 3), Members.of(0, 2, 3));
             case THREE_AND_A_REPLICA -> List.of(Members.THREE.withLearner(3));
             case TWO_AND_A_REPLICA -> List.of(Members.of(0, 1).withLearner(2));
+            case TWO_AND_A_FUTURE_VOTER -> List.of(Members.of(0, 1).withLearner(2), Members.THREE);
             default -> List.of(Members.THREE);
         };
         this.faultCount = faultCount;
@@ -128,6 +133,10 @@ enum Scenario {
 
     boolean isReplica(Host host) {
         return hasReplica() && host.id == hostCount() - 1;
+    }
+
+    boolean startsAsReplica(Host host) {
+        return isReplica(host) || (start == Start.TWO_AND_A_FUTURE_VOTER && host.id == 2);
     }
 
     boolean losesDisks() {

@@ -65,7 +65,7 @@ final class Steps {
         }
         Host first = world.hosts[0];
         switch (scenario.start) {
-            case IMAGED, THREE_AND_A_REPLICA, TWO_AND_A_REPLICA -> imageAll(world);
+            case IMAGED, THREE_AND_A_REPLICA, TWO_AND_A_REPLICA, TWO_AND_A_FUTURE_VOTER -> imageAll(world);
             case TWO_REVERTED -> revertTwo(world);
             case ALONE_AND_IMAGED -> first.image = first.disk.copy();
             case WITH_LEARNER_AND_IMAGED -> {
