@@ -49,6 +49,9 @@ final class Endpoints {
         private long memberId;
         private Tier tier = Tier.HOME;
 
+        /** When its member was last listed. A load balancer still leads to replicas after one of them is removed. */
+        private boolean wasReplica;
+
         private boolean hasFailed;
         private long failedNs;
 
@@ -292,8 +295,14 @@ final class Endpoints {
                 collectUsable(url, member.id(), advertised);
             }
         }
-        all.forEach(known -> known.memberId = advertised.getOrDefault(known.endpoint, known.memberId));
-        prefersReplicas = all.stream().anyMatch(known -> known.isConfigured && replicaIds.contains(known.memberId));
+        for (Known known : all) {
+            known.memberId = advertised.getOrDefault(known.endpoint, known.memberId);
+            if (members.stream().anyMatch(member -> member.id() == known.memberId)) {
+                known.wasReplica = replicaIds.contains(known.memberId);
+            }
+        }
+        prefersReplicas =
+                !replicaIds.isEmpty() && all.stream().anyMatch(known -> known.isConfigured && known.wasReplica);
         advertised.values().removeIf(memberId -> replicaIds.contains(memberId) != prefersReplicas);
         all.removeIf(known -> !known.isConfigured && !advertised.containsKey(known.endpoint));
         advertised.forEach(this::add);

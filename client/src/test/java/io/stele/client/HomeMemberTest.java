@@ -144,6 +144,24 @@ final class HomeMemberTest {
     }
 
     @Test
+    void shouldStayWithTheOtherReplicasWhenItsOwnAreRemoved() {
+        forEachSeed(seed -> {
+            makeReplicas(seed);
+            for (int i = 0; i < FLEET_SIZE; i++) {
+                readNowAndThen(SteleClient.connect(cluster.lightContext().memoryMax(1 << 30)));
+            }
+            cluster.park(30 * SECOND);
+            for (Node node : cluster.nodes.subList(0, 2)) {
+                node.isRemoved = true;
+                node.isDown = true;
+                cluster.disconnect(node);
+            }
+            cluster.park(180 * SECOND);
+            assertEquals(List.of(0L, 0L, 0L, 0L, 0L, (long) FLEET_SIZE), connections(), name);
+        });
+    }
+
+    @Test
     void shouldDialVotersOnlyIfABusyClientWasGivenNoReplica() {
         forEachSeed(seed -> {
             makeReplicas(seed);
