@@ -68,10 +68,13 @@ public enum Profile {
             options.memberCount == 3 && options.injects(ClusterFault.LOST_DISK) && options.downNs < SECOND_NS / 2),
     UPGRADES(options -> options.memberCount == 3 && options.rolloutNs > 600 * MS_NS && options.downNs < SECOND_NS / 2),
     UPGRADES_WITH_JOINS(options -> options.rolloutNs > 600 * MS_NS && MEMBERSHIP.condition.test(options)),
-    WATCHED_REPLICAS(options -> options.replicaCount > 0
-            && options.rolloutNs == 0
-            && options.watches != null
-            && options.walRetainedBytes == 0),
+    WATCHED_REPLICAS(
+            ClusterKind.FULL,
+            options -> options.replicaCount > 0
+                    && options.rolloutNs == 0
+                    && options.watches != null
+                    && options.walRetainedBytes == 0
+                    && options.agingNs() == 0),
 
     SOLE_VOTERS(options -> options.memberCount == 3 && options.votersMin == 1 && MEMBERSHIP.condition.test(options)),
     AUTH(options -> options.authChangeNs > 0 && options.rolloutNs == 0),
