@@ -354,7 +354,9 @@ final class ModelCluster implements Scheduler {
                 case RangeRequestDecoder.TEMPLATE_ID -> read(request, reply);
                 case MemberListRequestDecoder.TEMPLATE_ID -> {
                     FakeCluster list = new FakeCluster();
-                    nodes.stream().filter(member -> !member.isRemoved).forEach(member -> list.add(member.id, "127.0.0.1:" + member.id));
+                    nodes.stream()
+                            .filter(member -> !member.isRemoved)
+                            .forEach(member -> list.add(member.id, "127.0.0.1:" + member.id));
                     nodes.stream().filter(member -> member.isReplica).forEach(member -> list.markReplica(member.id));
                     list.leader(node.leaderId);
                     yield list.list(reply, 0, hasQuorum && !node.isCutOff);

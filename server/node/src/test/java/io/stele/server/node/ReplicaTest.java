@@ -314,7 +314,8 @@ final class ReplicaTest {
             assertEquals("later", replica.getNow("k", false));
             cluster.until("the floor has ended", () -> replica.node.superblock().voteFloorTerm() == 0);
         }
-        assertEquals("ok", leader.change(MemberOperation.PROMOTE, replicas.get(0).id(), ""));
+        assertEquals(
+                "ok", leader.change(MemberOperation.PROMOTE, replicas.get(0).id(), ""));
         cluster.rounds(3_000);
         assertEquals(term, cluster.leader().node.raft().term());
     }
@@ -363,7 +364,8 @@ final class ReplicaTest {
             assertEquals("ok", leader.change(MemberOperation.REPLACE, oldId, "http://" + name + ":2380"));
             Member added = cluster.join(name, leader.idOf(name));
             cluster.untilReady(added);
-            cluster.until("it votes", () -> added.machine().members().membership().isVoter(added.id()));
+            cluster.until(
+                    "it votes", () -> added.machine().members().membership().isVoter(added.id()));
         }
         assertEquals("ok", cluster.leader().putNow("k", "among new voters"));
 

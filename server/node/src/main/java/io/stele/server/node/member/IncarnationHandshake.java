@@ -295,8 +295,8 @@ public final class IncarnationHandshake {
     /** By this member's own list, and by that of the peer whose handshake was read last. */
     private boolean mayBeReplica() {
         return !codec.listsVoter()
- && !raft.membership().isVoter(raft.memberId())
- && peers.replicaIds().contains(raft.memberId());
+                && !raft.membership().isVoter(raft.memberId())
+                && peers.replicaIds().contains(raft.memberId());
     }
 
     /** Returns whether the handshake has ended the wait of a rolled-back read replica. */
