@@ -11,6 +11,7 @@ import io.stele.storage.wal.WalSalvage;
  */
 record Fingerprint(World world, boolean mayFail) {
     private static final int[][] ORDERS = {{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}};
+    private static final int REPLICA = 3;
 
     long value() {
         long shared = mix(mix(world.legacy << 8 | world.writeCount, world.hasLostDisk), mayFail);
@@ -25,9 +26,10 @@ record Fingerprint(World world, boolean mayFail) {
             for (Host peer : world.hosts) {
                 long ofImage = mayFail && peer.image != null ? memory(peer.image, host, true) : 0;
                 about[peer.id][host.id] = mix(memory(peer.disk, host, withIncarnation), ofImage);
+                about[peer.id][host.id] += hasVouched(host, peer) ? 1 : 0;
             }
         }
-        if (world.scenario.changesMembers() || world.scenario.hasReplica()) { // the configurations name the members
+        if (!world.scenario.hasThreeEqualVoters()) { // the configurations name the members
             for (Host host : world.hosts) {
                 shared = mix(mix(shared, own[host.id]), host.hasState() ? 1 : 0);
                 shared = mix(mix(shared, host.isStray), host.isAnswered);
@@ -43,6 +45,9 @@ record Fingerprint(World world, boolean mayFail) {
             long hash = shared;
             for (int id : order) {
                 hash = mix(mix(mix(hash + own[id], about[id][order[0]]), about[id][order[1]]), about[id][order[2]]);
+                if (world.scenario.hasReplica()) {
+                    hash = mix(mix(mix(hash, own[REPLICA]), about[id][REPLICA]), about[REPLICA][id]);
+                }
             }
             sum += hash;
         }
@@ -56,10 +61,14 @@ record Fingerprint(World world, boolean mayFail) {
             hash = mix(mix(mix(hash, member(host, true)), incarnation(host)), host.hasState());
             hash = mix(mix(mix(hash, host.isStray), host.isAnswered), host.answeredBy << 8 | host.acknowledgedBy);
             for (Host peer : Progress.hosts(world, set)) {
-                hash = mix(hash, memory(host.disk, peer, true));
+                hash = mix(mix(hash, memory(host.disk, peer, true)), hasVouched(peer, host));
             }
         }
         return hash;
+    }
+
+    private static boolean hasVouched(Host voter, Host replica) {
+        return replica.awaitsProof && (replica.vouchedBy & voter.bit()) != 0;
     }
 
     /** Otherwise the handshake, with which each step begins, succeeds whatever the numbers are. */
@@ -97,8 +106,7 @@ record Fingerprint(World world, boolean mayFail) {
             hash = mix(mix(mix(hash, disk(host.image)), host.image.incarnation), host.image.period);
             hash = mix(hash, host.image.origin.matches(host.origin()));
         }
-        hash = host.awaitsProof ? mix(hash, host.vouchedBy) : hash;
-        return mix(hash, mayLoseDisk() ? host.tookPartIn : 0);
+        return mix(mix(hash, host.awaitsProof), mayLoseDisk() ? host.tookPartIn : 0);
     }
 
     private static long incarnation(Host host) {

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,6 +23,7 @@ final class IdentityModelTest {
     @Tag("slow")
     @ParameterizedTest
     @EnumSource
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void shouldKeepAllProperties(Scenario scenario) {
         boolean hasServed = new Search(scenario, null).exhaust(scenario.faultCount);
         assertEquals(scenario != Scenario.COPY_WITH_A_NEW_VOTER, hasServed);

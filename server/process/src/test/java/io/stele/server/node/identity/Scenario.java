@@ -127,6 +127,11 @@ enum Scenario {
         return start == Start.BEFORE_A_REPLACEMENT || start == Start.THREE_AND_A_REPLICA ? 4 : 3;
     }
 
+    /** Whether the first three hosts can exchange their names. */
+    boolean hasThreeEqualVoters() {
+        return !changesMembers() && start != Start.TWO_AND_A_REPLICA;
+    }
+
     boolean hasReplica() {
         return start == Start.THREE_AND_A_REPLICA || start == Start.TWO_AND_A_REPLICA;
     }
