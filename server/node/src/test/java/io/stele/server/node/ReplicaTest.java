@@ -157,6 +157,31 @@ final class ReplicaTest {
     }
 
     @Test
+    void shouldKeepAWatchAcrossASnapshot() {
+        cluster = new SimCluster(3, network);
+        Member leader = cluster.leader();
+        Member replica = addReplica("r1");
+        SimClient watch = watch(replica);
+        cluster.rounds(10);
+
+        network.apart.add(replica.id());
+        int putCount = 0;
+        while (leader.node.log().firstIndex() <= replica.node.log().lastIndex() + 1) {
+            assertTrue(++putCount < 1_000, "the leader keeps its log");
+            assertEquals("ok", leader.putNow("k" + putCount, "v".repeat(10_000)));
+        }
+        network.apart.clear();
+        assertEquals("ok", leader.putNow("k", "after"));
+        assertEquals("after", replica.getNow("k", false));
+        Received received = new Received();
+        for (int round = 0; round < 2_000; round++) {
+            cluster.round();
+            take(watch, received);
+        }
+        assertEquals(putCount + 1, received.eventCount);
+    }
+
+    @Test
     void shouldCountForNoCommitAndNoRead() {
         cluster = new SimCluster(3, network);
         Member leader = cluster.leader();
@@ -424,7 +449,10 @@ final class ReplicaTest {
     }
 
     private static Received take(SimClient client) {
-        Received received = new Received();
+        return take(client, new Received());
+    }
+
+    private static Received take(SimClient client, Received received) {
         for (byte[] frame = client.receive(); frame != null; frame = client.receive()) {
             received.onFrame(new UnsafeBuffer(frame), 0, frame.length);
         }
