@@ -7,7 +7,7 @@ import io.stele.server.directory.SetAside;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.host.Adoption;
 import io.stele.server.host.ClusterCa;
-import io.stele.server.host.Handshakes;
+import io.stele.server.host.TrialHandshakes;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostAddress;
 import io.stele.server.host.HostDirectory;
@@ -100,7 +100,7 @@ final class InitCommand implements Callable<Integer> {
         preflight.checkHost();
         preflight.conclude();
         if (own != null) {
-            Handshakes.tryOut(planned, copy -> ClusterCa.install(copy.directory(), own));
+            TrialHandshakes.tryOut(planned, copy -> ClusterCa.install(copy.directory(), own));
         }
         Closeable lock = setup.file().lock(planned);
         try (lock) {

@@ -2,7 +2,7 @@ package io.stele.server.cli;
 
 import io.stele.server.config.ConfigException;
 import io.stele.server.directory.SetAside;
-import io.stele.server.host.Handshakes;
+import io.stele.server.host.TrialHandshakes;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostChange;
 import io.stele.server.host.HostDirectory;
@@ -150,7 +150,7 @@ final class JoinCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new IOException(e.getMessage() + "; the cluster is unchanged, and the token is still valid", e);
         }
-        Handshakes.tryOutBeforeJoin(wanted);
+        TrialHandshakes.tryOutBeforeJoin(wanted);
     }
 
     private void install(JoinToken token, HostDirectory directory, JoinClient.Admitted admitted) throws IOException {

@@ -44,7 +44,7 @@ public final class CaRepair {
     /** Whether the host's certificates still work, as they do for a while after the loss of the CA's key. */
     public boolean isServable() {
         try {
-            Handshakes.check(host);
+            TrialHandshakes.check(host);
             return true;
         } catch (TlsException e) {
             LOG.debug("the host's certificates do not work: {}", e.getMessage());
@@ -81,14 +81,14 @@ public final class CaRepair {
     /** The member must not lose a quorum that it has now, or would have after its start. */
     private void tryOut(ClusterCa.Authority next) throws IOException {
         List<InitialMember> serving = HostLifecycle.serving(host, host.members());
-        Handshakes.Edit replace = copy -> {
+        TrialHandshakes.Edit replace = copy -> {
             ClusterCa.write(copy.directory(), next);
             if (!serving.isEmpty()) {
                 new Convergence(copy, change -> {}, warning -> {}).certificates(true);
                 requireAnswer(serving.get(0), copy.directory());
             }
         };
-        Handshakes.tryOut(host, replace, true, next.certificates());
+        TrialHandshakes.tryOut(host, replace, true, next.certificates());
     }
 
     private void requireAnswer(InitialMember member, HostDirectory copy) throws IOException {
@@ -122,7 +122,7 @@ public final class CaRepair {
     private void verify(ClusterCa.Authority next) throws IOException {
         String problem = CaStep.ownBundleProblem(host, next, false);
         if (problem.isEmpty()) {
-            Handshakes.check(host);
+            TrialHandshakes.check(host);
         } else {
             warnings.accept(problem);
         }

@@ -62,7 +62,7 @@ enum CaStep {
             new HostChange(
                             () -> step.check(host, next),
                             () -> step.write(host, next, changes),
-                            () -> Handshakes.check(host),
+                            () -> TrialHandshakes.check(host),
                             () -> kept.writeTo(directory.path()))
                     .runAsPart();
         });
@@ -72,12 +72,12 @@ enum CaStep {
     /** Empty if there is none. */
     private static String problem(Host host, ClusterCa.Authority next) throws IOException {
         try {
-            Handshakes.Edit replace = copy -> {
+            TrialHandshakes.Edit replace = copy -> {
                 ClusterCa present = ClusterCa.load(copy.directory());
                 ClusterCa.write(copy.directory(), next);
                 ClusterCa.load(copy.directory()).requireDistinctFrom(present);
             };
-            Handshakes.tryOut(host, replace, false, next.certificates());
+            TrialHandshakes.tryOut(host, replace, false, next.certificates());
             return "";
         } catch (TlsException e) {
             return e.getMessage();

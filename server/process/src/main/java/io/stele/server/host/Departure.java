@@ -4,7 +4,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.PeerUrls;
-import io.stele.server.join.MemberConnection;
+import io.stele.server.join.AdminConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +22,11 @@ public final class Departure {
         List<InitialMember> known = host.members();
         List<String> failures = new ArrayList<>();
         for (InitialMember other : known.subList(1, known.size())) {
-            MemberConnection.MemberList list;
+            AdminConnection.MemberList list;
             try {
                 list = MemberLists.ask(host, other.peerUrls().get(0), true);
             } catch (IOException e) {
-                failures.add(other.name() + ": " + MemberConnection.describe(e));
+                failures.add(other.name() + ": " + AdminConnection.describe(e));
                 continue;
             }
             return remove(

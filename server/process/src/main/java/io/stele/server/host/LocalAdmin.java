@@ -2,7 +2,7 @@ package io.stele.server.host;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ListenUrl;
-import io.stele.server.join.MemberConnection;
+import io.stele.server.join.AdminConnection;
 import io.stele.transport.ApiError;
 import io.stele.transport.ErrorTexts;
 import io.stele.transport.codec.AuthChange;
@@ -24,11 +24,11 @@ public final class LocalAdmin implements JoinAdmission.Members {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private interface Call<T> {
-        T on(MemberConnection member) throws IOException;
+        T on(AdminConnection member) throws IOException;
     }
 
     private interface Change {
-        void on(MemberConnection member) throws IOException;
+        void on(AdminConnection member) throws IOException;
     }
 
     private final Host host;
@@ -67,7 +67,7 @@ public final class LocalAdmin implements JoinAdmission.Members {
                 .toList();
     }
 
-    private boolean isPublished(MemberConnection member, MemberConnection.MemberList list) {
+    private boolean isPublished(AdminConnection member, AdminConnection.MemberList list) {
         return list.members().stream()
                 .allMatch(each ->
                         each.memberId() != member.memberId() || each.peerUrls().containsAll(peerUrls()));
@@ -103,11 +103,11 @@ public final class LocalAdmin implements JoinAdmission.Members {
     }
 
     public boolean isAuthenticationEnabled() throws IOException {
-        return call(MemberConnection::isAuthEnabled);
+        return call(AdminConnection::isAuthEnabled);
     }
 
     public List<String> users() throws IOException {
-        return call(MemberConnection::users);
+        return call(AdminConnection::users);
     }
 
     /** False if the lease exists. */
@@ -130,8 +130,8 @@ public final class LocalAdmin implements JoinAdmission.Members {
 
     /** Why the member does not serve as a voter or a replica; null if it does. */
     String obstacle() {
-        try (MemberConnection member = open()) {
-            MemberConnection.MemberList list = member.members(true);
+        try (AdminConnection member = open()) {
+            AdminConnection.MemberList list = member.members(true);
             boolean isReplica =
                     list.members().stream().anyMatch(each -> each.memberId() == member.memberId() && each.isReplica());
             if (!isReplica && !list.voterIds().contains(member.memberId())) {
@@ -139,7 +139,7 @@ public final class LocalAdmin implements JoinAdmission.Members {
             }
             return isPublished(member, list) ? null : "the member list has another address for it";
         } catch (IOException e) {
-            return MemberConnection.describe(e);
+            return AdminConnection.describe(e);
         }
     }
 
@@ -149,7 +149,7 @@ public final class LocalAdmin implements JoinAdmission.Members {
             try {
                 change.on(member);
                 return true;
-            } catch (MemberConnection.RefusedException e) {
+            } catch (AdminConnection.RefusedException e) {
                 if (done == null || !is(e, done)) {
                     throw e;
                 }
@@ -161,33 +161,33 @@ public final class LocalAdmin implements JoinAdmission.Members {
     private <T> T call(Call<T> call) throws IOException {
         long deadlineNs = System.nanoTime() + RETRY_NS;
         while (true) {
-            try (MemberConnection member = open()) {
+            try (AdminConnection member = open()) {
                 return call.on(member);
             } catch (IOException e) {
                 if (!mayPass(e) || System.nanoTime() - deadlineNs > 0) {
                     throw new IOException(
-                            "member " + name + " at " + url + ": " + MemberConnection.describe(e) + remedy(e), e);
+                            "member " + name + " at " + url + ": " + AdminConnection.describe(e) + remedy(e), e);
                 }
             }
             LockSupport.parkNanos(PAUSE_NS);
         }
     }
 
-    private MemberConnection open() throws IOException {
+    private AdminConnection open() throws IOException {
         CertificateFiles admin = host.directory().admin();
         TlsSettings tls = TlsSettings.builder()
                 .certificate(admin.certFile(), admin.keyFile())
                 .trustedCaFile(host.config().clientTls().trustedCaFile())
                 .build();
 
-        return MemberConnection.open(
+        return AdminConnection.open(
                 new PeerDialer(TlsContext.forClient(tls)),
                 new PeerAddress(url.host(), url.port(), url.isTls()),
                 TIMEOUT_MS);
     }
 
     private static boolean mayPass(IOException failure) {
-        return !(failure instanceof MemberConnection.RefusedException refused)
+        return !(failure instanceof AdminConnection.RefusedException refused)
                 || refused.code() == ErrorCode.UNAVAILABLE
                 || awaitsFeatureLevel(refused)
                 || is(failure, ApiError.TOO_MANY_LEARNERS)
@@ -195,7 +195,7 @@ public final class LocalAdmin implements JoinAdmission.Members {
     }
 
     /** On a host, the feature level is the only precondition of these requests that etcd does not have. */
-    private static boolean awaitsFeatureLevel(MemberConnection.RefusedException refused) {
+    private static boolean awaitsFeatureLevel(AdminConnection.RefusedException refused) {
         return refused.code() == ErrorCode.FAILED_PRECONDITION && ErrorTexts.etcdError(refused.getMessage()) == null;
     }
 

@@ -2,7 +2,7 @@ package io.stele.server.host;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ListenUrl;
-import io.stele.server.join.MemberConnection;
+import io.stele.server.join.AdminConnection;
 import io.stele.transport.PrintableText;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
@@ -67,14 +67,14 @@ public record Logins(List<String> accepting, List<String> refusing, List<String>
             return;
         }
         try {
-            MemberConnection.open(dialer, new PeerAddress(url.host(), url.port(), true), TIMEOUT_MS)
+            AdminConnection.open(dialer, new PeerAddress(url.host(), url.port(), true), TIMEOUT_MS)
                     .close();
             accepting.add(name);
         } catch (IOException e) {
             if (e instanceof SocketTimeoutException || e.getCause() instanceof SocketTimeoutException) {
                 silent.add(name);
             } else {
-                refusing.add(name + " (" + MemberConnection.describe(e) + ")");
+                refusing.add(name + " (" + AdminConnection.describe(e) + ")");
             }
         }
     }

@@ -4,7 +4,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.PeerUrls;
-import io.stele.server.join.MemberConnection;
+import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.StoredMember;
 import io.stele.server.lifecycle.Surveyor;
 import io.stele.server.network.PeerNetwork;
@@ -29,15 +29,15 @@ public final class MemberLists {
     private MemberLists() {}
 
     /** Asks a peer port, which needs no user. */
-    static MemberConnection.MemberList ask(Host host, ListenUrl peerUrl, boolean linearizable) throws IOException {
+    static AdminConnection.MemberList ask(Host host, ListenUrl peerUrl, boolean linearizable) throws IOException {
         return ask(host, host.config().peerTls(), peerUrl, linearizable);
     }
 
-    static MemberConnection.MemberList ask(Host host, TlsSettings tls, ListenUrl peerUrl, boolean linearizable)
+    static AdminConnection.MemberList ask(Host host, TlsSettings tls, ListenUrl peerUrl, boolean linearizable)
             throws IOException {
         PeerDialer dialer =
                 PeerNetwork.newDialer(host.config().cluster(), peerUrl.isTls() ? Surveyor.clientTls(tls) : null);
-        try (MemberConnection member = MemberConnection.open(
+        try (AdminConnection member = AdminConnection.open(
                 dialer, new PeerAddress(peerUrl.host(), peerUrl.port(), peerUrl.isTls()), TIMEOUT_MS)) {
             return member.members(linearizable);
         }

@@ -3,7 +3,7 @@ package io.stele.server.host;
 import io.netty.util.NetUtil;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
-import io.stele.server.join.MemberConnection;
+import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.HostStop;
 import io.stele.transport.PrintableText;
 import io.stele.transport.tls.TlsException;
@@ -147,7 +147,7 @@ public final class Preflight {
                 fail(
                         "trial",
                         "with the new settings, this host cannot connect to " + PrintableText.of(member.name()) + ": "
-                                + MemberConnection.describe(e));
+                                + AdminConnection.describe(e));
             }
         }
     }

@@ -104,9 +104,9 @@ public final class SettingsChange {
         if (planned.hasCa() && logsInByCertificate(present) && !logsInByCertificate(planned)) {
             throw new ConfigException("root could not log in: it needs client-cert-auth and an https:// client URL");
         }
-        Handshakes.tryOut(planned, this::adopt);
+        TrialHandshakes.tryOut(planned, this::adopt);
         if (adoption == null && !planned.hasCa() && !planned.flag("cert-file").equals(present.flag("cert-file"))) {
-            Handshakes.checkOwnCertificate(planned);
+            TrialHandshakes.checkOwnCertificate(planned);
         }
         command.tryStart(wanted, service);
     }

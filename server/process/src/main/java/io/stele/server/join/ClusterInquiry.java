@@ -53,7 +53,7 @@ public final class ClusterInquiry {
                 continue;
             }
             try {
-                MemberConnection.MemberList answer =
+                AdminConnection.MemberList answer =
                         MemberInquiry.ask(dialer, member.peerUrls(), linearizable, timeoutMs);
                 return new Joining(new NodeIdentity(answer.clusterId(), ownId(answer.members())), answer.members());
             } catch (ConfigException e) {

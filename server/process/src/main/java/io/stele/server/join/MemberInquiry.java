@@ -1,7 +1,7 @@
 package io.stele.server.join;
 
 import io.stele.server.config.ListenUrl;
-import io.stele.server.join.MemberConnection.MemberList;
+import io.stele.server.join.AdminConnection.MemberList;
 import io.stele.server.network.PeerNetwork;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
@@ -12,7 +12,7 @@ import java.util.List;
 /** Sends a request to another member's peer TCP port, on a connection of its own. Blocks. */
 final class MemberInquiry {
     interface Call<T> {
-        T on(MemberConnection connection) throws IOException;
+        T on(AdminConnection connection) throws IOException;
     }
 
     private MemberInquiry() {}
@@ -31,10 +31,10 @@ final class MemberInquiry {
     static <T> T ask(PeerDialer dialer, List<ListenUrl> urls, int timeoutMs, Call<T> call) throws IOException {
         List<String> failures = new ArrayList<>();
         for (PeerAddress url : PeerAddress.usable(PeerNetwork.addresses(urls))) {
-            try (MemberConnection connection = MemberConnection.open(dialer, url, timeoutMs)) {
+            try (AdminConnection connection = AdminConnection.open(dialer, url, timeoutMs)) {
                 return call.on(connection);
             } catch (IOException e) {
-                failures.add(url + ": " + MemberConnection.describe(e));
+                failures.add(url + ": " + AdminConnection.describe(e));
             }
         }
         throw new IOException(String.join("; ", failures));

@@ -3,7 +3,7 @@ package io.stele.server.lifecycle;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.directory.FormerLineage;
-import io.stele.server.join.MemberConnection;
+import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.StartRule;
@@ -99,7 +99,7 @@ public final class PodStart {
             return new Decision(
                     Action.WAIT,
                     "cannot ask whether this volume's member was removed: "
-                            + PrintableText.of(MemberConnection.describe(e)));
+                            + PrintableText.of(AdminConnection.describe(e)));
         }
     }
 

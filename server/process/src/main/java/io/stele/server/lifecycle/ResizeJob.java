@@ -1,7 +1,7 @@
 package io.stele.server.lifecycle;
 
 import io.stele.server.config.ListenUrl;
-import io.stele.server.join.MemberConnection;
+import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.ResizeRule;
@@ -95,7 +95,7 @@ public final class ResizeJob {
             return step.reason() + ": no other voter serves with a published client URL";
         }
         PeerDialer dialer = new PeerDialer(url.isTls() ? Surveyor.clientTls(login.tls()) : null);
-        try (MemberConnection member = MemberConnection.open(dialer, Surveyor.address(url), CHANGE_TIMEOUT_MS)) {
+        try (AdminConnection member = AdminConnection.open(dialer, Surveyor.address(url), CHANGE_TIMEOUT_MS)) {
             if (member.clusterId() != survey.quorum().clusterId()) {
                 return step.reason() + ": " + url + " leads to another cluster";
             }
@@ -112,8 +112,8 @@ public final class ResizeJob {
             return null;
         } catch (IOException e) {
             String failure =
-                    step.reason() + " through " + url + " failed: " + PrintableText.of(MemberConnection.describe(e));
-            if (e instanceof MemberConnection.RefusedException refused && isAboutCredentials(refused)) {
+                    step.reason() + " through " + url + " failed: " + PrintableText.of(AdminConnection.describe(e));
+            if (e instanceof AdminConnection.RefusedException refused && isAboutCredentials(refused)) {
                 throw new IOException(
                         failure + "; it needs a user with the root role (with Helm: the values under 'admin')", e);
             }
@@ -122,7 +122,7 @@ public final class ResizeJob {
     }
 
     /** The user that is not found is the common name of a certificate. */
-    private static boolean isAboutCredentials(MemberConnection.RefusedException refusal) {
+    private static boolean isAboutCredentials(AdminConnection.RefusedException refusal) {
         return CREDENTIAL_ERRORS.contains(refusal.code())
                 || ErrorTexts.etcdError(refusal.getMessage()) == ApiError.USER_NOT_FOUND;
     }

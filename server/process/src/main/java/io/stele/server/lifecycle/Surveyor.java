@@ -3,8 +3,8 @@ package io.stele.server.lifecycle;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
-import io.stele.server.join.MemberConnection;
-import io.stele.server.join.MemberConnection.MemberList;
+import io.stele.server.join.AdminConnection;
+import io.stele.server.join.AdminConnection.MemberList;
 import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.LostWrites;
 import io.stele.server.lifecycle.rules.PodStatus;
@@ -155,7 +155,7 @@ public final class Surveyor {
 
     /** Asks a pod's member for its timeline, as the {@code sender}'s own process would. */
     LineageReport query(int pod, MemberTimeline sender) throws IOException {
-        try (MemberConnection member = MemberConnection.open(dialer, address(roster.url(pod)), TIMEOUT_MS)) {
+        try (AdminConnection member = AdminConnection.open(dialer, address(roster.url(pod)), TIMEOUT_MS)) {
             return member.lineage(sender);
         }
     }
@@ -179,19 +179,19 @@ public final class Surveyor {
                     ? PodStatus.without(name, State.SILENT, "DNS does not answer")
                     : PodStatus.without(name, State.NO_ADDRESS, "unknown host");
         }
-        try (MemberConnection member = MemberConnection.open(dialer, address(roster.url(pod)), TIMEOUT_MS)) {
+        try (AdminConnection member = AdminConnection.open(dialer, address(roster.url(pod)), TIMEOUT_MS)) {
             return ask(pod, member);
         } catch (ConnectException e) {
             return PodStatus.waiting(name, asksVolume ? VolumeReports.ask(roster.url(pod)) : null);
         } catch (IOException | IndexOutOfBoundsException e) {
-            return PodStatus.without(name, State.SILENT, PrintableText.of(MemberConnection.describe(e)));
+            return PodStatus.without(name, State.SILENT, PrintableText.of(AdminConnection.describe(e)));
         }
     }
 
-    private PodStatus ask(int pod, MemberConnection member) throws IOException {
+    private PodStatus ask(int pod, AdminConnection member) throws IOException {
         String name = roster.name(pod);
         // Asked before the list. If the invitations have ended by now, the list then has all invited pods.
-        MemberConnection.Status status = member.status();
+        AdminConnection.Status status = member.status();
         MemberList list = listOrNull(member, false);
         boolean isLeaderless = list != null && list.leaderId() == 0;
         MemberFacts facts = list == null ? null : member.lineage(NO_MEMBER).facts();
@@ -237,7 +237,7 @@ public final class Surveyor {
     }
 
     /** A fenced member refuses any list, and one without a quorum refuses a linearizable list or does not reply. */
-    private static MemberList listOrNull(MemberConnection member, boolean linearizable) {
+    private static MemberList listOrNull(AdminConnection member, boolean linearizable) {
         try {
             return member.members(linearizable);
         } catch (IOException e) {

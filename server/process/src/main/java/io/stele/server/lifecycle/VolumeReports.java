@@ -1,7 +1,7 @@
 package io.stele.server.lifecycle;
 
 import io.stele.server.config.ListenUrl;
-import io.stele.server.join.MemberConnection;
+import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.VolumeReport;
 import io.stele.storage.wal.ClusterOrigin;
@@ -142,6 +142,6 @@ final class VolumeReports implements AutoCloseable {
                 voters,
                 in.available() == 0
                         ? ClusterOrigin.UNDRAWN
-                        : MemberConnection.origin(in.readLong(), in.readUnsignedByte()));
+                        : AdminConnection.origin(in.readLong(), in.readUnsignedByte()));
     }
 }

@@ -10,7 +10,7 @@ import io.stele.server.config.ConfigText;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostPorts;
 import io.stele.server.host.LocalAdmin;
-import io.stele.server.join.MemberConnection;
+import io.stele.server.join.AdminConnection;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.TlsContext;
@@ -315,7 +315,7 @@ final class HostMishaps implements AutoCloseable {
                 .certificate(files.resolve("root.crt"), files.resolve("root.key"))
                 .trustedCaFile(files.resolve("ca.crt"))
                 .build();
-        MemberConnection.open(
+        AdminConnection.open(
                         new PeerDialer(TlsContext.forClient(tls)),
                         new PeerAddress("127.0.0.1", host.clientUrl().port(), true),
                         60_000)

@@ -59,7 +59,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A blocking connection to a member's peer or client port, for the few requests that concern membership. */
-public final class MemberConnection implements AutoCloseable {
+public final class AdminConnection implements AutoCloseable {
     private static final int LINEAGE_SCHEMA_VERSION = 4;
     private static final int FRAME_LENGTH_MAX = 16 * 1024 * 1024;
 
@@ -97,7 +97,7 @@ public final class MemberConnection implements AutoCloseable {
     private final String memberName;
     private long correlationId;
 
-    private MemberConnection(Socket socket) throws IOException {
+    private AdminConnection(Socket socket) throws IOException {
         this.socket = socket;
         in = new DataInputStream(socket.getInputStream());
         socket.getOutputStream().write(FrameDescriptor.preface().byteArray());
@@ -116,10 +116,10 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /** The timeout applies to connecting, and to each reply. */
-    public static MemberConnection open(PeerDialer dialer, PeerAddress url, int timeoutMs) throws IOException {
+    public static AdminConnection open(PeerDialer dialer, PeerAddress url, int timeoutMs) throws IOException {
         Socket socket = dialer.connect(url, timeoutMs);
         try {
-            return new MemberConnection(socket);
+            return new AdminConnection(socket);
         } catch (IOException | RuntimeException e) {
             CloseHelper.quietClose(socket);
             throw e;

@@ -29,13 +29,13 @@ import javax.net.ssl.SSLException;
  * Makes the TLS handshakes that root and the other members will make with a host's member. Both ends run in this
  * process, with the member's own TLS code and settings, so no member is needed and a refusal has its full cause.
  */
-public final class Handshakes {
+public final class TrialHandshakes {
     /** Changes a host's certificates and keys. */
     public interface Edit {
         void apply(Host host) throws IOException;
     }
 
-    private Handshakes() {}
+    private TrialHandshakes() {}
 
     /** Makes the edit on a copy of the host directory, and throws unless the handshakes succeed after a start. */
     public static void tryOut(Host host, Edit edit) throws IOException {
@@ -62,7 +62,7 @@ public final class Handshakes {
             try {
                 edit.apply(copy);
                 if (copy.hasCa()) {
-                    new Convergence(copy, change -> {}, Handshakes::refuse).certificates(isStarting);
+                    new Convergence(copy, change -> {}, TrialHandshakes::refuse).certificates(isStarting);
                     check(
                             copy,
                             moved(host.config().clientTls(), host, scratch.path(), addedCa),
