@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.stele.perf.load.EarlyStop;
 import io.stele.harness.Program;
 import io.stele.perf.cli.BenchCommand;
 import io.stele.perf.cli.Console;
 import io.stele.perf.load.Access;
+import io.stele.perf.load.EarlyStop;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
 import io.stele.perf.process.ProcessCluster;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.perf.load.EarlyStop;
 import io.stele.perf.kubernetes.KubernetesResult;
 import io.stele.perf.kubernetes.KubernetesRun;
 import io.stele.perf.kubernetes.ObjectPlan;
@@ -15,6 +14,7 @@ import io.stele.perf.lists.ListsPlan;
 import io.stele.perf.lists.ListsResult;
 import io.stele.perf.lists.ListsRun;
 import io.stele.perf.load.Access;
+import io.stele.perf.load.EarlyStop;
 import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Permit;
 import io.stele.perf.load.Supervisor;

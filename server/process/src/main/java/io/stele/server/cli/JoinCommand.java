@@ -2,7 +2,6 @@ package io.stele.server.cli;
 
 import io.stele.server.config.ConfigException;
 import io.stele.server.directory.SetAside;
-import io.stele.server.host.TrialHandshakes;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostChange;
 import io.stele.server.host.HostDirectory;
@@ -11,6 +10,7 @@ import io.stele.server.host.JoinClient;
 import io.stele.server.host.JoinToken;
 import io.stele.server.host.Preflight;
 import io.stele.server.host.SystemdUnit;
+import io.stele.server.host.TrialHandshakes;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
