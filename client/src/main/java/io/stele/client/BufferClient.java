@@ -41,8 +41,8 @@ public final class BufferClient {
     private final ClientContext context;
     private final Namespace namespace;
     private final CapacityQueue queue;
-    private final ClientBudget.Account replies;
-    private final ClientBudget.Account events;
+    private final ClientMemory.Account replies;
+    private final ClientMemory.Account events;
     private final Queue<EventBuffer> starvedWatches = new ConcurrentLinkedQueue<>();
     private final CapacityQueue.Place ticket = new CapacityQueue.Place(null, this::onTurn, null);
     private final BufferRequest claim;

@@ -35,7 +35,7 @@ final class Callbacks implements Executor {
     private final AtomicBoolean hasDroppedReport = new AtomicBoolean();
 
     /** The calls of request listeners that have not run yet. */
-    private ClientBudget.Account reports;
+    private ClientMemory.Account reports;
 
     private ConnectionState state = ConnectionState.DISCONNECTED;
     private ClusterState clusterState = ClusterState.DISCONNECTED;

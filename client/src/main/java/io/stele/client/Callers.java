@@ -8,16 +8,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * What the client knows of each thread that uses futures: its results, and its calls of {@link
- * SteleClient#awaitCapacity}. A thread has no memory of its own. The {@link ClientBudget}'s lock guards the state.
+ * SteleClient#awaitCapacity}. A thread has no memory of its own. The {@link ClientMemory}'s lock guards the state.
  */
 final class Callers {
     private final SteleClient client;
     private final ClientContext context;
-    private final ClientBudget budget;
+    private final ClientMemory budget;
     private final CapacityQueue queue;
     private final Map<Thread, Caller> threads = new WeakHashMap<>();
 
-    Callers(SteleClient client, ClientContext context, ClientBudget budget, CapacityQueue queue) {
+    Callers(SteleClient client, ClientContext context, ClientMemory budget, CapacityQueue queue) {
         this.client = client;
         this.context = context;
         this.budget = budget;

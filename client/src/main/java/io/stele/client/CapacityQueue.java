@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.client.ClientBudget.Account;
+import io.stele.client.ClientMemory.Account;
 import io.stele.client.Request.Trait;
 import io.stele.client.SteleException.Reason;
 import java.util.ArrayDeque;
@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * thread keep their order.
  *
  * <p>A network thread moves the queue, and then wakes the callers. So no caller polls, and none has to be scheduled for
- * the queue to move. The state is guarded by the {@link ClientBudget}'s lock, under which no application code runs.
+ * the queue to move. The state is guarded by the {@link ClientMemory}'s lock, under which no application code runs.
  */
 @SuppressWarnings("ReferenceEquality")
 final class CapacityQueue {
@@ -71,7 +71,7 @@ final class CapacityQueue {
     }
 
     private final Dispatcher dispatcher;
-    private final ClientBudget budget;
+    private final ClientMemory budget;
     private final ClientContext context;
     private final Connector connector;
     private final ArrayDeque<Place> arrivals = new ArrayDeque<>();
@@ -98,7 +98,7 @@ final class CapacityQueue {
     private volatile int placeCount;
     private volatile int requestCount;
 
-    CapacityQueue(Dispatcher dispatcher, ClientBudget budget, ClientContext context, Connector connector) {
+    CapacityQueue(Dispatcher dispatcher, ClientMemory budget, ClientContext context, Connector connector) {
         this.dispatcher = dispatcher;
         this.budget = budget;
         this.context = context;

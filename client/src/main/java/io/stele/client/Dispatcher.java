@@ -38,7 +38,7 @@ final class Dispatcher {
     private final ConnectionSlot[] connectionSlots;
     final DedupSessions dedupSessions;
     final WriteThrottle throttle;
-    final ClientBudget budget;
+    final ClientMemory budget;
     final CapacityQueue queue;
     final Callers callers;
     final AtomicLong retryCount = new AtomicLong();
@@ -60,7 +60,7 @@ final class Dispatcher {
         this.context = context;
         this.connector = connector;
         this.connectionSlots = connectionSlots;
-        budget = new ClientBudget(context, this::onConsumed);
+        budget = new ClientMemory(context, this::onConsumed);
         queue = new CapacityQueue(this, budget, context, connector);
         callers = new Callers(client, context, budget, queue);
         dedupSessions = new DedupSessions(client, context);

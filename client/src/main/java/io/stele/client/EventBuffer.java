@@ -15,7 +15,7 @@ final class EventBuffer implements WatchListener {
     private final IntConsumer readiness;
 
     /** Shared by the watches of one {@link BufferClient}. */
-    private final ClientBudget.Account account;
+    private final ClientMemory.Account account;
 
     /** Those of them that are paused although they are empty, because the others hold the account's memory. */
     private final Queue<EventBuffer> starved;
@@ -51,7 +51,7 @@ final class EventBuffer implements WatchListener {
 
     EventBuffer(
             IntConsumer readiness,
-            ClientBudget.Account account,
+            ClientMemory.Account account,
             Queue<EventBuffer> starved,
             RequestPool pool,
             long startRevision) {

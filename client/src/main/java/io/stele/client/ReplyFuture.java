@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  */
 class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task {
     private static final VarHandle WAITER = handle("waiter", Thread.class);
-    private static final VarHandle ACCOUNT = handle("account", ClientBudget.Account.class);
+    private static final VarHandle ACCOUNT = handle("account", ClientMemory.Account.class);
 
     private final BooleanSupplier inProducerThread;
 
@@ -37,7 +37,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     private Throwable failure;
 
     /** The account that is charged for the outcome until the stages begin; or null. */
-    private volatile ClientBudget.Account account;
+    private volatile ClientMemory.Account account;
 
     private long replyBytes;
 
@@ -91,7 +91,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     void onWait() {}
 
     /** Call before {@link #settle}. */
-    void charge(ClientBudget.Account payer, long bytes) {
+    void charge(ClientMemory.Account payer, long bytes) {
         replyBytes = bytes;
         if (payer != null) {
             caller.resultCount.incrementAndGet();
@@ -137,7 +137,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         if (!hasOutcome) {
             return;
         }
-        ClientBudget.Account payer = (ClientBudget.Account) ACCOUNT.getAndSet(this, (ClientBudget.Account) null);
+        ClientMemory.Account payer = (ClientMemory.Account) ACCOUNT.getAndSet(this, (ClientMemory.Account) null);
         if (payer != null) { // first, because a stage may wait for a read that the account holds
             payer.consume(replyBytes);
         }

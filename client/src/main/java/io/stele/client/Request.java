@@ -66,7 +66,7 @@ final class Request implements ReplyHandler {
     final Deadline deadline = new Deadline();
     final Attempts attempts = new Attempts();
     final DedupSessions.Numbering numbering = new DedupSessions.Numbering();
-    final ClientBudget.Charge charge = new ClientBudget.Charge();
+    final ClientMemory.Charge charge = new ClientMemory.Charge();
     final CapacityQueue.Place place = new CapacityQueue.Place(this, null, null);
 
     private final EnumSet<Trait> traits = EnumSet.noneOf(Trait.class);

@@ -276,7 +276,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
      * @since 0.7.0
      */
     public ClientStatistics statistics() {
-        ClientBudget budget = dispatcher.budget;
+        ClientMemory budget = dispatcher.budget;
         return new ClientStatistics(
                 budget.inFlightCount(),
                 budget.inFlightBytes(),

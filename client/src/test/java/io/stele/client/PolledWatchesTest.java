@@ -20,7 +20,7 @@ final class PolledWatchesTest {
 
     private final SteleClient client =
             SteleClient.connect(new ModelCluster(3, 1).context().memoryMax(MEMORY_MAX));
-    private final ClientBudget.Account account = client.dispatcher.budget.newAccount(this);
+    private final ClientMemory.Account account = client.dispatcher.budget.newAccount(this);
     private final Queue<EventBuffer> starved = new ArrayDeque<>();
     private final AtomicInteger readyCount = new AtomicInteger();
     private final MessageSequence events = new MessageSequence();

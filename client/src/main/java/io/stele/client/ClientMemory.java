@@ -23,7 +23,7 @@ import java.util.Map;
  * <p>Each limit is checked before the charge, so a long request or reply neither starves nor needs a limit that fits
  * it. This object's lock guards the accounts, the charges, the {@link Callers} and the {@link CapacityQueue}.
  */
-final class ClientBudget {
+final class ClientMemory {
     /** More results would delay the callbacks behind them for too long. */
     private static final int RESULTS_MAX = 16 * 1024;
 
@@ -49,7 +49,7 @@ final class ClientBudget {
 
         /** Whether further reads have to wait until the consumer has taken results. */
         boolean isFull() {
-            synchronized (ClientBudget.this) {
+            synchronized (ClientMemory.this) {
                 return resultCount > 0
                         && bytes() > 0
                         && (isBacklogged(0) || replyBytes >= inFlightBytesMax || !isWithinShare());
@@ -62,20 +62,20 @@ final class ClientBudget {
         }
 
         boolean isWithinShare() {
-            synchronized (ClientBudget.this) {
+            synchronized (ClientMemory.this) {
                 return bytes() < free() / 2;
             }
         }
 
         boolean isWithinLimit() {
-            synchronized (ClientBudget.this) {
+            synchronized (ClientMemory.this) {
                 return bytes() == 0 || bytes() < limit(free());
             }
         }
 
         /** Negative numbers free results and bytes. */
         void charge(int results, long bytes) {
-            synchronized (ClientBudget.this) {
+            synchronized (ClientMemory.this) {
                 resultBytes -= bytes();
                 resultCount += results;
                 replyBytes += bytes;
@@ -145,7 +145,7 @@ final class ClientBudget {
     /** The moving average of the length of replies with pairs; 0 before the first. */
     private long meanReplyLength;
 
-    ClientBudget(ClientContext context, Runnable onConsumed) {
+    ClientMemory(ClientContext context, Runnable onConsumed) {
         memoryMax = context.memoryMax;
         countMax = (long) context.inFlightMax * context.connectionCount;
         inFlightBytesMax = Math.min(context.inFlightBytesMax, memoryMax / 2);
