@@ -1,6 +1,5 @@
 package io.stele.storage.file;
 
-import io.stele.storage.platform.Mincore;
 import java.io.UncheckedIOException;
 import java.nio.MappedByteBuffer;
 import org.agrona.IoUtil;

@@ -1,6 +1,6 @@
 package io.stele.server.node.platform;
 
-import io.stele.storage.platform.SystemCallFilter;
+import io.stele.storage.file.SystemCallFilter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,4 +1,4 @@
-package io.stele.storage.platform;
+package io.stele.storage.file;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package io.stele.storage.platform;
+package io.stele.storage.file;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

@@ -1,4 +1,4 @@
-package io.stele.storage.platform;
+package io.stele.storage.file;
 
 import java.io.IOException;
 import java.nio.MappedByteBuffer;

@@ -1,2 +1,0 @@
-/** Finds out which system calls this process may make. */
-package io.stele.storage.platform;
