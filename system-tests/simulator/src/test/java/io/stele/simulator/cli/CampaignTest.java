@@ -53,7 +53,7 @@ class CampaignTest {
     @Test
     void shouldContinueAfterAViolationAndReportThemAll() throws InterruptedException {
         assertEquals(1, run(10, true, CampaignTest::violating));
-        assertTrue(output.contains(",seeds 1..10,,10,2,"), output);
+        assertTrue(output.contains("seeds 1..10: 10 runs, 2 violations;"), output);
         assertTrue(output.contains("durability: lost 4") && output.contains("durability: lost 8"), output);
         List<String> lines = output.lines().toList();
         assertEquals(
@@ -62,12 +62,12 @@ class CampaignTest {
     }
 
     private int run(int count, boolean isRandom, LongFunction<Verdict> runs) throws InterruptedException {
-        Series series = new Series("seed", "", GOALS, isRandom, runs, seed -> "replay " + seed);
+        Series series = new Series("seed", GOALS, isRandom, runs, seed -> "replay " + seed);
         PrintStream before = System.out;
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (PrintStream capture = new PrintStream(bytes, true, StandardCharsets.UTF_8)) {
             System.setOut(capture);
-            return new Campaign(2, Long.MAX_VALUE).run(series, 1, count, false);
+            return new Campaign(2, Long.MAX_VALUE).run(series, 1, count);
         } finally {
             System.setOut(before);
             output = bytes.toString(StandardCharsets.UTF_8);
