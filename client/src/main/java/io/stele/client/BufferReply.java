@@ -38,7 +38,7 @@ public final class BufferReply {
     BufferReply wrap(Request request) {
         memberId = request.attempts.server().memberId();
         messages.first(request.frames.bytes(), 0, request.frames.length());
-        revision = Replies.revision(request.frames.bytes(), 0);
+        revision = ReplyFields.revision(request.frames.bytes(), 0);
         succeeded = true;
         resultsLeft = 0;
         beginResult();

@@ -122,7 +122,7 @@ final class CapacityQueue {
         boolean isBehind;
         boolean isAdmitted;
         synchronized (budget) {
-            Callers.Caller caller = dispatcher.callers.current();
+            CallingThreads.Caller caller = dispatcher.callers.current();
             call.startedBy(caller, caller.takeIsBlockingCall());
             request.charge.reset(budget.futures);
             hasPass = !request.is(Trait.PRIORITY) && caller.tryUsePass();
@@ -169,7 +169,7 @@ final class CapacityQueue {
     }
 
     /** Whether the thread adds to a backlog of callbacks. An executor's thread may be the one that has to run them. */
-    private boolean isBehind(Callers.Caller caller) {
+    private boolean isBehind(CallingThreads.Caller caller) {
         return context.callbackExecutor == null
                 && caller.resultCount.get() > 0
                 && (budget.futures.isBacklogged(heldBy(budget.futures).size()) || !budget.futures.isWithinLimit());

@@ -21,7 +21,7 @@ import java.util.Map;
  * a read is dropped, and the read is repeated later. The reply to a write is always kept.
  *
  * <p>Each limit is checked before the charge, so a long request or reply neither starves nor needs a limit that fits
- * it. This object's lock guards the accounts, the charges, the {@link Callers} and the {@link CapacityQueue}.
+ * it. This object's lock guards the accounts, the charges, the {@link CallingThreads} and the {@link CapacityQueue}.
  */
 final class ClientMemory {
     /** More results would delay the callbacks behind them for too long. */

@@ -21,13 +21,14 @@ final class ConnectionSlot implements ConnectionOwner {
     private static final long SHUTDOWN_LOOKUP_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Between attempts to reach the leader. */
-    private static final Backoff UNREACHABLE =
-            new Backoff(TimeUnit.MILLISECONDS.toNanos(500), TimeUnit.SECONDS.toNanos(4));
+    private static final RandomBackoff UNREACHABLE =
+            new RandomBackoff(TimeUnit.MILLISECONDS.toNanos(500), TimeUnit.SECONDS.toNanos(4));
 
     /**
      * The keep-alive of cluster mode. It lists the members, which change, and keeps a NAT from forgetting the client.
      */
-    private static final Backoff REFRESH = new Backoff(TimeUnit.SECONDS.toNanos(45), TimeUnit.SECONDS.toNanos(45));
+    private static final RandomBackoff REFRESH =
+            new RandomBackoff(TimeUnit.SECONDS.toNanos(45), TimeUnit.SECONDS.toNanos(45));
 
     private final SteleClient client;
     private final ClientContext context;

@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
  * endpoint is dialled beside it, and the first to open wins. Guarded by the slot's lock.
  */
 final class Dials {
-    private static final Backoff BACKOFF = new Backoff(TimeUnit.MILLISECONDS.toNanos(20), TimeUnit.SECONDS.toNanos(1));
+    private static final RandomBackoff BACKOFF =
+            new RandomBackoff(TimeUnit.MILLISECONDS.toNanos(20), TimeUnit.SECONDS.toNanos(1));
 
     private final SteleClient client;
     private final ConnectionSlot slot;

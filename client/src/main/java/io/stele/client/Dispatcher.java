@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Dispatcher {
     private static final String NO_LEADER =
             "the cluster did not become available in time; it is overloaded or has no leader";
-    private static final Backoff RETRY =
-            new Backoff(TimeUnit.MILLISECONDS.toNanos(2), TimeUnit.MILLISECONDS.toNanos(100));
+    private static final RandomBackoff RETRY =
+            new RandomBackoff(TimeUnit.MILLISECONDS.toNanos(2), TimeUnit.MILLISECONDS.toNanos(100));
     private static final long EXPIRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** The same while all requests wait for a connection, and none of them is due sooner. */
@@ -40,7 +40,7 @@ final class Dispatcher {
     final WriteThrottle throttle;
     final ClientMemory budget;
     final CapacityQueue queue;
-    final Callers callers;
+    final CallingThreads callers;
     final AtomicLong retryCount = new AtomicLong();
 
     /** Requests that are on no connection at the moment: they wait for one, for a session slot or for a retry. */
@@ -62,7 +62,7 @@ final class Dispatcher {
         this.connectionSlots = connectionSlots;
         budget = new ClientMemory(context, this::onConsumed);
         queue = new CapacityQueue(this, budget, context, connector);
-        callers = new Callers(client, context, budget, queue);
+        callers = new CallingThreads(client, context, budget, queue);
         dedupSessions = new DedupSessions(client, context);
         throttle = new WriteThrottle(context.scheduler);
     }

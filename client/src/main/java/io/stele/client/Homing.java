@@ -12,7 +12,8 @@ import org.agrona.DirectBuffer;
  * has answered a linearizable read.
  */
 final class Homing implements ConnectionOwner, ReplyHandler {
-    private static final Backoff BACKOFF = new Backoff(TimeUnit.SECONDS.toNanos(20), TimeUnit.MINUTES.toNanos(1));
+    private static final RandomBackoff BACKOFF =
+            new RandomBackoff(TimeUnit.SECONDS.toNanos(20), TimeUnit.MINUTES.toNanos(1));
 
     private final SteleClient client;
     private final ConnectionSlot[] slots;

@@ -61,7 +61,7 @@ final class LeaderLookups {
 
     /** A few lookups fit into the silence limit, so that a member that answers them is not taken for hung. */
     private synchronized long nextDelayNs() {
-        return new Backoff(REPEAT_MIN_NS, Math.max(REPEAT_MIN_NS, client.silenceLimitNs() / 4))
+        return new RandomBackoff(REPEAT_MIN_NS, Math.max(REPEAT_MIN_NS, client.silenceLimitNs() / 4))
                 .delayNs(failureCount++, scheduler);
     }
 

@@ -384,9 +384,9 @@ final class MemberConnection implements ServerHandler {
 
     @Override
     public void onReply(DirectBuffer buffer, int offset, int length) {
-        owner.onTerm(this, Replies.term(buffer, offset));
-        if (Replies.revision(buffer, offset) > revision) {
-            revision = Replies.revision(buffer, offset);
+        owner.onTerm(this, ReplyFields.term(buffer, offset));
+        if (ReplyFields.revision(buffer, offset) > revision) {
+            revision = ReplyFields.revision(buffer, offset);
         }
         long correlationId = ReplySplitter.correlationId(buffer, offset);
         Pending pending = pendings.slot(correlationId);
@@ -417,7 +417,7 @@ final class MemberConnection implements ServerHandler {
 
     /** Returns false if the frame is dropped instead, or has to wait for a verdict. */
     private boolean accepts(Pending pending, Request call, DirectBuffer buffer, int offset, int length) {
-        boolean isError = Replies.isError(buffer, offset);
+        boolean isError = ReplyFields.isError(buffer, offset);
         if (isError && owner.isAuxiliary()) {
             revision = 0; // it gets no further get before its next answer to a probe
             fail(pending, ErrorCode.UNAVAILABLE, "a read failed at " + endpoint);
@@ -437,7 +437,7 @@ final class MemberConnection implements ServerHandler {
                 timeouts.restart(pending); // the next attempt needs the whole length
             } else {
                 cancel(pending);
-                call.onReplyDropped(Replies.revision(buffer, offset));
+                call.onReplyDropped(ReplyFields.revision(buffer, offset));
             }
             return false;
         }
@@ -454,12 +454,12 @@ final class MemberConnection implements ServerHandler {
         long token = pending.token;
         long correlationId = pending.correlationId;
         boolean isRaw = !pending.isProbe() && !(handler instanceof Request);
-        if (Replies.isError(buffer, offset)) {
+        if (ReplyFields.isError(buffer, offset)) {
             deliverError(pending, isRaw, buffer, offset);
             return;
         }
         if (isRaw) {
-            client.timeline().onRevision(identity.clusterId(), Replies.revision(buffer, offset));
+            client.timeline().onRevision(identity.clusterId(), ReplyFields.revision(buffer, offset));
         }
         if (pending.isWrite()) {
             timeouts.onWritten();
@@ -479,15 +479,15 @@ final class MemberConnection implements ServerHandler {
         long token = pending.token;
         errorDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
         ErrorCode code = errorDecoder.code();
-        Outcome outcome = pending.isWrite() ? Replies.outcomeOfWrite(errorDecoder) : Outcome.NOT_APPLIED;
+        Outcome outcome = pending.isWrite() ? ReplyFields.outcomeOfWrite(errorDecoder) : Outcome.NOT_APPLIED;
         long sentNs = pending.sentNs;
         boolean isOverloaded = errorDecoder.flags().more();
         String text = errorDecoder.text();
 
         if (outcome == Outcome.APPLIED && handler instanceof Request call) {
-            call.onRevision(Replies.revision(buffer, offset));
+            call.onRevision(ReplyFields.revision(buffer, offset));
         } else if (outcome == Outcome.APPLIED) {
-            client.timeline().onRevision(identity.clusterId(), Replies.revision(buffer, offset));
+            client.timeline().onRevision(identity.clusterId(), ReplyFields.revision(buffer, offset));
         }
         ApiError error = ErrorTexts.etcdError(text);
         if (code == ErrorCode.UNAVAILABLE) {
@@ -512,7 +512,7 @@ final class MemberConnection implements ServerHandler {
     private boolean isTooOld(Request call, DirectBuffer reply, int offset) {
         return call.isTooOld(reply, offset)
                 && !isEtcd()
-                && (!Replies.isError(reply, offset)
+                && (!ReplyFields.isError(reply, offset)
                         || errorDecoder
                                         .wrapAndApplyHeader(reply, offset, headerDecoder)
                                         .code()

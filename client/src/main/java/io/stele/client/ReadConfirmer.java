@@ -163,7 +163,7 @@ final class ReadConfirmer implements ReplyHandler {
         public void onReply(long number, DirectBuffer buffer, int offset, int length) {
             synchronized (ReadConfirmer.this) {
                 prefersLeader |= rule.verdict(number) != Verdict.STANDS;
-                rule.onReadIndex(number, Replies.term(buffer, offset));
+                rule.onReadIndex(number, ReplyFields.term(buffer, offset));
                 announce();
             }
         }

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
  * the endpoints that a failover would, but its failures do not affect where the slot connects.
  */
 final class ReadConnections {
-    private static final Backoff BACKOFF =
-            new Backoff(TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.SECONDS.toNanos(10));
+    private static final RandomBackoff BACKOFF =
+            new RandomBackoff(TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.SECONDS.toNanos(10));
 
     private final ConnectionSlot slot;
 

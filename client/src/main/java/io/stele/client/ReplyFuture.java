@@ -42,7 +42,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     private long replyBytes;
 
     /** The thread that has started the request; null for one of the client's own. */
-    private Callers.Caller caller;
+    private CallingThreads.Caller caller;
 
     /** Whether this future may be in the callback queue. */
     private volatile boolean isQueued;
@@ -75,7 +75,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         hasOutcome = true;
     }
 
-    void startedBy(Callers.Caller thread, boolean isBlockingCall) {
+    void startedBy(CallingThreads.Caller thread, boolean isBlockingCall) {
         caller = thread;
         if (isBlockingCall) {
             isAwaited = true;

@@ -151,7 +151,7 @@ final class Request implements ReplyHandler {
 
     /** Whether this frame would take a serializable read back in time. A restore lowers the client's revision. */
     boolean isTooOld(DirectBuffer reply, int offset) {
-        long revision = body.isSerializable() ? Replies.revision(reply, offset) : 0;
+        long revision = body.isSerializable() ? ReplyFields.revision(reply, offset) : 0;
         return revision > 0
                 && revision < seenRevision
                 && revision < client.timeline().revision();
@@ -239,7 +239,7 @@ final class Request implements ReplyHandler {
     }
 
     private void receive(DirectBuffer buffer, int offset, int length, boolean isLast) {
-        onRevision(Replies.revision(buffer, offset));
+        onRevision(ReplyFields.revision(buffer, offset));
         if (!isSettled()) {
             receiver.onReply(this, buffer, offset, length, isLast);
         } else if (isLast) {

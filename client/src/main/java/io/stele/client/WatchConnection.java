@@ -294,7 +294,7 @@ final class WatchConnection implements ServerHandler {
 
     private void onEvents(DirectBuffer buffer, int offset, int length) {
         frames.wrap(buffer, offset, length, server);
-        client.timeline().onRevision(server.clusterId(), Replies.revision(buffer, offset));
+        client.timeline().onRevision(server.clusterId(), ReplyFields.revision(buffer, offset));
         for (int i = 0; i < frames.watchCount(); i++) {
             Watch watch = client.find(frames.watchId(i));
             if (watch != null) {

@@ -1,8 +1,8 @@
 package io.stele.perf.answer;
 
 import io.stele.perf.fleet.FleetRun;
-import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Reservation;
+import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.BesideLane;
 import io.stele.perf.load.ClientWarmUp;
@@ -154,7 +154,7 @@ public final class Experiment implements AutoCloseable {
         LoadKeys wanted = workload.data().under(prefix, seed);
         String shape = LoadKeys.shape(wanted.keyLength() - prefix.length()) + "|"
                 + (workload.fleet() == null ? WorkloadLeases.SHAPE : FleetRun.SHAPE);
-        Footprint footprint = new Footprint(
+        StoreFootprint footprint = new StoreFootprint(
                 prefix,
                 placement.mayMove,
                 shape,
@@ -257,7 +257,7 @@ public final class Experiment implements AutoCloseable {
         PhaseResult result = runner.measure(phase, progress.and(listener).and(companions));
         if (fleet == null && isOverloaded(result)) {
             progress.begin("waiting for the cluster to recover");
-            result = new Recovery(runner, connections(), timeoutNs(), clock).addTo(result, phase);
+            result = new RecoveryProbe(runner, connections(), timeoutNs(), clock).addTo(result, phase);
         }
         result = events.addTo(result);
         result = relister == null ? result : relister.addTo(result);

@@ -1,9 +1,9 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.dev.crash.LeaderKills;
-import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Interruption;
 import io.stele.perf.guard.Reservation;
+import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.Target;
@@ -67,7 +67,7 @@ abstract class CheckCommand extends GuardedCommand {
     }
 
     /** Prints the findings, and returns whether they are clean. Without access options it uses plaintext. */
-    final boolean passes(AccessOptions access, Footprint footprint, Check check)
+    final boolean passes(AccessOptions access, StoreFootprint footprint, Check check)
             throws IOException, InterruptedException {
         require(members == 0 || target.equals("stele"), "--members starts stele, not " + target);
         try (LeaderKills own = members > 0 ? new LeaderKills(members, serverFlags) : null) {

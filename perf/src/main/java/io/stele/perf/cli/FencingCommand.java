@@ -3,7 +3,7 @@ package io.stele.perf.cli;
 import io.stele.perf.dev.fencing.FencingPlan;
 import io.stele.perf.dev.fencing.FencingResult;
 import io.stele.perf.dev.fencing.FencingRun;
-import io.stele.perf.guard.Footprint;
+import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.load.Permit;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
@@ -60,7 +60,7 @@ final class FencingCommand extends CheckCommand {
         require(target.equals("stele"), "fencing supports only --target stele");
         FencingPlan plan = new FencingPlan(runs, batch, ttl, pause * ttl * SECOND_MS);
         Consumer<Integer> progress = done -> print("runs " + Figures.count(done) + " of " + Figures.count(runs));
-        Footprint footprint = Footprint.under(
+        StoreFootprint footprint = StoreFootprint.under(
                 "stele-bench-fencing/", "(lock|guarded|unguarded)/.*", 0, (double) runs * BYTES_PER_RUN);
         Check check = (cluster, opened, reservation, own, supervisor) ->
                 report(plan, FencingRun.run(plan, reservation.prefix(), cluster.endpoints(), progress));

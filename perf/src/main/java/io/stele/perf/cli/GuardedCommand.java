@@ -1,8 +1,8 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Interruption;
 import io.stele.perf.guard.Reservation;
+import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.SystemClock;
 import io.stele.perf.load.Target;
@@ -43,7 +43,7 @@ abstract class GuardedCommand extends ConsoleCommand {
         }
     }
 
-    final Reservation reserve(Target target, Footprint footprint) {
+    final Reservation reserve(Target target, StoreFootprint footprint) {
         return Reservation.of(target, footprint, new SystemClock(), console().err()::println);
     }
 

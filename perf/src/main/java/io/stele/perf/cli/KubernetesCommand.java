@@ -1,7 +1,7 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Reservation;
+import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.kubernetes.KubernetesResult;
 import io.stele.perf.kubernetes.KubernetesRun;
 import io.stele.perf.kubernetes.ObjectPlan;
@@ -114,8 +114,9 @@ final class KubernetesCommand extends GuardedCommand {
         endpoint = cluster.endpoints().get(0);
         Access login = peer == null ? cluster.access() : access.toAccess();
         List<String> servers = peer == null ? List.of(endpoint) : List.of(endpoint, peer);
-        Footprint measured = KubernetesRun.footprint(prefix, objects, valueSize);
-        Footprint warmUp = KubernetesRun.footprint(Footprint.newPrefix(prefix), objects / WARM_UP_PART, valueSize);
+        StoreFootprint measured = KubernetesRun.footprint(prefix, objects, valueSize);
+        StoreFootprint warmUp =
+                KubernetesRun.footprint(StoreFootprint.newPrefix(prefix), objects / WARM_UP_PART, valueSize);
         List<AutoCloseable> opened = new ArrayList<>();
         Closeable cleanUp = () -> CloseHelper.closeAll(opened);
         try (cleanUp) {

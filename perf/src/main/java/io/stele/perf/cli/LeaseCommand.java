@@ -1,6 +1,6 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.guard.Footprint;
+import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.lease.LeasePlan;
 import io.stele.perf.lease.LeaseResult;
 import io.stele.perf.lease.LeaseRun;
@@ -70,7 +70,7 @@ final class LeaseCommand extends CheckCommand {
         require(leases > 0 && ttl > 0 && connections > 0 && inFlight > 0, "counts and times must be positive");
         require(kills == 0 || members > 1, "--kills needs --members");
         int electionMs = electionTimeoutMs > 0 ? electionTimeoutMs : target.equals("etcd") ? 1000 : 250;
-        Footprint footprint = Footprint.under(
+        StoreFootprint footprint = StoreFootprint.under(
                         "lease/", "\\d{10}", leases, (double) leases * Permit.storedBytes(KEY_LENGTH, 0))
                 .withKeys(leases, KEY_LENGTH);
         Check check = (cluster, opened, reservation, own, supervisor) -> {

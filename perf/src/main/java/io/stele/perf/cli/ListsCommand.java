@@ -1,7 +1,7 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Reservation;
+import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.lists.ListsPlan;
 import io.stele.perf.lists.ListsResult;
 import io.stele.perf.lists.ListsRun;
@@ -71,7 +71,7 @@ final class ListsCommand extends GuardedCommand {
         endpoint = cluster.endpoints().get(0);
         double bytes = (double) keys * Permit.storedBytes(KEY_LENGTH, valueSize)
                 + 2.0 * ALONE_MS / 1000 * puts * Permit.storedBytes(KEY_LENGTH, ListsRun.PUT_LENGTH);
-        Footprint footprint = Footprint.under("lists/", "(listed|beside)/\\d+", 0, bytes)
+        StoreFootprint footprint = StoreFootprint.under("lists/", "(listed|beside)/\\d+", 0, bytes)
                 .withKeys((long) keys + ListsRun.PUT_KEYS, KEY_LENGTH);
         try (Target target = console().open("etcd", cluster);
                 Reservation reservation = reserve(target, footprint);

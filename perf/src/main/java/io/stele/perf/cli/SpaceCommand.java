@@ -1,8 +1,8 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.dev.space.SpaceRun;
-import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Reservation;
+import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.LoadRunner;
 import io.stele.perf.load.Permit;
@@ -127,8 +127,8 @@ final class SpaceCommand extends GuardedCommand {
                         "this command compacts the whole store, which " + Reservation.WHOLE_STORE_FLAG + " allows");
             }
             double bytes = (overwrites > 0 ? 2.0 : 1.0) * keyCount * Permit.storedBytes(keys.keyLength(), valueSize);
-            Footprint footprint =
-                    new Footprint(PREFIX, false, LoadKeys.shape(keys.keyLength() - PREFIX.length()), 0, bytes);
+            StoreFootprint footprint =
+                    new StoreFootprint(PREFIX, false, LoadKeys.shape(keys.keyLength() - PREFIX.length()), 0, bytes);
             try (Reservation reservation = reserve(opened, footprint);
                     LoadRunner runner = new LoadRunner(opened::connect, connections, new SystemClock(), reservation)) {
                 return verdict(new SpaceRun(opened, runner, keys, plan, live, this::print).run());

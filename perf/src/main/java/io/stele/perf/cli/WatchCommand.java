@@ -1,7 +1,7 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Reservation;
+import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Permit;
 import io.stele.perf.load.Supervisor;
@@ -113,7 +113,8 @@ final class WatchCommand extends CheckCommand {
         require(killEvery.isZero() || members > 1, "--kill-every needs --members");
         double puts =
                 (double) behind + (double) rate * (double) duration.plus(warmUp).toSeconds();
-        Footprint footprint = Footprint.under("watch/", "\\d{10,}", 0, puts * Permit.storedBytes(KEY_LENGTH, valueSize))
+        StoreFootprint footprint = StoreFootprint.under(
+                        "watch/", "\\d{10,}", 0, puts * Permit.storedBytes(KEY_LENGTH, valueSize))
                 .withKeys(keys, KEY_LENGTH);
         Check check = (cluster, opened, reservation, own, supervisor) -> report(
                 own == null

@@ -2,8 +2,8 @@ package io.stele.perf.cli;
 
 import io.stele.perf.answer.Experiment;
 import io.stele.perf.answer.VerdictRule;
-import io.stele.perf.guard.Footprint;
 import io.stele.perf.guard.Reservation;
+import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.report.Machine;
 import io.stele.perf.report.Stage;
@@ -87,7 +87,7 @@ abstract class WorkloadCommand extends GuardedCommand {
 
     final Experiment experiment(AccessOptions.Connection cluster, Workload workload, int runs) throws IOException {
         return engine.experiment(
-                console(), cluster, workload, engine.placement(Footprint.newPrefix(parent), true, true, runs));
+                console(), cluster, workload, engine.placement(StoreFootprint.newPrefix(parent), true, true, runs));
     }
 
     static Summary summary(Experiment experiment, PhaseResult result, List<Stage> stages) {

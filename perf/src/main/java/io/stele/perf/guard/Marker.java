@@ -16,7 +16,7 @@ record Marker(boolean isKept, long run, int leases, String shape) {
     private static final Pattern FORM =
             Pattern.compile("stele-bench (running|kept) ([0-7][0-9a-f]{15}) leases=(\\d{1,9}) keys=(.*)");
 
-    static Marker of(Footprint footprint) {
+    static Marker of(StoreFootprint footprint) {
         return new Marker(
                 false, new SecureRandom().nextLong(1L << 60, 1L << 62), footprint.leases(), footprint.shape());
     }

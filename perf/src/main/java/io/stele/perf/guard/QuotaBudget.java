@@ -32,7 +32,7 @@ final class QuotaBudget {
     private static final String USED = "etcd_mvcc_db_total_size_in_use_in_bytes";
 
     private final Target target;
-    private final Footprint footprint;
+    private final StoreFootprint footprint;
     private final long quota;
     private final boolean countsFreePages;
     private final boolean readsStatus;
@@ -52,7 +52,7 @@ final class QuotaBudget {
     private long reservedAtLook;
     private volatile long limit = Long.MAX_VALUE;
 
-    QuotaBudget(Target target, Footprint footprint, long nowNs, Consumer<String> notes) {
+    QuotaBudget(Target target, StoreFootprint footprint, long nowNs, Consumer<String> notes) {
         this.target = target;
         this.footprint = footprint;
         refreshedNs = nowNs;

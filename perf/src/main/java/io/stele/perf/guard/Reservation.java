@@ -38,11 +38,11 @@ public final class Reservation implements Permit, AutoCloseable {
     }
 
     /** Checks the quota and the prefix, and writes nothing if either forbids the run. */
-    public static Reservation of(Target target, Footprint wanted, Clock clock, Consumer<String> notes) {
+    public static Reservation of(Target target, StoreFootprint wanted, Clock clock, Consumer<String> notes) {
         QuotaBudget budget = new QuotaBudget(target, wanted, clock.nanoTime(), notes);
         budget.require(wanted.bytes());
         Marker marker = Marker.of(wanted);
-        Footprint footprint = wanted;
+        StoreFootprint footprint = wanted;
         for (int moves = 0; !take(target.store(), footprint, marker); moves++) {
             if (!footprint.mayMove() || moves == MOVES_MAX) {
                 throw new BenchException("other keys exist under " + footprint.prefix()
@@ -53,7 +53,7 @@ public final class Reservation implements Permit, AutoCloseable {
         return new Reservation(target.store(), footprint.prefix(), marker, budget, clock, notes);
     }
 
-    private static boolean take(Store store, Footprint footprint, Marker own) {
+    private static boolean take(Store store, StoreFootprint footprint, Marker own) {
         String end = Cleanup.end(footprint.prefix());
         if (store.keys(footprint.prefix(), end, 1).isEmpty()) { // the comparison would read every key of a full prefix
             store.putIfEmpty(footprint.prefix(), end, own.text());

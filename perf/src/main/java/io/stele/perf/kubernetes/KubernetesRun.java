@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.mvccpb.KeyValue;
-import io.stele.perf.guard.Footprint;
+import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Pacing;
@@ -93,8 +93,8 @@ public final class KubernetesRun implements AutoCloseable {
     private long compactNext;
 
     /** What a run of so many objects needs of a store. Each object is created and updated once. */
-    public static Footprint footprint(String prefix, int objects, int valueLength) {
-        return new Footprint(
+    public static StoreFootprint footprint(String prefix, int objects, int valueLength) {
+        return new StoreFootprint(
                 prefix,
                 false,
                 "(pods|events)/default/object-\\d{8}|" + COMPACT_KEY,

@@ -35,7 +35,7 @@ class ReservationTest {
 
     private Reservation reserve(boolean mayMove, double bytes) {
         store.quota(QUOTA);
-        return Reservation.of(store, new Footprint("p/run/", mayMove, "\\d{5}", 2, bytes), clock, note -> {});
+        return Reservation.of(store, new StoreFootprint("p/run/", mayMove, "\\d{5}", 2, bytes), clock, note -> {});
     }
 
     private List<String> keys() {
@@ -130,7 +130,8 @@ class ReservationTest {
 
     private Reservation reserveKeys(long quota, int digits) {
         store.quota(quota);
-        Footprint footprint = new Footprint("p/run/", false, LoadKeys.shape(digits), 0, 0, 99_999, 6 + digits);
+        StoreFootprint footprint =
+                new StoreFootprint("p/run/", false, LoadKeys.shape(digits), 0, 0, 99_999, 6 + digits);
         return Reservation.of(store, footprint, clock, note -> {});
     }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class PartialFrames {
     private static final int PARTS = 4;
 
-    final Turns<ClientConnection> turns;
+    final ConnectionTurns<ClientConnection> turns;
 
     private final MemoryAccount account;
     private final long bytesMax;
@@ -20,7 +20,7 @@ final class PartialFrames {
     PartialFrames(MemoryAccount account, long bytesMax, int frameLengthMax) {
         this.account = account;
         this.bytesMax = bytesMax;
-        turns = new Turns<>((int) Math.max(1, bytesMax / PARTS / frameLengthMax));
+        turns = new ConnectionTurns<>((int) Math.max(1, bytesMax / PARTS / frameLengthMax));
     }
 
     /** Unauthenticated connections may take half of the budget. Counts the bytes even if it returns false. */

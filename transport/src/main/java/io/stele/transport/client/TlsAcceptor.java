@@ -31,8 +31,9 @@ final class TlsAcceptor implements AutoCloseable {
 
     private final NettyClientLink link;
     private final NetworkThreads threads;
-    private final Turns<TlsHandshake> clientTurns;
-    private final Turns<TlsHandshake> peerTurns = new Turns<>(ClientLinkContext.PEER_CONNECTIONS_MAX);
+    private final ConnectionTurns<TlsHandshake> clientTurns;
+    private final ConnectionTurns<TlsHandshake> peerTurns =
+            new ConnectionTurns<>(ClientLinkContext.PEER_CONNECTIONS_MAX);
     private final Set<TlsHandshake> unfinished = ConcurrentHashMap.newKeySet();
     private final Map<Channel, TlsContext> revocable = new ConcurrentHashMap<>();
     /** For the DNS lookups that check a peer's address against its certificate. */
@@ -46,7 +47,7 @@ final class TlsAcceptor implements AutoCloseable {
 
     TlsAcceptor(NettyClientLink link) {
         this.link = link;
-        clientTurns = new Turns<>((int) Math.max(1, link.memory().shareBytes() / HANDSHAKE_BYTES));
+        clientTurns = new ConnectionTurns<>((int) Math.max(1, link.memory().shareBytes() / HANDSHAKE_BYTES));
         int count = Math.max(1, Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors() / 4));
         threads = new NetworkThreads("stele-tls", count, link.context().useEpoll, () -> new SpinStrategy(0));
         threads.start();
@@ -62,7 +63,7 @@ final class TlsAcceptor implements AutoCloseable {
         });
     }
 
-    Turns<TlsHandshake> turns(ListenPoint point) {
+    ConnectionTurns<TlsHandshake> turns(ListenPoint point) {
         return point.isPeerPort() ? peerTurns : clientTurns;
     }
 

@@ -269,7 +269,7 @@ class TlsListenerTest {
 
     @Test
     void shouldQueueHandshakesAndLetAddressesTakeTurns() {
-        Turns<String> turns = new Turns<>(4);
+        ConnectionTurns<String> turns = new ConnectionTurns<>(4);
         InetAddress busy = InetAddress.getLoopbackAddress();
         assertTrue(turns.acquire("a", busy) && turns.acquire("b", busy));
         assertFalse(turns.acquire("c", busy) || turns.acquire("d", busy));

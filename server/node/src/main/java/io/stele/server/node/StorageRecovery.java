@@ -127,7 +127,7 @@ final class StorageRecovery implements AutoCloseable {
         metadata.saveOrigin(origin());
         LineageFile lineage = new LineageFile(files);
         if (config.cluster().forcesNew()) {
-            forkBackup();
+            resetBackupBookmark();
             new ForceNewCluster(metadata, lineage, wal, state).begin(config, drawOrigin(ClusterOrigin.Status.SETTLED));
             state.close();
             state = exchange.open();
@@ -181,7 +181,7 @@ final class StorageRecovery implements AutoCloseable {
     }
 
     /** The lost members may have backed up other entries than this one is about to apply. */
-    private void forkBackup() {
+    private void resetBackupBookmark() {
         if (context.files.exists(Bookmark.NAME)) {
             context.files.delete(Bookmark.NAME);
             context.files.create(Bookmark.NAME, 0).close();

@@ -3,7 +3,7 @@ package io.stele.client;
 /**
  * Delays that double from a first ceiling to a last one. Each is random in the upper half, so that clients spread out.
  */
-record Backoff(long firstNs, long lastNs) {
+record RandomBackoff(long firstNs, long lastNs) {
     /** The delay after so many earlier ones. */
     long delayNs(int count, Scheduler scheduler) {
         long ceilingNs = Math.min(lastNs, firstNs << Math.min(count, 10));

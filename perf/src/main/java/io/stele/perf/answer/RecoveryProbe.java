@@ -11,7 +11,7 @@ import io.stele.perf.load.PhaseResult;
 import java.util.concurrent.TimeUnit;
 
 /** Finds out how long a cluster needs after a load that it did not keep up with. */
-record Recovery(LoadRunner runner, int connections, long timeoutNs, Clock clock) {
+record RecoveryProbe(LoadRunner runner, int connections, long timeoutNs, Clock clock) {
     private static final long WAIT_MAX_MS = TimeUnit.MINUTES.toMillis(1);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 

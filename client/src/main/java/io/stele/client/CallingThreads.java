@@ -10,14 +10,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  * What the client knows of each thread that uses futures: its results, and its calls of {@link
  * SteleClient#awaitCapacity}. A thread has no memory of its own. The {@link ClientMemory}'s lock guards the state.
  */
-final class Callers {
+final class CallingThreads {
     private final SteleClient client;
     private final ClientContext context;
     private final ClientMemory budget;
     private final CapacityQueue queue;
     private final Map<Thread, Caller> threads = new WeakHashMap<>();
 
-    Callers(SteleClient client, ClientContext context, ClientMemory budget, CapacityQueue queue) {
+    CallingThreads(SteleClient client, ClientContext context, ClientMemory budget, CapacityQueue queue) {
         this.client = client;
         this.context = context;
         this.budget = budget;

@@ -12,13 +12,13 @@ import java.util.Set;
  * of clients is delayed and not refused. Addresses take turns, and one has at most half of what the others leave, so
  * that its stalled clients do not block them. Thread-safe.
  */
-final class Turns<T> {
+final class ConnectionTurns<T> {
     private final int turnsMax;
     private final Map<InetAddress, Set<T>> waiting = new LinkedHashMap<>();
     private final Map<InetAddress, Set<T>> running = new HashMap<>();
     private int runningCount;
 
-    Turns(int turnsMax) {
+    ConnectionTurns(int turnsMax) {
         this.turnsMax = turnsMax;
     }
 

@@ -10,14 +10,14 @@ import io.stele.transport.codec.PutReplyDecoder;
 import org.agrona.DirectBuffer;
 
 /** Reads what all replies have in common. */
-final class Replies {
+final class ReplyFields {
     private static final int TERM_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.raftTermEncodingOffset();
 
     private static final int REVISION_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.revisionEncodingOffset();
 
-    private Replies() {}
+    private ReplyFields() {}
 
     /** The revision in a reply's header; 0 if it has none. */
     static long revision(DirectBuffer reply, int offset) {

@@ -12,23 +12,23 @@ import java.security.SecureRandom;
  * @param bytes an estimate of what it adds to the store, as far as that is known beforehand
  * @param keys how many keys it may create through its permit, each of which the clean-up turns into a tombstone
  */
-public record Footprint(
+public record StoreFootprint(
         String prefix, boolean mayMove, String shape, int leases, double bytes, long keys, int keyLength) {
     private static final int NAME_LENGTH = 4;
 
     /** For a run whose estimate covers all its writes and its clean-up. */
-    public Footprint(String prefix, boolean mayMove, String shape, int leases, double bytes) {
+    public StoreFootprint(String prefix, boolean mayMove, String shape, int leases, double bytes) {
         this(prefix, mayMove, shape, leases, bytes, 0, 0);
     }
 
     /** The footprint of a run with a new prefix below the parent. */
-    public static Footprint under(String parent, String shape, int leases, double bytes) {
-        return new Footprint(newPrefix(parent), true, shape, leases, bytes);
+    public static StoreFootprint under(String parent, String shape, int leases, double bytes) {
+        return new StoreFootprint(newPrefix(parent), true, shape, leases, bytes);
     }
 
     /** The same footprint for a run that creates so many keys through its permit. */
-    public Footprint withKeys(long count, int length) {
-        return new Footprint(prefix, mayMove, shape, leases, bytes, count, length);
+    public StoreFootprint withKeys(long count, int length) {
+        return new StoreFootprint(prefix, mayMove, shape, leases, bytes, count, length);
     }
 
     /** Unseeded, because generators with the same options must choose differently. */
@@ -39,10 +39,10 @@ public record Footprint(
     }
 
     /** Replaces the last directory, with a name of the same length so that the keys keep theirs. */
-    Footprint moved() {
+    StoreFootprint moved() {
         int start = prefix.lastIndexOf('/', prefix.length() - 2) + 1;
         StringBuilder other = new StringBuilder(prefix.substring(0, start));
         new SecureRandom().ints(prefix.length() - 1L - start, 'a', 'z' + 1).forEach(other::appendCodePoint);
-        return new Footprint(other + "/", true, shape, leases, bytes, keys, keyLength);
+        return new StoreFootprint(other + "/", true, shape, leases, bytes, keys, keyLength);
     }
 }
