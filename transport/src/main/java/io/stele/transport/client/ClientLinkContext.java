@@ -60,7 +60,7 @@ public final class ClientLinkContext {
     int connectionsMax = CONNECTIONS_MAX_DEFAULT;
     int socketsMax = Integer.MAX_VALUE;
     int connectionsPerAddressMax;
-    long clientBytesMax = Runtime.getRuntime().maxMemory() / 2;
+    long clientBytesMax = Runtime.getRuntime().maxMemory() / 8 * 5;
     int inFlightMax = 1_000;
     int connectionQueueBytesMax = 4 * 1024 * 1024;
     long queueBytesMax = 64L * 1024 * 1024;
@@ -187,7 +187,8 @@ public final class ClientLinkContext {
     }
 
     /**
-     * The size of the {@link ClientBudget}. The default is half of the heap limit.
+     * The size of the {@link ClientBudget}. The default is five eighths of the heap limit, which is what the member's
+     * other queues leave. Its lasting part then fits into the serial collector's old generation of two thirds.
      *
      * @since 0.9.0
      */

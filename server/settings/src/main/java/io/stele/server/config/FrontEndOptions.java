@@ -43,8 +43,8 @@ final class FrontEndOptions {
             names = "--max-client-bytes",
             defaultValue = "0",
             paramLabel = "BYTES",
-            description = "Heap for the connections, open calls and watches of all clients (default: 0, which is half"
-                    + " of the heap limit).")
+            description = "Heap for the connections, open calls and watches of all clients (default: 0, which is five"
+                    + " eighths of the heap limit).")
     private long clientBytesMax;
 
     @Option(

@@ -37,7 +37,7 @@ public final class LaunchSettings {
         return leaderPriority;
     }
 
-    /** {@code --max-client-bytes}; 0 for half of the heap limit. */
+    /** {@code --max-client-bytes}; 0 for five eighths of the heap limit. */
     public LaunchSettings clientBytesMax(long value) {
         if (value != 0 && value < CLIENT_BYTES_MIN) {
             throw new ConfigException("--max-client-bytes must be 0 or at least 1048576 (1 MiB), got " + value);

@@ -22,7 +22,7 @@ public final class Authenticator {
     private static final int SALT_AND_HASH_LENGTH = 53;
 
     /** Waiting logins may take the heap limit divided by this. */
-    private static final int LOGIN_HEAP_SHARE = 16;
+    private static final int LOGIN_HEAP_SHARE = 32;
 
     private final AuthHost host;
     private final AuthWorkers workers;

@@ -18,7 +18,7 @@ import java.util.function.LongPredicate;
  */
 final class KeepAliveQueue implements LinearizableReads.Server {
     /** The keep-alives that wait for log entries may take this fraction of the heap. */
-    private static final int HEAP_FRACTION = 8;
+    private static final int HEAP_FRACTION = 16;
 
     private record Behind(Envelope request, long logIndex, long term) {}
 
