@@ -47,11 +47,12 @@ import org.slf4j.LoggerFactory;
 final class PeerTraffic implements PeerHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTraffic.class);
 
-    /** Frames polled in one cycle; bounds how long the other phases wait. */
-    private static final int FRAMES_PER_CYCLE = 64;
-
-    /** While a snapshot arrives: several chunks, which then share a duty cycle and an acknowledgement. */
-    private static final int SNAPSHOT_FRAMES_PER_CYCLE = 768;
+    /**
+     * Datagrams polled in one cycle, about 1 MiB; bounds how long the other phases wait. The cycles of a busy member are
+     * long, so fewer would starve forwarded writes and appends beside the member's own clients. Several chunks of a
+     * snapshot share a cycle and an acknowledgement too.
+     */
+    private static final int FRAMES_PER_CYCLE = 768;
 
     /**
      * How long a follower leaves appends in their stream while it waits for a WAL segment. The replies to its clients'
@@ -133,8 +134,7 @@ final class PeerTraffic implements PeerHandler {
             hadSegmentNs = nowNs;
         }
         boolean defersAppends = awaitsSegment() && nowNs - hadSegmentNs < DEFERRAL_NS_MAX;
-        int limit = receiver.isReceiving() ? SNAPSHOT_FRAMES_PER_CYCLE : FRAMES_PER_CYCLE;
-        int workCount = defersAppends ? peers.pollUrgent(this, limit) : peers.poll(this, limit);
+        int workCount = defersAppends ? peers.pollUrgent(this, FRAMES_PER_CYCLE) : peers.poll(this, FRAMES_PER_CYCLE);
         int sentCount = sendWaiting(nowNs) + receiver.doWork(nowNs);
         return workCount + sentCount;
     }
