@@ -46,6 +46,9 @@ import java.util.function.Function;
 
 /** The calls around a load, over gRPC. They go to the next endpoint when one does not answer. */
 final class EtcdStore implements Store, AutoCloseable {
+    /** A member that reports a new leader has answered, so that attempt does not count, up to this many times. */
+    private static final int ELECTIONS_MAX = 10;
+
     private final List<String> endpoints;
     private final Function<String, ManagedChannel> connector;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
@@ -207,6 +210,7 @@ final class EtcdStore implements Store, AutoCloseable {
 
     private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
         int first = current;
+        int electionCount = 0;
         for (int attempt = 0; ; attempt++) {
             int endpoint = (first + attempt) % endpoints.size();
             try {
@@ -214,8 +218,12 @@ final class EtcdStore implements Store, AutoCloseable {
                 current = endpoint;
                 return response;
             } catch (BenchException e) {
-                Status.Code code = Status.fromThrowable(e).getCode();
-                if (attempt == endpoints.size() - 1
+                Status status = Status.fromThrowable(e);
+                Status.Code code = status.getCode();
+                if (ErrorTexts.etcdError(status.getDescription()) == ApiError.LEADER_CHANGED) {
+                    electionCount = Math.min(ELECTIONS_MAX, electionCount + 1);
+                }
+                if (attempt == endpoints.size() - 1 + electionCount
                         || (code != Status.Code.UNAVAILABLE && code != Status.Code.DEADLINE_EXCEEDED)) {
                     throw e;
                 }
