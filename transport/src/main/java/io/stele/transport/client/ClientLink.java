@@ -34,6 +34,15 @@ public interface ClientLink extends AutoCloseable {
         return 0;
     }
 
+    /**
+     * How long that caller had waited before the arrival, such as for the request's upload or for room in the link.
+     *
+     * @since 0.9.0
+     */
+    default long spentNs() {
+        return 0;
+    }
+
     /** The sender of the request that {@link #poll} is delivering: the same instance while it is unchanged. */
     default Caller caller() {
         return Caller.ANONYMOUS;
@@ -106,6 +115,15 @@ public interface ClientLink extends AutoCloseable {
      */
     default boolean holdBack(boolean value) {
         return false;
+    }
+
+    /**
+     * The gate at which the link's threads refuse late writes. The node asks for it once.
+     *
+     * @since 0.9.0
+     */
+    default OverloadGate overloadGate() {
+        return new OverloadGate();
     }
 
     /** While true, a client must authenticate before the link buffers a long request from it. */

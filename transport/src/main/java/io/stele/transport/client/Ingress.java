@@ -23,17 +23,18 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *
  * <pre>
  *   ring message:   type = CONNECTED | REQUEST | DISCONNECTED
- *    0                8              16            24               32
- *   +----------------+--------------+-------------+----------------+-------------+
- *   |  connectionId  |  receivedNs  |  timeoutNs  |  attachmentId  |  the frame  |   all but connectionId: REQUEST only
- *   +----------------+--------------+-------------+----------------+-------------+
+ *    0                8              16            24          32               40
+ *   +----------------+--------------+-------------+-----------+----------------+-------------+
+ *   |  connectionId  |  receivedNs  |  timeoutNs  |  spentNs  |  attachmentId  |  the frame  |
+ *   +----------------+--------------+-------------+-----------+----------------+-------------+
+ *   all but connectionId: REQUEST only
  * </pre>
  *
  * <p>Two rare things travel beside the ring, as an attachment: a change of the connection's {@link Caller}, and a
  * frame that is too long for the ring. So the ring can be small, and long frames take memory only while they wait.
  */
 final class Ingress implements MessageHandler {
-    static final int RECORD_HEADER_LENGTH = 4 * Long.BYTES;
+    static final int RECORD_HEADER_LENGTH = 5 * Long.BYTES;
     static final int CONNECTED = 1;
     static final int REQUEST = 2;
     static final int DISCONNECTED = 3;
@@ -41,7 +42,8 @@ final class Ingress implements MessageHandler {
 
     private static final int RECEIVED_OFFSET = Long.BYTES;
     private static final int TIMEOUT_OFFSET = 2 * Long.BYTES;
-    private static final int ATTACHMENT_OFFSET = 3 * Long.BYTES;
+    private static final int SPENT_OFFSET = 3 * Long.BYTES;
+    private static final int ATTACHMENT_OFFSET = 4 * Long.BYTES;
     private static final long NO_ATTACHMENT = 0;
     private static final int CALLER_BYTES_MAX = 8 * 1024 * 1024;
     private static final int CALLER_OVERHEAD_BYTES = 256;
@@ -74,6 +76,7 @@ final class Ingress implements MessageHandler {
     private ClientHandler handler;
     private long receivedNs;
     private long timeoutNs;
+    private long spentNs;
 
     /** Long frames count until their poll ends. Otherwise one duty cycle could take more than the log has room for. */
     private long polledFrameBytes;
@@ -99,6 +102,11 @@ final class Ingress implements MessageHandler {
     /** Its {@link ClientLink#timeoutNs}. Polling thread. */
     long timeoutNs() {
         return timeoutNs;
+    }
+
+    /** Its {@link ClientLink#spentNs}. Polling thread. */
+    long spentNs() {
+        return spentNs;
     }
 
     /** See {@link ClientLink#holdBack}. Polling thread. */
@@ -154,6 +162,7 @@ final class Ingress implements MessageHandler {
             Caller newCaller,
             long nowNs,
             long waitNs,
+            long waitedNs,
             DirectBuffer frame,
             int offset,
             int length,
@@ -164,7 +173,7 @@ final class Ingress implements MessageHandler {
         }
         if (RECORD_HEADER_LENGTH + length + tail.capacity() <= ring.maxMsgLength()) {
             Attachment attachment = newCaller == null ? null : new Attachment(newCaller, null);
-            return write(connectionId, attachment, nowNs, waitNs, frame, offset, length, tail);
+            return write(connectionId, attachment, nowNs, waitNs, waitedNs, frame, offset, length, tail);
         }
         int frameLength = length + tail.capacity();
         if (longFrameBytes.getAndAdd(frameLength) >= longFrameBytesMax) {
@@ -174,8 +183,8 @@ final class Ingress implements MessageHandler {
         LongFrame copy = allocate(frameLength);
         copy.bytes().putBytes(0, frame, offset, length);
         copy.bytes().putBytes(length, tail, 0, tail.capacity());
-        boolean isQueued =
-                write(connectionId, new Attachment(newCaller, copy), nowNs, waitNs, frame, offset, 0, NO_TAIL);
+        boolean isQueued = write(
+                connectionId, new Attachment(newCaller, copy), nowNs, waitNs, waitedNs, frame, offset, 0, NO_TAIL);
         if (!isQueued) {
             release(copy);
         }
@@ -207,6 +216,7 @@ final class Ingress implements MessageHandler {
             Attachment attachment,
             long nowNs,
             long waitNs,
+            long waitedNs,
             DirectBuffer frame,
             int offset,
             int length,
@@ -225,6 +235,7 @@ final class Ingress implements MessageHandler {
         ring.buffer().putLong(index, connectionId);
         ring.buffer().putLong(index + RECEIVED_OFFSET, nowNs);
         ring.buffer().putLong(index + TIMEOUT_OFFSET, waitNs);
+        ring.buffer().putLong(index + SPENT_OFFSET, waitedNs);
         ring.buffer().putLong(index + ATTACHMENT_OFFSET, attachmentId);
         ring.buffer().putBytes(index + RECORD_HEADER_LENGTH, frame, offset, length);
         if (tail.capacity() > 0) {
@@ -268,6 +279,7 @@ final class Ingress implements MessageHandler {
         caller = callers.getOrDefault(connectionId, Caller.ANONYMOUS);
         receivedNs = buffer.getLong(index + RECEIVED_OFFSET);
         timeoutNs = buffer.getLong(index + TIMEOUT_OFFSET);
+        spentNs = buffer.getLong(index + SPENT_OFFSET);
         if (attachment != null && attachment.frame() != null) {
             UnsafeBuffer frame = attachment.frame().bytes();
             try {
@@ -282,6 +294,7 @@ final class Ingress implements MessageHandler {
         caller = Caller.ANONYMOUS;
         receivedNs = 0;
         timeoutNs = 0;
+        spentNs = 0;
     }
 
     private static int heapBytes(Caller caller) {

@@ -85,13 +85,14 @@ public final class LocalConnection implements Recipient, IoReader.Client {
      */
     public int send(
             Caller caller, DirectBuffer request, int offset, int length, DirectBuffer tail, Runnable whenWritable) {
-        return send(caller, 0, request, offset, length, tail, whenWritable);
+        return send(caller, 0, 0, request, offset, length, tail, whenWritable);
     }
 
-    /** Likewise for a caller that waits this much longer; 0 without a limit. */
+    /** Likewise for a caller that has waited {@code spentNs}, and waits {@code timeoutNs} more; 0 without a limit. */
     public int send(
             Caller caller,
             long timeoutNs,
+            long spentNs,
             DirectBuffer request,
             int offset,
             int length,
@@ -104,7 +105,7 @@ public final class LocalConnection implements Recipient, IoReader.Client {
         long nowNs = loop.nowNs();
         boolean isTaken =
                 tail.capacity() == 0 && loop.offerToReader(this, caller, nowNs, timeoutNs, request, offset, length);
-        if (!isTaken && !enqueue(caller, nowNs, timeoutNs, request, offset, length, tail)) {
+        if (!isTaken && !enqueue(caller, nowNs, timeoutNs, spentNs, request, offset, length, tail)) {
             if (this.whenWritable == null) {
                 loop.block(this);
                 loop.announce();
@@ -119,13 +120,15 @@ public final class LocalConnection implements Recipient, IoReader.Client {
             Caller caller,
             long nowNs,
             long timeoutNs,
+            long spentNs,
             DirectBuffer request,
             int offset,
             int length,
             DirectBuffer tail) {
         Caller newCaller = caller.equals(lastCaller) ? null : caller;
         if (link.ingress().holdsBack(caller, request, offset)
-                || !link.ingress().offerRequest(id, newCaller, nowNs, timeoutNs, request, offset, length, tail)) {
+                || !link.ingress()
+                        .offerRequest(id, newCaller, nowNs, timeoutNs, spentNs, request, offset, length, tail)) {
             loop.onIngressFull();
             return false;
         }
@@ -136,7 +139,7 @@ public final class LocalConnection implements Recipient, IoReader.Client {
 
     @Override
     public boolean passToNode(Caller caller, long receivedNs, long timeoutNs, DirectBuffer frame, int length) {
-        return isClosed || enqueue(caller, receivedNs, timeoutNs, frame, 0, length, Ingress.NO_TAIL);
+        return isClosed || enqueue(caller, receivedNs, timeoutNs, 0, frame, 0, length, Ingress.NO_TAIL);
     }
 
     /** A reply that must fit a client's flow-control credit is left to the node, because only the node can split it. */

@@ -33,6 +33,15 @@ public interface LocalLink {
         return 0;
     }
 
+    /**
+     * See {@link ClientLink#overloadGate}.
+     *
+     * @since 0.9.0
+     */
+    default OverloadGate overloadGate() {
+        return new OverloadGate();
+    }
+
     /** False while the member warms up, although its metrics ports are open. Thread-safe. */
     default boolean areClientPortsOpen() {
         return true;

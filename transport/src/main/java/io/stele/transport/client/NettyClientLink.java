@@ -59,6 +59,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final ClientLinkContext context;
     private final ConnectionTable table;
     private final Ingress ingress;
+    private final OverloadGate overloadGate = new OverloadGate();
     private final SharedPool sharedPool;
     private final PartialFrames partialFrames;
     private final NetworkThreads threads;
@@ -372,6 +373,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     @Override
+    public long spentNs() {
+        return ingress.spentNs();
+    }
+
+    @Override
     public Caller caller() {
         return ingress.caller();
     }
@@ -384,6 +390,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     @Override
     public long leaderId() {
         return leaderId;
+    }
+
+    @Override
+    public OverloadGate overloadGate() {
+        return overloadGate;
     }
 
     @Override

@@ -75,6 +75,11 @@ public interface ResponseSink<R> {
         return 0;
     }
 
+    /** How much of its timeout the client has already waited; 0 if it has set no deadline. */
+    default long spentNs() {
+        return 0;
+    }
+
     /** Whether responses leave as JSON. Such a stream also takes responses that are JSON text already. */
     default boolean isJson() {
         return false;

@@ -47,7 +47,12 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private Requests<Q> requests;
     private RequestBuffer unparsed;
     private int unreturnedWindow;
+    private boolean hasMetOverload;
     private boolean hasRequest;
+
+    /** Whether it counts as a write that is on its way to the node. */
+    private boolean isAwaited;
+
     private boolean hasLastFrame;
     private boolean isInputDone;
     private boolean isPaused;
@@ -93,6 +98,9 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
 
     void start() {
         requests = route.method().opener().apply(this);
+        if (EarlyRefusals.isWrite(route.requestType())) {
+            meetOverload(Unpooled.EMPTY_BUFFER); // before its body, which a client that waits for flow control keeps
+        }
     }
 
     /** Returns how much of the stream's flow control window the client gets back now. */
@@ -107,6 +115,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         try {
             bytes = before == null ? data : before.append(data);
             int available = bytes.readableBytes();
+            meetOverload(bytes);
             deliver(bytes);
             if (before != null && !isOver) {
                 keepsBuffer = isPaused || (bytes.readableBytes() == available && !before.isBacklog());
@@ -122,6 +131,29 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         return isPaused && !isOver ? 0 : takeWindow();
     }
 
+    /** Decides once on a write, also if the overload begins while its body arrives. {@code first} begins the request. */
+    private void meetOverload(ByteBuf first) {
+        EarlyRefusals refusals = connection.earlyRefusals();
+        if (!refusals.isOverloaded() || hasMetOverload || hasRequest || isOver || !hasDeadline()) {
+            return;
+        }
+        hasMetOverload = true;
+        if (EarlyRefusals.isWrite(route.requestType()) || EarlyRefusals.beginsWritingTxn(route.requestType(), first)) {
+            switch (refusals.admit(timeoutNs, timeoutNs())) {
+                case REFUSED -> abort(EarlyRefusals.REFUSAL);
+                case COUNTED -> isAwaited = true;
+                case UNCONCERNED -> {}
+            }
+        }
+    }
+
+    private void endWait() {
+        if (isAwaited) {
+            isAwaited = false;
+            connection.earlyRefusals().onWaitEnded();
+        }
+    }
+
     private void deliver(ByteBuf bytes) {
         try {
             while (!isOver && bytes.isReadable()) {
@@ -132,6 +164,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
                     break;
                 }
                 hasRequest = true;
+                endWait();
                 route.counts().onReceived();
                 if (route.takesOneRequest()) {
                     chargeRequest(decoded.size());
@@ -236,6 +269,11 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     @Override
     public long timeoutNs() {
         return hasDeadline() ? Math.max(1, timeoutNs - (System.nanoTime() - openedNs)) : 0;
+    }
+
+    @Override
+    public long spentNs() {
+        return hasDeadline() ? timeoutNs - timeoutNs() : 0;
     }
 
     void onDeadline() {
@@ -438,6 +476,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
             return false;
         }
         isOver = true;
+        endWait();
         route.counts().onHandled(code, startedNs);
         releaseRequest();
         if (unparsed != null) {

@@ -60,6 +60,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
             Http2ConnectionEncoder encoder,
             Http2Settings settings) {
         super(decoder, encoder, settings);
+        setDiscardAfterReads(1); // or the read buffer grows with a whole round of reads, and is copied as it does
         this.server = server;
         this.budgets = budgets;
         batch = new ResponseBatch(encoder);
@@ -125,6 +126,10 @@ final class GrpcConnection extends Http2ConnectionHandler {
                         Limit.CLIENTS,
                         "client " + ChannelCaller.address(channel().remoteAddress()));
         return PartialRequests.REFUSAL;
+    }
+
+    EarlyRefusals earlyRefusals() {
+        return server.earlyRefusals();
     }
 
     MessageDecoder messages() {

@@ -23,6 +23,7 @@ import io.stele.gateway.port.UnreadResponses;
 import io.stele.transport.LimitLog;
 import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.OverloadGate;
 import java.util.function.Consumer;
 
 /**
@@ -57,16 +58,23 @@ public final class GrpcServer implements AutoCloseable {
     private final Traffic traffic;
     private final LimitLog limits;
     private final MessageDecoder messages;
+    private final EarlyRefusals earlyRefusals;
     private final ChannelGroup connections;
 
     /** {@code notifier} completes the futures of {@link #close}. */
-    public GrpcServer(MethodTable methods, FaceSettings settings, int messageLengthMax, EventExecutor notifier) {
+    public GrpcServer(
+            MethodTable methods,
+            FaceSettings settings,
+            int messageLengthMax,
+            OverloadGate overload,
+            EventExecutor notifier) {
         this.settings = settings;
         routes = new Routes(methods);
         isTracing = methods.isTracing();
         traffic = methods.traffic();
         limits = methods.limits();
         messages = new MessageDecoder(messageLengthMax, traffic, methods.limits());
+        earlyRefusals = new EarlyRefusals(overload, limits);
         connections = new DefaultChannelGroup(notifier, true);
     }
 
@@ -101,6 +109,10 @@ public final class GrpcServer implements AutoCloseable {
 
     Traffic traffic() {
         return traffic;
+    }
+
+    EarlyRefusals earlyRefusals() {
+        return earlyRefusals;
     }
 
     MessageDecoder messages() {

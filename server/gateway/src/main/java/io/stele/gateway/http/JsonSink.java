@@ -54,6 +54,8 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     /** Null unless the client has sent a timeout. */
     private ScheduledFuture<?> deadline;
 
+    private long wholeTimeoutNs;
+
     /** The reservation ends when the client has read the response; {@code onDone} runs when it has been written. */
     JsonSink(
             Channel channel,
@@ -261,12 +263,18 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
 
     /** Applies the client's timeout. */
     void expireIn(long nanos) {
+        wholeTimeoutNs = nanos;
         deadline = channel.eventLoop().schedule(this::expire, nanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
     public long timeoutNs() {
         return deadline == null ? 0 : Math.max(1, deadline.getDelay(TimeUnit.NANOSECONDS));
+    }
+
+    @Override
+    public long spentNs() {
+        return Math.max(0, wholeTimeoutNs - timeoutNs());
     }
 
     private void expire() {

@@ -112,6 +112,11 @@ public final class NodeCalls {
             public long timeoutNs() {
                 return answer.timeoutNs();
             }
+
+            @Override
+            public long spentNs() {
+                return answer.spentNs();
+            }
         });
         answer.onCancel(() -> connection.forget(correlationId, false));
         answer.releaseRequest();

@@ -186,7 +186,15 @@ public final class NodeConnection implements LocalHandler {
     }
 
     private boolean trySend(Pending call, DirectBuffer head, int length, DirectBuffer tail) {
-        return connection.send(call.caller, call.handler.timeoutNs(), head, 0, length, tail, this::sendWaiting)
+        return connection.send(
+                        call.caller,
+                        call.handler.timeoutNs(),
+                        call.handler.spentNs(),
+                        head,
+                        0,
+                        length,
+                        tail,
+                        this::sendWaiting)
                 == SendResult.QUEUED;
     }
 
@@ -229,6 +237,7 @@ public final class NodeConnection implements LocalHandler {
         view.putBytes(0, head, 0, headLength);
         view.putBytes(headLength, tail, 0, tail.capacity());
         queue.add(new Waiting(call, copy.writerIndex(length)));
+        link.overloadGate().onWaitBegan();
         return true;
     }
 
@@ -329,6 +338,7 @@ public final class NodeConnection implements LocalHandler {
         int length = first.bytes.readableBytes() + first.call.caller.token().length();
         first.bytes.release();
         budget.add(-length);
+        link.overloadGate().onWaitEnded();
     }
 
     @Override

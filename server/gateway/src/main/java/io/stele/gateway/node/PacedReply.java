@@ -173,6 +173,11 @@ public final class PacedReply implements ReplyHandler {
     }
 
     @Override
+    public long spentNs() {
+        return handler.spentNs();
+    }
+
+    @Override
     public ReplyPace pace() {
         return pace;
     }

@@ -45,6 +45,11 @@ public interface ReplyHandler {
         return 0;
     }
 
+    /** See {@link io.stele.gateway.call.ResponseSink#spentNs}. The node tells callers apart by their whole timeouts. */
+    default long spentNs() {
+        return 0;
+    }
+
     /** The flow control for the reply to the request that is being sent; null if the reply is known to be short. */
     default ReplyPace pace() {
         return null;

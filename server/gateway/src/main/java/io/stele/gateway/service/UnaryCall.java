@@ -101,6 +101,11 @@ final class UnaryCall implements ReplyHandler {
     }
 
     @Override
+    public long spentNs() {
+        return sink.spentNs();
+    }
+
+    @Override
     public void onFailure(Status status) {
         output.close();
         if (reply.isRepeatable()) {

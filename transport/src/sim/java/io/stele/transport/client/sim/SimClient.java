@@ -1,6 +1,7 @@
 package io.stele.transport.client.sim;
 
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.OverloadGate;
 import io.stele.transport.codec.GoodbyeReason;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
@@ -19,6 +20,7 @@ public final class SimClient {
     int inFlightCount;
     private boolean isClosed;
     private long timeoutNs;
+    private long spentNs;
     private Caller caller = Caller.ANONYMOUS;
     private GoodbyeReason reason;
 
@@ -44,6 +46,17 @@ public final class SimClient {
         return this;
     }
 
+    /** Sets how long those callers have waited before. */
+    public SimClient spentNs(long value) {
+        spentNs = value;
+        return this;
+    }
+
+    /** What a gateway asks before it sends a write. */
+    public OverloadGate overloadGate() {
+        return link.overloadGate();
+    }
+
     /** Sends one request frame; false when the connection has ended. */
     public boolean send(DirectBuffer buffer, int offset, int length) {
         if (isClosed) {
@@ -51,7 +64,7 @@ public final class SimClient {
         }
         byte[] frame = new byte[length];
         buffer.getBytes(offset, frame);
-        link.offer(this, caller, timeoutNs, frame);
+        link.offer(this, caller, timeoutNs, spentNs, frame);
         return true;
     }
 

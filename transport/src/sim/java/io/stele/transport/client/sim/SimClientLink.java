@@ -9,6 +9,7 @@ import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.IoReader;
 import io.stele.transport.client.LentValues;
+import io.stele.transport.client.OverloadGate;
 import io.stele.transport.codec.GoodbyeReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +30,13 @@ public final class SimClientLink implements ClientLink {
     private static final int FRAME_LENGTH_MAX = 4 * 1024 * 1024;
 
     private record Event(
-            Kind kind, SimClient client, Caller caller, DirectBuffer frame, long receivedNs, long timeoutNs) {}
+            Kind kind,
+            SimClient client,
+            Caller caller,
+            DirectBuffer frame,
+            long receivedNs,
+            long timeoutNs,
+            long spentNs) {}
 
     private enum Kind {
         CONNECTED,
@@ -37,6 +44,7 @@ public final class SimClientLink implements ClientLink {
         DISCONNECTED
     }
 
+    private final OverloadGate overloadGate = new OverloadGate();
     private final int inFlightMax;
     private final long queueBytesMax;
     private final ArrayDeque<Event> events = new ArrayDeque<>();
@@ -55,6 +63,7 @@ public final class SimClientLink implements ClientLink {
     private long lastId;
     private long receivedNs;
     private long timeoutNs;
+    private long spentNs;
     private Caller caller = Caller.ANONYMOUS;
 
     /** The limits are per connection: unanswered requests, and bytes of unsent replies. */
@@ -68,7 +77,7 @@ public final class SimClientLink implements ClientLink {
         SimClient client = new SimClient(this, ++lastId);
         clients.put(client.connectionId(), client);
         connected.add(client);
-        events.add(new Event(Kind.CONNECTED, client, null, null, 0, 0));
+        events.add(new Event(Kind.CONNECTED, client, null, null, 0, 0, 0));
         return client;
     }
 
@@ -136,6 +145,7 @@ public final class SimClientLink implements ClientLink {
                     caller = event.caller();
                     receivedNs = event.receivedNs();
                     timeoutNs = event.timeoutNs();
+                    spentNs = event.spentNs();
                     handler.onRequest(id, event.frame(), 0, event.frame().capacity());
                 }
             }
@@ -152,6 +162,16 @@ public final class SimClientLink implements ClientLink {
     @Override
     public long timeoutNs() {
         return timeoutNs;
+    }
+
+    @Override
+    public long spentNs() {
+        return spentNs;
+    }
+
+    @Override
+    public OverloadGate overloadGate() {
+        return overloadGate;
     }
 
     @Override
@@ -243,13 +263,13 @@ public final class SimClientLink implements ClientLink {
         forNode.clear();
     }
 
-    void offer(SimClient client, Caller sender, long waitNs, byte[] frame) {
+    void offer(SimClient client, Caller sender, long waitNs, long waitedNs, byte[] frame) {
         UnsafeBuffer view = new UnsafeBuffer(frame);
         GoodbyeReason refusal = RequestFrame.refusal(view, 0, frame.length);
         if (refusal != null) {
             throw new MalformedMessageException("a simulated client sent nonsense: " + refusal);
         }
-        events.add(new Event(Kind.REQUEST, client, sender, view, 0, waitNs));
+        events.add(new Event(Kind.REQUEST, client, sender, view, 0, waitNs, waitedNs));
     }
 
     /** A connection as the I/O thread's reader sees it. */
@@ -279,7 +299,7 @@ public final class SimClientLink implements ClientLink {
         @Override
         public boolean passToNode(Caller sender, long readNs, long waitNs, DirectBuffer frame, int length) {
             return forNode.add(
-                    new Event(Kind.REQUEST, client, sender, new UnsafeBuffer(copy(frame, length)), readNs, waitNs));
+                    new Event(Kind.REQUEST, client, sender, new UnsafeBuffer(copy(frame, length)), readNs, waitNs, 0));
         }
 
         private static byte[] copy(DirectBuffer frame, int length) {
@@ -292,7 +312,7 @@ public final class SimClientLink implements ClientLink {
     void remove(SimClient client) {
         if (clients.remove(client.connectionId()) != null) {
             connected.remove(client);
-            events.add(new Event(Kind.DISCONNECTED, client, null, null, 0, 0));
+            events.add(new Event(Kind.DISCONNECTED, client, null, null, 0, 0, 0));
         }
     }
 }

@@ -58,6 +58,7 @@ public final class Envelope {
     private long arrivedNs;
     private long expiresNs;
     private long callerTimeoutNs;
+    private long callerSpentNs;
     private long authorizedIndex;
     private Account account;
     private Account addressAccount;
@@ -93,6 +94,7 @@ public final class Envelope {
         arrivedNs = nowNs;
         expiresNs = nowNs + TIMEOUT_NS;
         callerTimeoutNs = 0;
+        callerSpentNs = 0;
         return this;
     }
 
@@ -277,9 +279,13 @@ public final class Envelope {
                 || caller.isProbe();
     }
 
-    /** Sets how long after its arrival the caller waits; 0 without a limit. That decides only whether it is begun. */
-    public Envelope callerTimeoutNs(long timeoutNs) {
-        callerTimeoutNs = timeoutNs;
+    /**
+     * Sets how long after its arrival the caller waits, or 0 without a limit, and how long it had waited before. That
+     * decides only whether it is begun.
+     */
+    public Envelope callerWaits(long timeoutNs, long spentNs) {
+        callerTimeoutNs = timeoutNs == 0 ? 0 : timeoutNs + Math.min(spentNs, Long.MAX_VALUE - timeoutNs);
+        callerSpentNs = callerTimeoutNs - timeoutNs;
         return this;
     }
 
@@ -289,7 +295,7 @@ public final class Envelope {
 
     /** How much longer a caller with a timeout waits. */
     public long remainingNs(long nowNs) {
-        return callerTimeoutNs - (nowNs - receivedNs);
+        return callerTimeoutNs - callerSpentNs - (nowNs - receivedNs);
     }
 
     /** Copies the request, so that it can be executed later. */

@@ -395,7 +395,7 @@ final class ForwardedRequests {
             envelope.parentSpan(TraceParent.of(request.traceIdHigh(), request.traceIdLow(), request.spanId(), true));
         }
         if (header.blockLength() >= TRACED_BLOCK_LENGTH + Long.BYTES && request.timeoutUs() > 0) {
-            envelope.callerTimeoutNs(TimeUnit.MICROSECONDS.toNanos(request.timeoutUs()));
+            envelope.callerWaits(TimeUnit.MICROSECONDS.toNanos(request.timeoutUs()), 0);
         }
         if (isForThisLeader) {
             submit.accept(envelope);

@@ -145,11 +145,14 @@ final class HeldRequests {
         return ordinary.wait == Wait.CAPACITY;
     }
 
+    /** The ordinary requests that wait. */
+    int count() {
+        return ordinary.requests.count();
+    }
+
     /** Whether a write, with the requests that wait here, would miss its deadline. */
     boolean isTooLate(Envelope write, long nowNs) {
-        return write == retried
-                ? window.refusesOldest(write, nowNs)
-                : window.refusesNew(write, ordinary.requests.count(), nowNs);
+        return write == retried ? window.refusesOldest(write, nowNs) : window.refusesNew(write, count(), nowNs);
     }
 
     /** Whether the clients have to keep their requests. */

@@ -1,13 +1,16 @@
 package io.stele.server.node.request;
 
 import io.stele.server.node.envelope.Envelope;
+import io.stele.transport.client.OverloadGate;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Measures how fast a backlog of requests is worked off, and tells which of them would miss their callers' deadlines.
  *
- * <p>No estimate refuses anything until a request has really missed its deadline in a backlog. So a burst, or a loader
- * that limits itself, is served whole for as long as that is possible.
+ * <p>The first estimates of a backlog are too high, because the JIT and batching have yet to help. So nothing is refused
+ * until a request has really missed its deadline, or is bound to: it would be late, and after a quarter of its timeout
+ * the backlog still grows faster than it is worked off. A burst, or a loader that limits itself, is served whole for as
+ * long as that is possible.
  *
  * <p>Such a miss begins an <em>overload</em>, for callers that are no more patient than that one. A queue that only
  * dropped expired requests would now do no useful work, because a request that is begun at the last moment is answered
@@ -21,7 +24,7 @@ final class Pace {
     /** Many duty cycles, and much shorter than a usual timeout. */
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** An overload outlasts the last refusal by this long, because requests come in waves. */
+    /** An overload outlasts the last refusal by this long, as requests come in waves; in a backlog by a timeout. */
     private static final long OVERLOAD_NS = 5 * INTERVAL_NS;
 
     /** The margins are gone after this many timeouts. A lasting overload then costs one round of late requests. */
@@ -31,9 +34,15 @@ final class Pace {
     private static final int TOLERANCE = 16;
 
     private boolean hasBacklog;
+    private long backlogBeganNs;
     private long intervalBeganNs;
     private long countAtBegin;
     private long lastCount;
+
+    private long arrivedCount;
+
+    /** The successive intervals in which the backlog grew faster than it was worked off. */
+    private int growingCount;
 
     /** The time for one request in the last interval, and the lower of that and the one before; 0 while unknown. */
     private long lastCostNs;
@@ -51,11 +60,13 @@ final class Pace {
 
     /** {@code doneCount} rises by one with each finished request. */
     void onCycle(boolean isBehind, long doneCount, long nowNs) {
-        if (nowNs - refusedNs >= OVERLOAD_NS) {
+        if (nowNs - refusedNs >= Math.max(OVERLOAD_NS, isBehind ? missedTimeoutNs : 0)) {
             missedTimeoutNs = 0;
         }
         if (!isBehind || !hasBacklog) {
             beginInterval(doneCount, nowNs);
+            backlogBeganNs = nowNs;
+            growingCount = 0;
             if (missedTimeoutNs == 0) {
                 lastCostNs = 0;
                 costNs = 0;
@@ -65,6 +76,7 @@ final class Pace {
             long sampleNs = Math.max(1, (nowNs - intervalBeganNs) / (doneCount - countAtBegin));
             costNs = Math.min(lastCostNs, sampleNs); // the faster of two, so that a pause refuses nothing
             lastCostNs = sampleNs;
+            growingCount = arrivedCount > 2 * (doneCount - countAtBegin) ? growingCount + 1 : 0;
             beginInterval(doneCount, nowNs);
         }
         hasBacklog = isBehind;
@@ -74,6 +86,7 @@ final class Pace {
     private void beginInterval(long doneCount, long nowNs) {
         intervalBeganNs = nowNs;
         countAtBegin = doneCount;
+        arrivedCount = 0;
     }
 
     /** The time for one request; 0 while that is unknown, as it is without a backlog or an overload. */
@@ -86,6 +99,20 @@ final class Pace {
         floorNs = Math.min(floorNs, latencyNs);
     }
 
+    /** Notes whether a new request is bound to be late. Two intervals count, because replies cause waves of requests. */
+    void onArrival(Envelope request, long aheadCount, long nowNs) {
+        arrivedCount++;
+        boolean keepsGrowing = growingCount >= 2 && nowNs - backlogBeganNs >= request.callerTimeoutNs() / 4;
+        if (keepsGrowing && aheadCount * costNs >= request.remainingNs(nowNs)) {
+            onMissed(request, nowNs);
+        }
+    }
+
+    /** Whether there is a backlog, or an overload. */
+    boolean isBehind() {
+        return hasBacklog || costNs != 0 || missedTimeoutNs != 0;
+    }
+
     /** Notes whether a request that has waited or is being served has run out of time. */
     void observe(Envelope request, long nowNs) {
         if (request.callerTimeoutNs() != 0 && request.remainingNs(nowNs) <= request.callerTimeoutNs() / TOLERANCE) {
@@ -93,8 +120,19 @@ final class Pace {
         }
     }
 
-    void onMissed(Envelope request, long nowNs) {
-        if (costNs != 0 && !request.isUrgent() && request.callerTimeoutNs() > missedTimeoutNs / 2) {
+    private void onMissed(Envelope request, long nowNs) {
+        if (costNs != 0) {
+            beginOverload(request, nowNs);
+        }
+    }
+
+    /** The leader has refused the request. That needs no pace, which is unknown for as long as it refuses them all. */
+    void onRefusedByLeader(Envelope request, long nowNs) {
+        beginOverload(request, nowNs);
+    }
+
+    private void beginOverload(Envelope request, long nowNs) {
+        if (!request.isUrgent() && request.callerTimeoutNs() > missedTimeoutNs / 2) {
             missedTimeoutNs = Math.max(missedTimeoutNs, request.callerTimeoutNs());
             missedNs = nowNs;
             refusedNs = nowNs;
@@ -104,6 +142,23 @@ final class Pace {
     /** Whether the owner has to refuse a new request that would have so many others ahead of it. */
     boolean refusesNew(Envelope request, long aheadCount, long nowNs) {
         return refuses(request, aheadCount, hasBacklog ? 3 : 1, nowNs);
+    }
+
+    /** A network thread has refused a request that {@link #shareWith} concerns. */
+    void onRefusedAtGate(long nowNs) {
+        refusedNs = nowNs;
+    }
+
+    /**
+     * Lets the network threads apply {@link #refusesNew}. They have a backlog of their own, and so ask for the full
+     * margin. A caller whose timeout is shorter than that is left to the node.
+     */
+    void shareWith(OverloadGate gate, long aheadCount, long nowNs) {
+        if (missedTimeoutNs == 0) {
+            gate.open();
+        } else {
+            gate.restrict(missedTimeoutNs / 4 * 3, concernedNsMax(), neededNs(aheadCount, 3, nowNs), costNs);
+        }
     }
 
     /** Likewise for a request whose turn has come. */
@@ -117,13 +172,20 @@ final class Pace {
         if (timeoutNs == 0) {
             return false;
         }
-        boolean isConcerned = timeoutNs - timeoutNs / TOLERANCE <= missedTimeoutNs;
-        long neededNs = isConcerned ? aheadCount * costNs + quarters * marginNs(nowNs) / 4 : 0;
+        long neededNs = timeoutNs <= concernedNsMax() ? neededNs(aheadCount, quarters, nowNs) : 0;
         boolean isLate = neededNs >= request.remainingNs(nowNs) && !request.isUrgent();
         if (isLate && timeoutNs > missedTimeoutNs / 2) {
             refusedNs = nowNs;
         }
         return isLate;
+    }
+
+    private long concernedNsMax() {
+        return missedTimeoutNs + missedTimeoutNs / (TOLERANCE - 1);
+    }
+
+    private long neededNs(long aheadCount, int quarters, long nowNs) {
+        return aheadCount * costNs + quarters * marginNs(nowNs) / 4;
     }
 
     /** A request may have to wait for the batch before its own, so the floor counts twice. */

@@ -130,7 +130,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         fairShare = new FairShare(connections, responder, access::limits, this::resume, time.nanoTime());
         responder.meter(fairShare);
         reads = new LinearizableReads(config.bootId());
-        window = new WriteWindow(raft, pending, config.electionTimeoutNs());
+        window = new WriteWindow(raft, pending, clients.overloadGate(), config.electionTimeoutNs());
         held = new HeldRequests(raft, peers, window, responder, this::submit);
         heldChanges = new HeldRequests(raft, peers, window, responder, this::submit);
         gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder, this::submit);
@@ -195,7 +195,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Takes over a new request of a client or a follower. */
     private void onArrival(Envelope request) {
         diagnostics.onArrival(request);
-        if (window.isBehind() && admission.isWrite(request) && held.isTooLate(request, time.nanoTime())) {
+        boolean joinsBacklog = window.mayRefuse() && admission.isWrite(request);
+        if (joinsBacklog) {
+            window.onArrival(request, held.count(), time.nanoTime());
+        }
+        if (joinsBacklog && held.isTooLate(request, time.nanoTime())) {
             responder.refuseAsLate(request, time.nanoTime()); // before the checks, which cost as much as a small apply
         } else {
             submit(request);
@@ -408,7 +412,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Acts on what was applied: lease timers, watch events, finished compactions and membership changes. */
     public int afterApply(boolean isNodeBusy, long nowNs) {
-        window.afterApply(held.hasBacklog(), nowNs);
+        window.afterApply(held.hasBacklog(), held.count(), nowNs);
         int workCount = delayed.doWork(nowNs)
                 + leaseKeeper.doWork(polledNs, hasKeepAliveFromBefore)
                 + watches.deliver(isNodeBusy, nowNs);
@@ -564,7 +568,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             Caller caller = clients.caller();
             Origin origin = caller.isPeerPort() ? Origin.PEER_PORT : Origin.CLIENT;
             Envelope request = responder.open(origin, connectionId, buffer, offset, length, time.nanoTime());
-            access.onArrival(request.from(caller, clients.receivedNs()).callerTimeoutNs(clients.timeoutNs()));
+            access.onArrival(
+                    request.from(caller, clients.receivedNs()).callerWaits(clients.timeoutNs(), clients.spentNs()));
             onArrival(request);
         }
 

@@ -3,6 +3,7 @@ package io.stele.server.node.request;
 import io.stele.consensus.RaftStatus;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.log.RaftSetup;
+import io.stele.transport.client.OverloadGate;
 
 /**
  * Bounds the leader's unapplied entries. A write in the log must be applied even if its caller has left, and later
@@ -25,6 +26,7 @@ final class WriteWindow {
 
     private final RaftStatus raft;
     private final PendingProposals pending;
+    private final OverloadGate gate;
     private final long electionTimeoutNs;
     private Pace pace = new Pace();
     private boolean isLeader;
@@ -35,9 +37,10 @@ final class WriteWindow {
     private long answeredCount;
     private boolean isLeaderBehind;
 
-    WriteWindow(RaftStatus raft, PendingProposals pending, long electionTimeoutNs) {
+    WriteWindow(RaftStatus raft, PendingProposals pending, OverloadGate gate, long electionTimeoutNs) {
         this.raft = raft;
         this.pending = pending;
+        this.gate = gate;
         this.electionTimeoutNs = electionTimeoutNs;
     }
 
@@ -60,7 +63,7 @@ final class WriteWindow {
     void onForwardAnswered(Envelope write, boolean isOverloaded, long waitedNs, long nowNs) {
         isLeaderBehind = isOverloaded || waitedNs > electionTimeoutNs;
         if (isOverloaded) {
-            pace.onMissed(write, nowNs);
+            pace.onRefusedByLeader(write, nowNs);
         } else {
             answeredCount++;
             pace.onLatency(waitedNs);
@@ -75,7 +78,10 @@ final class WriteWindow {
     }
 
     /** {@code hasWaiting}: whether writes wait before the log, or before the link to the leader. */
-    void afterApply(boolean hasWaiting, long nowNs) {
+    void afterApply(boolean hasWaiting, int waitingCount, long nowNs) {
+        if (gate.pollRefused()) {
+            pace.onRefusedAtGate(nowNs);
+        }
         if (raft.isLeader() != isLeader) {
             isLeader = raft.isLeader();
             pace = new Pace();
@@ -86,6 +92,7 @@ final class WriteWindow {
         } else {
             pace.onCycle(hasWaiting || (forwardedCount > 0 && isLeaderBehind), answeredCount, nowNs);
         }
+        pace.shareWith(gate, begunCount() + waitingCount, nowNs);
     }
 
     /** Two commit latencies, so that the window doubles where it limits the pace itself. False unless this leads. */
@@ -102,9 +109,19 @@ final class WriteWindow {
         return pending.isFull() || (isFull && !request.isUrgent());
     }
 
-    /** Whether there is a backlog or an overload. Otherwise only a write whose deadline has passed is late. */
+    /** Whether a backlog has lasted long enough to have a pace. */
     boolean isBehind() {
         return pace.costNs() != 0;
+    }
+
+    /** Whether a new write may be late before its deadline has passed. */
+    boolean mayRefuse() {
+        return pace.isBehind();
+    }
+
+    /** See {@link Pace#onArrival}. The count is that of the writes that wait before the log. */
+    void onArrival(Envelope write, int waitingCount, long nowNs) {
+        pace.onArrival(write, begunCount() + waitingCount, nowNs);
     }
 
     /** See {@link Pace#refusesNew}. The count is that of the writes that wait before the log. */

@@ -3,6 +3,7 @@ package io.stele.server.node.request;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.TimingsFlag;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.OverloadGate;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.ArrayList;
@@ -62,6 +64,11 @@ class OverloadTest {
         private int succeededCount;
         private int refusedCount;
 
+        /** Whether the writes pass the member's gate first, as those of gRPC do. */
+        private boolean asksGate;
+
+        private int refusedAtGateCount;
+
         Load(Member member, long timeoutNs, boolean tellsTimeout) {
             this.timeoutNs = timeoutNs;
             for (int i = 0; i < 64; i++) {
@@ -72,6 +79,16 @@ class OverloadTest {
         }
 
         void send(Request request) {
+            OverloadGate gate = clients.get(0).overloadGate();
+            OverloadGate.Verdict verdict =
+                    asksGate ? gate.admit(timeoutNs, timeoutNs) : OverloadGate.Verdict.UNCONCERNED;
+            if (verdict == OverloadGate.Verdict.REFUSED) {
+                refusedAtGateCount++;
+                return;
+            }
+            if (verdict == OverloadGate.Verdict.COUNTED) {
+                gate.onWaitEnded();
+            }
             int length = codec.encode(request, sentNs.size());
             TimingsFlag.set(codec.buffer(), 0); // so that the node thread serves a read
             clients.get(sentNs.size() % clients.size()).send(codec.buffer(), 0, length);
@@ -140,6 +157,108 @@ class OverloadTest {
         assertTrue(load.drain() <= load.timeoutNs, "the backlog outlasts a timeout");
         cluster.rounds(100);
         assertEquals(revision + load.succeededCount, leader.machine().revision());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 3, 2000", "false, 3, 2000", "true, 10, 1000", "false, 5, 3000"})
+    void shouldRefuseMostWritesAtTheGateAndOpenItAfterwards(boolean isAtLeader, int times, int timeoutMs) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Load load = new Load(isAtLeader ? leader : cluster.follower(), MILLISECONDS.toNanos(timeoutMs), true);
+        load.asksGate = true;
+
+        double useful = load.offer(PUT, times, 12, () -> {});
+
+        assertTrue(useful > 0.9, "useful share " + useful);
+        assertTrue(load.refusedAtGateCount > 2 * load.refusedCount, load.refusedCount + " got past the gate");
+        load.drain();
+        cluster.rounds(1000);
+        assertFalse(load.clients.get(0).overloadGate().isRestricted());
+    }
+
+    /** Otherwise every caller of the first seconds waits for its whole timeout. */
+    @ParameterizedTest
+    @CsvSource({"3, 3000", "5, 3000", "10, 4000"})
+    void shouldRefuseLongBeforeTheFirstDeadlineWhileTheBacklogKeepsGrowing(int times, int timeoutMs) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Load load = new Load(leader, MILLISECONDS.toNanos(timeoutMs), true);
+        load.offer(PUT, times, 2, () -> {});
+        assertTrue(load.refusedCount > 0);
+        load.drain();
+        assertEquals(load.succeededCount, load.answeredInTime.size());
+    }
+
+    /** The follower has no pace of its own while none of its writes succeeds. */
+    @Test
+    void shouldRestrictTheClientsOfAFollowerWhoseWritesTheLeaderAllRefuses() {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Load own = new Load(leader, SECONDS.toNanos(2), true);
+        own.offer(PUT, 3, 4, () -> {});
+        Load delayed = new Load(cluster.follower(), MILLISECONDS.toNanos(200), true);
+        delayed.clients.forEach(client -> client.spentNs(MILLISECONDS.toNanos(1800)));
+
+        own.offer(PUT, 3, 1, () -> delayed.send(PUT));
+
+        OverloadGate gate = delayed.clients.get(0).overloadGate();
+        assertEquals(OverloadGate.Verdict.REFUSED, gate.admit(SECONDS.toNanos(2), MILLISECONDS.toNanos(200)));
+        delayed.drain();
+        assertEquals(0, delayed.succeededCount);
+    }
+
+    /** The callers differ only in how long their requests took to get here. */
+    @Test
+    void shouldRestrictAllCallersWithTheTimeoutThatWasMissed() {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Load delayed = new Load(leader, MILLISECONDS.toNanos(500), true);
+        delayed.clients.forEach(client -> client.spentNs(MILLISECONDS.toNanos(1500)));
+        delayed.offer(PUT, 3, 2, () -> {});
+
+        OverloadGate gate = delayed.clients.get(0).overloadGate();
+        assertEquals(OverloadGate.Verdict.REFUSED, gate.admit(SECONDS.toNanos(2), MILLISECONDS.toNanos(100)));
+        assertEquals(OverloadGate.Verdict.UNCONCERNED, gate.admit(SECONDS.toNanos(3), MILLISECONDS.toNanos(100)));
+    }
+
+    /** At the pace of its first second, it would be late. */
+    @ParameterizedTest
+    @CsvSource({"true, 400", "true, 500", "false, 450"})
+    void shouldRefuseNothingOfALoaderWhileTheLeaderWarmsUp(boolean isAtLeader, int inFlightCount) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        long warmNs = cluster.nowNs + MILLISECONDS.toNanos(1200);
+        Load load = new Load(isAtLeader ? leader : cluster.follower(), SECONDS.toNanos(4), true);
+        while (load.sentNs.size() < 1500) {
+            leader.updateNs = cluster.nowNs < warmNs ? 4 * COST_NS : COST_NS;
+            while (load.sentNs.size() - load.succeededCount - load.refusedCount < inFlightCount) {
+                load.send(PUT);
+            }
+            load.round();
+        }
+        load.drain();
+        assertEquals(load.sentNs.size(), load.answeredInTime.size());
+    }
+
+    /** The leader's next cycle finds both, and takes as many forwarded writes as it takes of its own clients. */
+    @ParameterizedTest
+    @CsvSource({"100", "250", "500"})
+    void shouldNotLetItsOwnClientsOvertakeForwardedWrites(int count) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        Load forwarded = new Load(cluster.follower(), SECONDS.toNanos(10), true);
+        Load own = new Load(leader, SECONDS.toNanos(10), true);
+        cluster.rounds(10);
+        leader.pausedUntilNs = cluster.nowNs + MILLISECONDS.toNanos(50);
+        for (int i = 0; i < count; i++) {
+            forwarded.send(Request.put("key", "forwarded"));
+        }
+        cluster.rounds(20);
+        own.send(Request.put("key", "own"));
+
+        forwarded.drain();
+        own.drain();
+
+        assertEquals(count, forwarded.succeededCount);
+        assertEquals("own", leader.getNow("key", false));
     }
 
     /** The control: without deadlines, every write waits until its caller has given up. */

@@ -1,0 +1,167 @@
+package io.stele.gateway.grpc;
+
+import static io.stele.gateway.grpc.EmbeddedClient.framed;
+import static io.stele.gateway.grpc.EmbeddedClient.headers;
+import static java.util.concurrent.TimeUnit.HOURS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.stele.gateway.call.Method;
+import io.stele.gateway.call.MethodTable;
+import io.stele.gateway.etcdserverpb.DeleteRangeResponse;
+import io.stele.gateway.etcdserverpb.KVGrpc;
+import io.stele.gateway.etcdserverpb.PutRequest;
+import io.stele.gateway.etcdserverpb.PutResponse;
+import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.etcdserverpb.RangeResponse;
+import io.stele.gateway.etcdserverpb.RequestOp;
+import io.stele.gateway.etcdserverpb.TxnRequest;
+import io.stele.gateway.etcdserverpb.TxnResponse;
+import io.stele.transport.ApiError;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** The timeouts are hours, so that the time which a test takes decides nothing. */
+class EarlyRefusalsTest {
+    private static final String OK = "0 ";
+    private static final String REFUSED = "8 " + ApiError.OVERLOADED.text();
+    private static final byte[] PUT = framed(PutRequest.getDefaultInstance());
+
+    @AutoClose
+    private final EmbeddedClient client = new EmbeddedClient(methods(), Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+
+    @Test
+    void shouldRefuseAPutOrADeleteBeforeItsBody() {
+        restrict(10, 0);
+        for (String method : List.of("Put", "DeleteRange")) {
+            assertEquals(REFUSED, client.response(client.open(call(method))).status());
+            assertTrue(client.overload.pollRefused());
+        }
+        client.overload.open();
+        assertEquals(OK, client.call(call("Put"), PUT).status());
+    }
+
+    @Test
+    void shouldRefuseAWriteWhoseBodyIsArrivingWhenTheOverloadBegins() {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        txn.addSuccessBuilder().getRequestPutBuilder().setValue(ByteString.copyFrom(new byte[1000]));
+        Map<String, byte[]> bodies = Map.of(
+                "Txn", framed(txn.build()), "Put", framed(txn.getSuccess(0).getRequestPut()));
+        bodies.forEach((method, body) -> {
+            client.overload.open();
+            int stream = client.open(call(method));
+            client.send(stream, Arrays.copyOf(body, 100), false);
+            restrict(10, 0);
+            client.send(stream, Arrays.copyOfRange(body, 100, 200), false);
+            assertEquals(REFUSED, client.response(stream).status());
+        });
+    }
+
+    @Test
+    void shouldLeaveReadsAndOtherCallersToTheNode() {
+        restrict(100, 0);
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        txn.addSuccessBuilder().getRequestRangeBuilder();
+
+        assertEquals(
+                OK,
+                client.call(call("Range"), framed(RangeRequest.getDefaultInstance()))
+                        .status());
+        assertEquals(OK, client.call(call("Txn"), framed(txn.build())).status());
+        assertEquals(OK, client.call(headers("/etcdserverpb.KV/Put"), PUT).status());
+        assertEquals(
+                OK, client.call(call("Put").set("grpc-timeout", "11H"), PUT).status());
+        assertFalse(client.overload.pollRefused());
+
+        txn.addFailureBuilder().getRequestPutBuilder();
+        assertEquals(REFUSED, client.call(call("Txn"), framed(txn.build())).status());
+    }
+
+    @Test
+    void shouldCountAWriteUntilItsBodyArrivesOrItEnds() {
+        restrict(5, 3);
+        int sent = client.open(call("Put"));
+        int cancelled = client.open(call("Put"));
+        restrict(5, 3);
+        assertEquals(REFUSED, client.call(call("Put"), PUT).status());
+
+        client.send(sent, PUT, true);
+        client.reset(cancelled);
+        assertEquals(OK, client.response(sent).status());
+        assertEquals(REFUSED, client.call(call("Put"), PUT).status(), "the node has not seen them yet");
+
+        restrict(9, 3);
+        assertEquals(OK, client.call(call("Put"), PUT).status());
+    }
+
+    @Test
+    void shouldTakeNoBeginningOfAReadForAWrite() {
+        Random random = new Random(1);
+        for (int round = 0; round < 300; round++) {
+            TxnRequest.Builder txn = TxnRequest.newBuilder();
+            for (int i = random.nextInt(3); i > 0; i--) {
+                txn.addCompareBuilder().setKey(key(random));
+            }
+            for (int i = random.nextInt(4); i > 0; i--) {
+                RequestOp.Builder operation = random.nextBoolean() ? txn.addSuccessBuilder() : txn.addFailureBuilder();
+                switch (random.nextInt(8)) {
+                    case 0 -> operation.getRequestPutBuilder().setKey(key(random));
+                    case 1 -> operation.getRequestDeleteRangeBuilder().setKey(key(random));
+                    case 2 ->
+                        operation.getRequestTxnBuilder().addSuccessBuilder().getRequestRangeBuilder();
+                    case 3 -> operation.clear();
+                    default -> operation.getRequestRangeBuilder().setKey(key(random));
+                }
+            }
+            TxnRequest built = txn.build();
+            boolean writes = Stream.concat(built.getSuccessList().stream(), built.getFailureList().stream())
+                    .anyMatch(operation -> operation.hasRequestPut() || operation.hasRequestDeleteRange());
+            byte[] bytes = framed(built);
+            for (int length = 0; length <= bytes.length; length++) {
+                ByteBuf first = Unpooled.wrappedBuffer(bytes, 0, length);
+                boolean isTaken = EarlyRefusals.beginsWritingTxn(TxnRequest.class, first);
+                assertEquals(length == bytes.length ? writes : writes && isTaken, isTaken, "round " + round);
+                assertEquals(length, first.readableBytes());
+            }
+        }
+    }
+
+    private static ByteString key(Random random) {
+        byte[] key = new byte[random.nextInt(200)];
+        random.nextBytes(key);
+        return ByteString.copyFrom(key);
+    }
+
+    private void restrict(int neededHours, int costHours) {
+        client.overload.restrict(
+                HOURS.toNanos(5), HOURS.toNanos(10), HOURS.toNanos(neededHours), HOURS.toNanos(costHours));
+    }
+
+    private static Http2Headers call(String method) {
+        return headers("/etcdserverpb.KV/" + method).set("grpc-timeout", "10H");
+    }
+
+    private static MethodTable methods() {
+        MethodTable table = new MethodTable(false, false);
+        table.addAll(List.of(
+                Method.of(KVGrpc.getPutMethod(), (request, answer) -> answer.reply(PutResponse.getDefaultInstance())),
+                Method.of(
+                        KVGrpc.getDeleteRangeMethod(),
+                        (request, answer) -> answer.reply(DeleteRangeResponse.getDefaultInstance())),
+                Method.of(
+                        KVGrpc.getRangeMethod(), (request, answer) -> answer.reply(RangeResponse.getDefaultInstance())),
+                Method.of(KVGrpc.getTxnMethod(), (request, answer) -> answer.reply(TxnResponse.getDefaultInstance()))));
+        return table;
+    }
+}

@@ -1,0 +1,85 @@
+package io.stele.transport.client;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Lets a network thread refuse a write that the node would refuse as late, before it has decoded and queued the write.
+ * The node states its backlog in each cycle of an overload, and still decides on every write that passes.
+ *
+ * @since 0.9.0
+ */
+public final class OverloadGate {
+    /** What becomes of a write. */
+    public enum Verdict {
+        UNCONCERNED,
+        /** It passes, and the caller of {@link #admit} has to call {@link #onWaitEnded}. */
+        COUNTED,
+        REFUSED
+    }
+
+    private record Backlog(long timeoutNsMin, long timeoutNsMax, long costNs, AtomicLong neededNs) {}
+
+    /** Null without an overload. */
+    private volatile Backlog backlog;
+
+    private volatile boolean hasRefused;
+    private final AtomicInteger waitingCount = new AtomicInteger();
+
+    /**
+     * Restricts the callers whose timeouts lie in this range. The next write needs {@code neededNs}, and
+     * {@code costNs} more for each request that is on its way to the node. Node thread.
+     */
+    public void restrict(long timeoutNsMin, long timeoutNsMax, long neededNs, long costNs) {
+        backlog = new Backlog(timeoutNsMin, timeoutNsMax, costNs, new AtomicLong(neededNs));
+    }
+
+    /** Lets every write pass. Node thread. */
+    public void open() {
+        if (backlog != null) {
+            backlog = null;
+        }
+    }
+
+    /** Whether a write was refused since the last call. Node thread. */
+    public boolean pollRefused() {
+        boolean result = hasRefused;
+        if (result) {
+            hasRefused = false;
+        }
+        return result;
+    }
+
+    /** Whether {@link #admit} may concern anyone. Any thread. */
+    public boolean isRestricted() {
+        return backlog != null;
+    }
+
+    /** Decides on a write whose caller has this timeout, and this much of it left. Any thread. */
+    public Verdict admit(long timeoutNs, long remainingNs) {
+        Backlog current = backlog;
+        if (current == null || timeoutNs <= current.timeoutNsMin || timeoutNs > current.timeoutNsMax) {
+            return Verdict.UNCONCERNED;
+        }
+        if (current.neededNs.get() + waitingCount.get() * current.costNs >= remainingNs) {
+            hasRefused = true;
+            return Verdict.REFUSED;
+        }
+        onWaitBegan();
+        return Verdict.COUNTED;
+    }
+
+    /** A request waits where the node cannot see it, and so is ahead of a new write. Any thread. */
+    public void onWaitBegan() {
+        waitingCount.incrementAndGet();
+    }
+
+    /** Such a request has left for the node, or has ended. It counts until the node's next cycle. Any thread. */
+    public void onWaitEnded() {
+        waitingCount.decrementAndGet();
+        Backlog current = backlog;
+        if (current != null) {
+            current.neededNs.addAndGet(current.costNs);
+        }
+    }
+}
