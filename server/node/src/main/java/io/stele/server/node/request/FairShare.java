@@ -174,9 +174,6 @@ final class FairShare implements ReplyMeter {
 
     private void enqueue(Backlog existing, Envelope request, long nowNs) {
         Backlog backlog = existing;
-        if (backlog != null) {
-            backlog.pace.onArrival(request, backlog.requests.count(), nowNs);
-        }
         if (backlog == null) {
             backlog = new Backlog(request.account(), RequestQueue.of(memory), nowNs);
             backlogs.add(backlog);

@@ -7,9 +7,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Measures how fast a backlog of requests is worked off, and tells which of them would miss their callers' deadlines.
  *
- * <p>The first estimates of a backlog are too high, because the JIT and batching have yet to help. So nothing is refused
- * until a request has really missed its deadline, or is bound to: it would be late, and after a quarter of its timeout
- * the backlog still grows faster than it is worked off. A burst, or a loader that limits itself, is served whole for as
+ * <p>No estimate refuses anything until a request has really missed its deadline in a backlog, because the first ones
+ * of a cold member can be a hundred times too high. So a burst, or a loader that limits itself, is served whole for as
  * long as that is possible.
  *
  * <p>Such a miss begins an <em>overload</em>, for callers that are no more patient than that one. A queue that only
@@ -34,15 +33,9 @@ final class Pace {
     private static final int TOLERANCE = 16;
 
     private boolean hasBacklog;
-    private long backlogBeganNs;
     private long intervalBeganNs;
     private long countAtBegin;
     private long lastCount;
-
-    private long arrivedCount;
-
-    /** The successive intervals in which the backlog grew faster than it was worked off. */
-    private int growingCount;
 
     /** The time for one request in the last interval, and the lower of that and the one before; 0 while unknown. */
     private long lastCostNs;
@@ -65,8 +58,6 @@ final class Pace {
         }
         if (!isBehind || !hasBacklog) {
             beginInterval(doneCount, nowNs);
-            backlogBeganNs = nowNs;
-            growingCount = 0;
             if (missedTimeoutNs == 0) {
                 lastCostNs = 0;
                 costNs = 0;
@@ -76,7 +67,6 @@ final class Pace {
             long sampleNs = Math.max(1, (nowNs - intervalBeganNs) / (doneCount - countAtBegin));
             costNs = Math.min(lastCostNs, sampleNs); // the faster of two, so that a pause refuses nothing
             lastCostNs = sampleNs;
-            growingCount = arrivedCount > 2 * (doneCount - countAtBegin) ? growingCount + 1 : 0;
             beginInterval(doneCount, nowNs);
         }
         hasBacklog = isBehind;
@@ -86,7 +76,6 @@ final class Pace {
     private void beginInterval(long doneCount, long nowNs) {
         intervalBeganNs = nowNs;
         countAtBegin = doneCount;
-        arrivedCount = 0;
     }
 
     /** The time for one request; 0 while that is unknown, as it is without a backlog or an overload. */
@@ -99,18 +88,8 @@ final class Pace {
         floorNs = Math.min(floorNs, latencyNs);
     }
 
-    /** Notes whether a new request is bound to be late. Two intervals count, because replies cause waves of requests. */
-    void onArrival(Envelope request, long aheadCount, long nowNs) {
-        arrivedCount++;
-        boolean keepsGrowing = growingCount >= 2 && nowNs - backlogBeganNs >= request.callerTimeoutNs() / 4;
-        if (keepsGrowing && aheadCount * costNs >= request.remainingNs(nowNs)) {
-            onMissed(request, nowNs);
-        }
-    }
-
-    /** Whether there is a backlog, or an overload. */
-    boolean isBehind() {
-        return hasBacklog || costNs != 0 || missedTimeoutNs != 0;
+    boolean isOverloaded() {
+        return missedTimeoutNs != 0;
     }
 
     /** Notes whether a request that has waited or is being served has run out of time. */

@@ -195,11 +195,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Takes over a new request of a client or a follower. */
     private void onArrival(Envelope request) {
         diagnostics.onArrival(request);
-        boolean joinsBacklog = window.mayRefuse() && admission.isWrite(request);
-        if (joinsBacklog) {
-            window.onArrival(request, held.count(), time.nanoTime());
-        }
-        if (joinsBacklog && held.isTooLate(request, time.nanoTime())) {
+        if (window.mayRefuse() && admission.isWrite(request) && held.isTooLate(request, time.nanoTime())) {
             responder.refuseAsLate(request, time.nanoTime()); // before the checks, which cost as much as a small apply
         } else {
             submit(request);

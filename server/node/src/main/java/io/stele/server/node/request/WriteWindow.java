@@ -114,14 +114,9 @@ final class WriteWindow {
         return pace.costNs() != 0;
     }
 
-    /** Whether a new write may be late before its deadline has passed. */
+    /** Whether there is a backlog or an overload. Otherwise only a write whose deadline has passed is late. */
     boolean mayRefuse() {
-        return pace.isBehind();
-    }
-
-    /** See {@link Pace#onArrival}. The count is that of the writes that wait before the log. */
-    void onArrival(Envelope write, int waitingCount, long nowNs) {
-        pace.onArrival(write, begunCount() + waitingCount, nowNs);
+        return isBehind() || pace.isOverloaded();
     }
 
     /** See {@link Pace#refusesNew}. The count is that of the writes that wait before the log. */

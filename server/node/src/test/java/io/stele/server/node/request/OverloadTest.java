@@ -176,19 +176,6 @@ class OverloadTest {
         assertFalse(load.clients.get(0).overloadGate().isRestricted());
     }
 
-    /** Otherwise every caller of the first seconds waits for its whole timeout. */
-    @ParameterizedTest
-    @CsvSource({"3, 3000", "5, 3000", "10, 4000"})
-    void shouldRefuseLongBeforeTheFirstDeadlineWhileTheBacklogKeepsGrowing(int times, int timeoutMs) {
-        assertEquals("ok", leader.putNow("key", "first"));
-        leader.updateNs = COST_NS;
-        Load load = new Load(leader, MILLISECONDS.toNanos(timeoutMs), true);
-        load.offer(PUT, times, 2, () -> {});
-        assertTrue(load.refusedCount > 0);
-        load.drain();
-        assertEquals(load.succeededCount, load.answeredInTime.size());
-    }
-
     /** The follower has no pace of its own while none of its writes succeeds. */
     @Test
     void shouldRestrictTheClientsOfAFollowerWhoseWritesTheLeaderAllRefuses() {
@@ -235,6 +222,18 @@ class OverloadTest {
             }
             load.round();
         }
+        load.drain();
+        assertEquals(load.sentNs.size(), load.answeredInTime.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldServeABurstWholeThatKeepsArrivingWhileTheLeaderIsCold(boolean isAtLeader) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        Load load = new Load(isAtLeader ? leader : cluster.follower(), SECONDS.toNanos(5), true);
+        leader.updateNs = 5 * COST_NS;
+        load.offer(PUT, 2, 2, () -> {});
+        leader.updateNs = 0;
         load.drain();
         assertEquals(load.sentNs.size(), load.answeredInTime.size());
     }
