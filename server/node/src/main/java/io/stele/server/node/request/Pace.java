@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>No estimate refuses anything until a request has really missed its deadline in a backlog, because the first ones
  * of a cold member can be a hundred times too high. So a burst, or a loader that limits itself, is served whole for as
- * long as that is possible.
+ * long as that is possible. Only a member that has {@linkplain RecentWork shown its capacity} foresees the miss.
  *
  * <p>Such a miss begins an <em>overload</em>, for callers that are no more patient than that one. A queue that only
  * dropped expired requests would now do no useful work, because a request that is begun at the last moment is answered
@@ -33,6 +33,7 @@ final class Pace {
     private static final int TOLERANCE = 16;
 
     private boolean hasBacklog;
+    private long backlogBeganNs;
     private long intervalBeganNs;
     private long countAtBegin;
     private long lastCount;
@@ -58,6 +59,7 @@ final class Pace {
         }
         if (!isBehind || !hasBacklog) {
             beginInterval(doneCount, nowNs);
+            backlogBeganNs = nowNs;
             if (missedTimeoutNs == 0) {
                 lastCostNs = 0;
                 costNs = 0;
@@ -95,6 +97,18 @@ final class Pace {
     /** Notes whether a request that has waited or is being served has run out of time. */
     void observe(Envelope request, long nowNs) {
         if (request.callerTimeoutNs() != 0 && request.remainingNs(nowNs) <= request.callerTimeoutNs() / TOLERANCE) {
+            onMissed(request, nowNs);
+        }
+    }
+
+    /**
+     * Notes whether a new request is bound to be late, both at a proven pace and at the present one. The backlog first
+     * gets a quarter of the timeout to show a better one.
+     */
+    void foresee(Envelope request, long aheadCount, long provenCostNs, long nowNs) {
+        long neededNs = aheadCount * Math.min(costNs, provenCostNs);
+        boolean isLate = neededNs > 0 && neededNs >= request.remainingNs(nowNs);
+        if (isLate && missedTimeoutNs == 0 && nowNs - backlogBeganNs >= request.callerTimeoutNs() / 4) {
             onMissed(request, nowNs);
         }
     }

@@ -29,6 +29,7 @@ final class WriteWindow {
     private final OverloadGate gate;
     private final long electionTimeoutNs;
     private Pace pace = new Pace();
+    private RecentWork recent = new RecentWork();
     private boolean isLeader;
     private long applyNs;
 
@@ -85,10 +86,12 @@ final class WriteWindow {
         if (raft.isLeader() != isLeader) {
             isLeader = raft.isLeader();
             pace = new Pace();
+            recent = new RecentWork();
         }
         if (isLeader) {
             boolean isSlow = raft.commitIndex() > raft.appliedIndex() || pending.oldestAgeNs(nowNs) > electionTimeoutNs;
             pace.onCycle(hasWaiting || isSlow, raft.appliedIndex(), nowNs);
+            recent.onCycle(raft.appliedIndex(), nowNs);
         } else {
             pace.onCycle(hasWaiting || (forwardedCount > 0 && isLeaderBehind), answeredCount, nowNs);
         }
@@ -121,7 +124,11 @@ final class WriteWindow {
 
     /** See {@link Pace#refusesNew}. The count is that of the writes that wait before the log. */
     boolean refusesNew(Envelope request, int waitingCount, long nowNs) {
-        return pace.refusesNew(request, begunCount() + waitingCount, nowNs);
+        long aheadCount = begunCount() + waitingCount;
+        if (isBehind()) {
+            pace.foresee(request, aheadCount, recent.provenCostNs(aheadCount), nowNs);
+        }
+        return pace.refusesNew(request, aheadCount, nowNs);
     }
 
     /** See {@link Pace#refusesOldest}. */

@@ -176,6 +176,41 @@ class OverloadTest {
         assertFalse(load.clients.get(0).overloadGate().isRestricted());
     }
 
+    /** Otherwise every caller of the first seconds waits for its whole timeout. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void shouldRefuseBeforeAnyWriteIsLateOnceTheLeaderHasShownItsCapacity(int times) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Load before = new Load(leader, SECONDS.toNanos(30), true);
+        before.offer(PUT, 1, 15, () -> {});
+        before.drain();
+
+        Load load = new Load(leader, SECONDS.toNanos(2), true);
+        load.offer(PUT, times, 2, () -> {});
+
+        assertTrue(load.refusedCount > 0);
+        load.drain();
+        assertEquals(load.succeededCount, load.answeredInTime.size());
+    }
+
+    /** What it has done lately is far below what it can do. */
+    @Test
+    void shouldServeABurstWholeAfterALightLoad() {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Load load = new Load(leader, SECONDS.toNanos(3), true);
+        for (int i = 0; i < 30_000; i++) {
+            if (i % 10 == 0) {
+                load.send(PUT);
+            }
+            load.round();
+        }
+        load.offer(PUT, 2, 2, () -> {});
+        load.drain();
+        assertEquals(load.sentNs.size(), load.answeredInTime.size());
+    }
+
     /** The follower has no pace of its own while none of its writes succeeds. */
     @Test
     void shouldRestrictTheClientsOfAFollowerWhoseWritesTheLeaderAllRefuses() {
