@@ -495,7 +495,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         Caller newCaller = sender == queuedCaller ? null : sender;
         if (link.ingress().holdsBack(sender, frame, 0)
                 || !link.ingress()
-                        .offerRequest(id, newCaller, receivedNs, timeoutNs, 0, frame, 0, length, Ingress.NO_TAIL)) {
+                        .offerRequest(id, newCaller, receivedNs, timeoutNs, 0, frame, length, Ingress.NO_TAIL)) {
             loop.onIngressFull();
             return false;
         }

@@ -153,7 +153,7 @@ final class Ingress implements MessageHandler {
     }
 
     /**
-     * Offers a frame that continues with all of {@code tail}.
+     * Offers a frame that begins its buffer, and continues with all of {@code tail}.
      *
      * @param newCaller the sender of this and all later requests of the connection; null if unchanged
      */
@@ -164,7 +164,6 @@ final class Ingress implements MessageHandler {
             long waitNs,
             long waitedNs,
             DirectBuffer frame,
-            int offset,
             int length,
             DirectBuffer tail) {
         if (newCaller != null && callerBytes.get() > CALLER_BYTES_MAX) {
@@ -173,7 +172,7 @@ final class Ingress implements MessageHandler {
         }
         if (RECORD_HEADER_LENGTH + length + tail.capacity() <= ring.maxMsgLength()) {
             Attachment attachment = newCaller == null ? null : new Attachment(newCaller, null);
-            return write(connectionId, attachment, nowNs, waitNs, waitedNs, frame, offset, length, tail);
+            return write(connectionId, attachment, nowNs, waitNs, waitedNs, frame, length, tail);
         }
         int frameLength = length + tail.capacity();
         if (longFrameBytes.getAndAdd(frameLength) >= longFrameBytesMax) {
@@ -181,10 +180,10 @@ final class Ingress implements MessageHandler {
             return false;
         }
         LongFrame copy = allocate(frameLength);
-        copy.bytes().putBytes(0, frame, offset, length);
+        copy.bytes().putBytes(0, frame, 0, length);
         copy.bytes().putBytes(length, tail, 0, tail.capacity());
-        boolean isQueued = write(
-                connectionId, new Attachment(newCaller, copy), nowNs, waitNs, waitedNs, frame, offset, 0, NO_TAIL);
+        boolean isQueued =
+                write(connectionId, new Attachment(newCaller, copy), nowNs, waitNs, waitedNs, frame, 0, NO_TAIL);
         if (!isQueued) {
             release(copy);
         }
@@ -218,7 +217,6 @@ final class Ingress implements MessageHandler {
             long waitNs,
             long waitedNs,
             DirectBuffer frame,
-            int offset,
             int length,
             DirectBuffer tail) {
         int index = ring.tryClaim(REQUEST, RECORD_HEADER_LENGTH + length + tail.capacity());
@@ -237,7 +235,7 @@ final class Ingress implements MessageHandler {
         ring.buffer().putLong(index + TIMEOUT_OFFSET, waitNs);
         ring.buffer().putLong(index + SPENT_OFFSET, waitedNs);
         ring.buffer().putLong(index + ATTACHMENT_OFFSET, attachmentId);
-        ring.buffer().putBytes(index + RECORD_HEADER_LENGTH, frame, offset, length);
+        ring.buffer().putBytes(index + RECORD_HEADER_LENGTH, frame, 0, length);
         if (tail.capacity() > 0) {
             ring.buffer().putBytes(index + RECORD_HEADER_LENGTH + length, tail, 0, tail.capacity());
         }

@@ -125,10 +125,10 @@ public final class LocalConnection implements Recipient, IoReader.Client {
             int offset,
             int length,
             DirectBuffer tail) {
+        DirectBuffer frame = offset == 0 ? request : new UnsafeBuffer(request, offset, length);
         Caller newCaller = caller.equals(lastCaller) ? null : caller;
         if (link.ingress().holdsBack(caller, request, offset)
-                || !link.ingress()
-                        .offerRequest(id, newCaller, nowNs, timeoutNs, spentNs, request, offset, length, tail)) {
+                || !link.ingress().offerRequest(id, newCaller, nowNs, timeoutNs, spentNs, frame, length, tail)) {
             loop.onIngressFull();
             return false;
         }

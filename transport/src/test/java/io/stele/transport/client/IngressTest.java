@@ -35,7 +35,7 @@ class IngressTest {
             // Mostly single events, so that the ring's end often holds only padding.
             for (int i = random.nextInt(4) == 0 ? 3 : 1; i > 0; i--) {
                 int length = Requests.put(buffer, 0, offered, "key", new byte[random.nextInt(900)]);
-                offered += ingress.offerRequest(1, null, 0, 0, 0, buffer, 0, length, Ingress.NO_TAIL) ? 1 : 0;
+                offered += ingress.offerRequest(1, null, 0, 0, 0, buffer, length, Ingress.NO_TAIL) ? 1 : 0;
             }
             while (ingress.poll(recorder, 10) > 0) {
                 assertTrue(recorder.correlationIds.size() <= offered);
@@ -49,7 +49,7 @@ class IngressTest {
         int length = Requests.put(buffer, 0, 1, "key", new byte[500]);
         recorder.connected.add(1L);
         int offered = 0;
-        while (ingress.offerRequest(1, null, 0, 0, 0, buffer, 0, length, Ingress.NO_TAIL)) {
+        while (ingress.offerRequest(1, null, 0, 0, 0, buffer, length, Ingress.NO_TAIL)) {
             offered++;
             assertTrue(offered < 100);
         }
@@ -66,13 +66,13 @@ class IngressTest {
     void shouldQueueLongFramesWithinTheirBudgetAndInOrder() {
         recorder.connected.add(1L);
         assertTrue(ingress.offerRequest(
-                1, null, 0, 0, 0, buffer, 0, Requests.put(buffer, 0, 1, "key", new byte[20_000]), Ingress.NO_TAIL));
+                1, null, 0, 0, 0, buffer, Requests.put(buffer, 0, 1, "key", new byte[20_000]), Ingress.NO_TAIL));
         assertTrue(ingress.offerRequest(
-                1, null, 0, 0, 0, buffer, 0, Requests.put(buffer, 0, 2, "key", new byte[1]), Ingress.NO_TAIL));
+                1, null, 0, 0, 0, buffer, Requests.put(buffer, 0, 2, "key", new byte[1]), Ingress.NO_TAIL));
         int length = Requests.put(buffer, 0, 3, "key", new byte[20_000]);
-        assertFalse(ingress.offerRequest(1, null, 0, 0, 0, buffer, 0, length, Ingress.NO_TAIL));
+        assertFalse(ingress.offerRequest(1, null, 0, 0, 0, buffer, length, Ingress.NO_TAIL));
         ingress.poll(recorder, 10);
-        assertTrue(ingress.offerRequest(1, null, 0, 0, 0, buffer, 0, length, Ingress.NO_TAIL));
+        assertTrue(ingress.offerRequest(1, null, 0, 0, 0, buffer, length, Ingress.NO_TAIL));
         ingress.poll(recorder, 10);
         assertEquals(List.of(1L, 2L, 3L), recorder.correlationIds);
     }
@@ -85,7 +85,7 @@ class IngressTest {
         for (long id = 0; id < 5_000; id++) {
             int length =
                     Requests.put(buffer, 0, id, "key", new byte[random.nextInt(random.nextBoolean() ? 900 : 5000)]);
-            if (ingress.offerRequest(1, null, 0, 0, 0, buffer, 0, length, Ingress.NO_TAIL)) {
+            if (ingress.offerRequest(1, null, 0, 0, 0, buffer, length, Ingress.NO_TAIL)) {
                 accepted.add(id);
             }
             assertTrue(allocator.metric().usedDirectMemory() < LONG_FRAME_BYTES_MAX + 5100, "request " + id);
@@ -119,10 +119,10 @@ class IngressTest {
         recorder.connected.add(1L);
         Caller caller = Caller.ANONYMOUS.withToken("t".repeat(4 << 20));
         int length = Requests.put(buffer, 0, 1, "key", new byte[1]);
-        assertTrue(ingress.offerRequest(1, caller, 0, 0, 0, buffer, 0, length, Ingress.NO_TAIL));
-        assertFalse(ingress.offerRequest(1, caller, 0, 0, 0, buffer, 0, length, Ingress.NO_TAIL));
-        assertTrue(ingress.offerRequest(1, null, 0, 0, 0, buffer, 0, length, Ingress.NO_TAIL));
+        assertTrue(ingress.offerRequest(1, caller, 0, 0, 0, buffer, length, Ingress.NO_TAIL));
+        assertFalse(ingress.offerRequest(1, caller, 0, 0, 0, buffer, length, Ingress.NO_TAIL));
+        assertTrue(ingress.offerRequest(1, null, 0, 0, 0, buffer, length, Ingress.NO_TAIL));
         ingress.poll(recorder, 10);
-        assertTrue(ingress.offerRequest(1, caller, 0, 0, 0, buffer, 0, length, Ingress.NO_TAIL));
+        assertTrue(ingress.offerRequest(1, caller, 0, 0, 0, buffer, length, Ingress.NO_TAIL));
     }
 }
