@@ -16,8 +16,8 @@ import io.stele.transport.client.OverloadGate;
 import java.io.IOException;
 
 /**
- * Refuses the writes of an overload by their headers or first bytes. Buffering, decoding and queueing one only to have the node
- * refuse it would take the time of the writes that can still succeed.
+ * Refuses the writes of an overload by their headers or first bytes. Buffering, decoding and queueing one only to
+ * have the node refuse it would take the time of the writes that can still succeed.
  */
 final class EarlyRefusals {
     static final Status REFUSAL = Statuses.of(ApiError.OVERLOADED);

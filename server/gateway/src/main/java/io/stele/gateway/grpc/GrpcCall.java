@@ -131,7 +131,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         return isPaused && !isOver ? 0 : takeWindow();
     }
 
-    /** Decides once on a write, also if the overload begins while its body arrives. {@code first} begins the request. */
+    /** Decides once on a write, also if the overload begins while it arrives. {@code first} begins the request. */
     private void meetOverload(ByteBuf first) {
         EarlyRefusals refusals = connection.earlyRefusals();
         if (!refusals.isOverloaded() || hasMetOverload || hasRequest || isOver || !hasDeadline()) {

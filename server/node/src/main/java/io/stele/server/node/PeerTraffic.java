@@ -48,7 +48,7 @@ final class PeerTraffic implements PeerHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTraffic.class);
 
     /**
-     * Datagrams polled in one cycle, about 1 MiB; bounds how long the other phases wait. The cycles of a busy member are
+     * Datagrams polled in one cycle, about 1 MiB; bounds how long the other phases wait. A busy member's cycles are
      * long, so fewer would starve forwarded writes and appends beside the member's own clients. Several chunks of a
      * snapshot share a cycle and an acknowledgement too.
      */
