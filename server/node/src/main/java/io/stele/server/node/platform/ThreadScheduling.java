@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps threads that compute for long from delaying requests on Linux, where Java's thread priorities have no effect.
  *
- * <p>Since Linux 6.12, a waking thread preempts one that has a longer time slice. A long slice does not reduce a
- * thread's share of the CPU, so the JIT compilers still progress on a saturated host, which they would not at a lower
- * priority. Older kernels ignore the slice. None of this needs privileges, and a refused change has no effect.
+ * <p>Since Linux 6.12, a waking thread preempts one that has a longer time slice; older kernels ignore the slice. That
+ * does not help a thread that never sleeps, such as the node's in an overload, so these threads also get a smaller
+ * share of a saturated host. None of this needs privileges, and a refused change has no effect.
  */
 public final class ThreadScheduling {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadScheduling.class);
@@ -30,6 +30,12 @@ public final class ThreadScheduling {
 
     /** A tenth of a normal share. With less, a garbage collection could wait long for such a thread on a busy host. */
     private static final int LOW_PRIORITY_NICE = 10;
+
+    /**
+     * A third of the share of the member's other threads. An overload runs new code, and with a full share the JIT
+     * compilers take nearly as much as the node thread. With a tenth, a new member stays slow under a constant load.
+     */
+    private static final int COMPILER_NICE_INCREMENT = 5;
 
     private static final int CALLING_THREAD = 0;
     private static final int SCHED_OTHER = 0;
@@ -60,8 +66,8 @@ public final class ThreadScheduling {
     private ThreadScheduling() {}
 
     /**
-     * Lets other threads preempt the JIT compilers and the calling thread, which starts the member. Returns at once.
-     * For a process that runs nothing but the server.
+     * Lets other threads preempt the JIT compilers and the calling thread, which starts the member, and lowers the
+     * compilers' priority. Returns at once. For a process that runs nothing but the server.
      */
     public static void deferStartUpAndCompilers() {
         if (!Files.isSymbolicLink(OWN_THREAD)) {
@@ -79,16 +85,24 @@ public final class ThreadScheduling {
 
     private static void defer(int starter) {
         int[] attributes = read(starter);
+        if (attributes == null) {
+            return;
+        }
         // The flag keeps the member's threads from inheriting the slice, but would also reset a raised priority.
-        if (attributes != null && attributes[NICE] >= 0) {
+        if (attributes[NICE] >= 0) {
             attributes[FLAGS] = FLAG_RESET_ON_FORK;
             writeWithLongSlice(starter, attributes);
         }
         try {
-            compilerThreads().forEach(id -> makeBatch(id, Integer.MIN_VALUE)); // later ones inherit it from these
+            compilerThreads().forEach(id -> deferCompiler(id, attributes[NICE])); // later ones inherit it from these
         } catch (IOException | DirectoryIteratorException e) {
             LOG.debug("cannot list the compiler threads", e);
         }
+    }
+
+    /** The priority follows the member's own, which its service or its operator may have changed. */
+    static void deferCompiler(int id, int memberNice) {
+        makeBatch(id, memberNice + COMPILER_NICE_INCREMENT);
     }
 
     /** Lowers the priority of the calling thread permanently, and of the threads that it starts afterwards. */

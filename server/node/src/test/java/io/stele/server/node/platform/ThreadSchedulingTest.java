@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,6 +20,27 @@ final class ThreadSchedulingTest {
     @Test
     void shouldFindTheCompilerThreads() throws Exception {
         assertFalse(ThreadScheduling.compilerThreads().isEmpty());
+    }
+
+    @Test
+    void shouldPutACompilerBelowItsMemberAndNeverRaiseIt() throws Exception {
+        int[] before = ThreadScheduling.read(0);
+        assumeTrue(before != null, "this host does not allow the call");
+        int nice = before[ThreadScheduling.NICE];
+        FutureTask<List<Integer>> priorities = new FutureTask<>(() -> Stream.of(nice, nice, nice + 2, nice, 19)
+                .map(memberNice -> {
+                    ThreadScheduling.deferCompiler(0, memberNice);
+                    return ThreadScheduling.read(0)[ThreadScheduling.NICE];
+                })
+                .toList());
+
+        new Thread(priorities).start();
+
+        assertEquals(
+                Stream.of(nice + 5, nice + 5, nice + 7, nice + 7, 19)
+                        .map(expected -> Math.min(expected, 19))
+                        .toList(),
+                priorities.get());
     }
 
     @Test
