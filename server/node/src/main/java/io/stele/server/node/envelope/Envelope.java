@@ -64,6 +64,7 @@ public final class Envelope {
     private Account addressAccount;
     private long reservedCost;
     private boolean isScheduled;
+    private boolean isValidated;
     private TraceParent parentSpan;
     private TraceParent span;
 
@@ -80,6 +81,7 @@ public final class Envelope {
         addressAccount = null;
         reservedCost = 0;
         isScheduled = false;
+        isValidated = false;
         correlationId = ReplySplitter.correlationId(request, at);
         buffer = request;
         offset = at;
@@ -136,6 +138,15 @@ public final class Envelope {
     /** The request's own span; null unless it is sampled. */
     public TraceParent span() {
         return span;
+    }
+
+    /** Records that the request's bytes are valid in any state, so that a resubmission need not check them again. */
+    public void markValidated() {
+        isValidated = true;
+    }
+
+    public boolean isValidated() {
+        return isValidated;
     }
 
     /** Sets the result of authentication. */
@@ -321,6 +332,7 @@ public final class Envelope {
         offset = at;
         availableLength = length;
         ownsBuffer = false;
+        isValidated = false;
         return this;
     }
 

@@ -36,9 +36,14 @@ final class Admission {
     /** Why the request is refused, in etcd's order; null if it is accepted. */
     ApiError refusal(Envelope request) {
         ApiError error = unavailability(request);
-        return error != null
-                ? error
-                : state.machine().checks().validate(request.buffer(), request.offset(), request.length());
+        if (error != null || request.isValidated()) {
+            return error;
+        }
+        error = state.machine().checks().validate(request.buffer(), request.offset(), request.length());
+        if (error == null && request.type() == RequestType.TXN) { // the only costly check, and it reads no state
+            request.markValidated();
+        }
+        return error;
     }
 
     /** Fails a request with its {@link #refusal}, and logs the limit behind that, if it has one. */

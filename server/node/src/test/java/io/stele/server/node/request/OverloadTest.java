@@ -68,6 +68,7 @@ class OverloadTest {
         private boolean asksGate;
 
         private int refusedAtGateCount;
+        private ApiError expectedError = ApiError.OVERLOADED;
 
         Load(Member member, long timeoutNs, boolean tellsTimeout) {
             this.timeoutNs = timeoutNs;
@@ -97,6 +98,10 @@ class OverloadTest {
 
         void round() {
             cluster.round();
+            collect();
+        }
+
+        void collect() {
             for (SimClient client : clients) {
                 for (byte[] frame = client.receive(); frame != null; frame = client.receive()) {
                     onReply(new UnsafeBuffer(frame));
@@ -113,7 +118,7 @@ class OverloadTest {
                     answeredInTime.add(cluster.nowNs);
                 }
             } else {
-                assertTrue(error == ApiError.OVERLOADED || error == ApiError.NOT_PROPOSED, error.text());
+                assertTrue(error == expectedError || error == ApiError.NOT_PROPOSED, error.text());
                 refusedCount++;
             }
         }
@@ -174,6 +179,30 @@ class OverloadTest {
         load.drain();
         cluster.rounds(1000);
         assertFalse(load.clients.get(0).overloadGate().isRestricted());
+    }
+
+    /** A transaction that waits is validated once, and its envelope is then used for other requests. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRefuseEachInvalidTransactionAmongThoseThatWait(boolean isAtLeader) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        long revision = leader.machine().revision();
+        leader.updateNs = COST_NS;
+        Member member = isAtLeader ? leader : cluster.follower();
+        Load valid = new Load(member, SECONDS.toNanos(30), true);
+        Load invalid = new Load(member, SECONDS.toNanos(30), true);
+        invalid.expectedError = ApiError.DUPLICATE_KEY;
+
+        valid.offer(Request.txn(Request.put("key", "value")), 3, 2, () -> {
+            invalid.send(Request.txn(Request.put("key", "a"), Request.put("key", "b")));
+            invalid.collect();
+        });
+        valid.drain();
+        invalid.drain();
+
+        assertEquals(0, valid.refusedCount);
+        assertEquals(0, invalid.succeededCount);
+        assertEquals(revision + valid.succeededCount, leader.machine().revision());
     }
 
     /** Otherwise every caller of the first seconds waits for its whole timeout. */
