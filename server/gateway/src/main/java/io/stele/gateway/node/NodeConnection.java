@@ -5,7 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.stele.transport.ApiError;
 import io.stele.transport.Limit;
@@ -232,7 +232,7 @@ public final class NodeConnection implements LocalHandler {
         if (!budget.tryAdd(length + call.caller.token().length())) {
             return false;
         }
-        ByteBuf copy = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
+        ByteBuf copy = ByteBufAllocator.DEFAULT.directBuffer(length, length);
         view.wrap(copy.memoryAddress(), length);
         view.putBytes(0, head, 0, headLength);
         view.putBytes(headLength, tail, 0, tail.capacity());
