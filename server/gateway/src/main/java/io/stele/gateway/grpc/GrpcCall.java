@@ -426,19 +426,26 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
 
     @Override
     public void fail(Status status) {
-        if (finish(status.getCode())) {
-            Http2Headers last = hasSentHeaders
-                    ? GrpcHeaders.trailers(status)
-                    : GrpcHeaders.trailersOnly(HttpResponseStatus.OK, status);
-            hasSentHeaders = true;
-            connection.writeHeaders(stream, last, true).addListener(written -> {
-                isClosed = true;
-                endReservationIfSent();
-            });
-            if (isPaused) { // the client may still be sending
-                connection.channel().eventLoop().execute(() -> connection.returnWindow(stream, takeWindow()));
-            }
+        if (!finish(status.getCode())) {
+            return;
         }
+        boolean isWhole = !hasSentHeaders;
+        hasSentHeaders = true;
+        if (isWhole && EarlyRefusals.isRefusal(status) && connection.canBatchRefusal()) {
+            connection.batchRefusal(stream, hasLastFrame);
+        } else {
+            writeLast(isWhole ? GrpcHeaders.trailersOnly(HttpResponseStatus.OK, status) : GrpcHeaders.trailers(status));
+        }
+        if (isPaused) { // the client may still be sending
+            connection.channel().eventLoop().execute(() -> connection.returnWindow(stream, takeWindow()));
+        }
+    }
+
+    private void writeLast(Http2Headers last) {
+        connection.writeHeaders(stream, last, true).addListener(written -> {
+            isClosed = true;
+            endReservationIfSent();
+        });
     }
 
     /**

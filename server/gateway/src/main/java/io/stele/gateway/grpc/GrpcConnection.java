@@ -179,13 +179,17 @@ final class GrpcConnection extends Http2ConnectionHandler {
         keepalive.onResponse();
     }
 
-    /** A response that ends before its request is followed by RST_STREAM, which frees the stream (RFC 9113, 8.1). */
     private ChannelPromise promise(Http2Stream stream, boolean isLast) {
         ChannelPromise promise = context.newPromise();
         if (isLast && stream.state().remoteSideOpen()) {
-            promise.addListener(written -> context.executor().execute(() -> reset(stream, Http2Error.NO_ERROR)));
+            promise.addListener(written -> resetLater(stream));
         }
         return promise;
+    }
+
+    /** A response that ends before its request is followed by RST_STREAM, which frees the stream (RFC 9113, 8.1). */
+    private void resetLater(Http2Stream stream) {
+        context.executor().execute(() -> reset(stream, Http2Error.NO_ERROR));
     }
 
     /** Does nothing if the stream is closed. */
@@ -222,6 +226,27 @@ final class GrpcConnection extends Http2ConnectionHandler {
         flushLater();
         keepalive.onResponse();
         closeStream(stream, context.newSucceededFuture());
+    }
+
+    boolean canBatchRefusal() {
+        return batch.acceptsRefusal();
+    }
+
+    /** Refuses a call that has sent nothing, if {@link #canBatchRefusal} holds. */
+    void batchRefusal(Http2Stream stream, boolean hasRequestEnded) {
+        try {
+            batch.addRefusal(stream);
+        } catch (Http2Exception | RuntimeException | Error e) {
+            logFault("a response", e);
+            cutOff();
+            return;
+        }
+        flushLater();
+        keepalive.onResponse();
+        closeStreamLocal(stream, context.newSucceededFuture());
+        if (!hasRequestEnded) {
+            resetLater(stream);
+        }
     }
 
     void returnWindow(Http2Stream stream, int length) {

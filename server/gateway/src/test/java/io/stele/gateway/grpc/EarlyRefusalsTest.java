@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.MethodTable;
@@ -50,6 +51,49 @@ class EarlyRefusalsTest {
         }
         client.overload.open();
         assertEquals(OK, client.call(call("Put"), PUT).status());
+    }
+
+    /** Refusals, responses and other errors share the client's HPACK table, whichever path writes them. */
+    @Test
+    void shouldEndEachCallOfAMixAndResetOnlyThoseThatStillSend() {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        txn.addSuccessBuilder().getRequestPutBuilder().setValue(ByteString.copyFrom(new byte[100]));
+        byte[] body = framed(txn.build());
+        Random random = new Random(2);
+        for (int round = 0; round < 300; round++) {
+            boolean isRefused = random.nextBoolean();
+            boolean isWhole = !isRefused || random.nextBoolean();
+            restrict(isRefused ? 10 : 0, 0);
+            int stream = client.open(call("Txn"));
+            client.send(stream, isWhole ? body : Arrays.copyOf(body, 50), isWhole);
+
+            EmbeddedClient.Response response = client.response(stream);
+            assertEquals(isRefused ? REFUSED : OK, response.status(), "round " + round);
+            assertEquals("200", response.headers.status().toString());
+            assertEquals(
+                    "application/grpc", response.headers.get("content-type").toString());
+            assertTrue(response.hasEnded);
+            assertEquals(isWhole ? -1 : Http2Error.NO_ERROR.code(), response.resetCode, "round " + round);
+            assertEquals(0, client.heap.bytes());
+            if (random.nextBoolean()) {
+                assertEquals(
+                        "12 unknown method No" + round + " for service etcdserverpb.KV",
+                        client.call(call("No" + round), body).status());
+            }
+        }
+        assertEquals(List.of(), client.goAways);
+    }
+
+    @Test
+    void shouldWriteARefusalInOneBuffer() {
+        restrict(10, 0);
+        long before = client.bufferCount;
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        txn.addSuccessBuilder().getRequestPutBuilder();
+
+        assertEquals(REFUSED, client.call(call("Txn"), framed(txn.build())).status());
+
+        assertEquals(1, client.bufferCount - before);
     }
 
     @Test

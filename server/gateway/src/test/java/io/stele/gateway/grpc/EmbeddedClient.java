@@ -69,6 +69,8 @@ final class EmbeddedClient extends Http2FrameAdapter implements AutoCloseable {
     final List<String> goAways = new ArrayList<>();
     final List<Long> pings = new ArrayList<>();
     long dataLength;
+    /** The buffers that the server has written, without empty ones. */
+    long bufferCount;
 
     private final EmbeddedChannel client = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
     private final ChannelHandlerContext out = client.pipeline().firstContext();
@@ -162,6 +164,7 @@ final class EmbeddedClient extends Http2FrameAdapter implements AutoCloseable {
         server.runTasks();
         ByteBuf received = Unpooled.buffer();
         for (ByteBuf piece = server.readOutbound(); piece != null; piece = server.readOutbound()) {
+            bufferCount += piece.isReadable() ? 1 : 0;
             received.writeBytes(piece);
             piece.release();
         }
