@@ -53,10 +53,18 @@ public final class LeadershipLog {
         }
         if (message.type() == MessageType.CAMPAIGN_NOW
                 || (message.type() == MessageType.VOTE && message.byTransfer())) {
-            note(
-                    raft.isLeader() ? "leadership transfer requested by a client" : "leadership transfer by the leader",
-                    nowNs);
+            note(causeOfTransfer(), nowNs);
         }
+    }
+
+    /** A transfer that this leader has begun by itself has its reason from {@link #onTransfer}. */
+    private String causeOfTransfer() {
+        if (!raft.isLeader()) {
+            return "leadership transfer by the leader";
+        }
+        return raft.transferTarget() == 0
+                ? "a member has followed an earlier leadership transfer late"
+                : "leadership transfer requested by a client";
     }
 
     void onPeerStopped(long memberId, long nowNs) {

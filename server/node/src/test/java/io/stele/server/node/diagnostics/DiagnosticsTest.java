@@ -2,6 +2,7 @@ package io.stele.server.node.diagnostics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -236,6 +237,16 @@ final class DiagnosticsTest {
         follower.kill();
         cluster.leader();
         find(Level.INFO, "this member .* cause: the process of leader " + follower.name + " .* stopped");
+    }
+
+    @Test
+    void shouldBlameNoClientForATransferThatItsTargetFollowsLate() {
+        follower.pausedUntilNs = cluster.nowNs + DELAY_NS;
+        assertNotEquals("ok", leader.moveLeader(follower.id()));
+        cluster.rounds(1500);
+        find(
+                Level.INFO,
+                "lost leader " + leader.name + " .*: a member has followed an earlier leadership transfer late");
     }
 
     @Test
