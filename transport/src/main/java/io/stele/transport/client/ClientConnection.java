@@ -765,7 +765,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         switch (state) {
             case SNIFFING, HANDSHAKE -> {
                 if (nowNs - startedNs > context.handshakeTimeoutNs) {
-                    goodbye(GoodbyeReason.HANDSHAKE_TIMEOUT, "timed out waiting for the first request");
+                    onHandshakeTimeout();
                 }
             }
             case OPEN -> sweepOpen(nowNs);
@@ -775,6 +775,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                 }
             }
             case CLOSED -> {}
+        }
+    }
+
+    /** A gRPC client would report a Goodbye as an internal error. On a plain close, it connects again. */
+    private void onHandshakeTimeout() {
+        String text = "timed out waiting for the first request";
+        if (state == State.SNIFFING && !point.protocols().isEmpty()) {
+            end(GoodbyeReason.HANDSHAKE_TIMEOUT, text, Unpooled.EMPTY_BUFFER);
+        } else {
+            goodbye(GoodbyeReason.HANDSHAKE_TIMEOUT, text);
         }
     }
 

@@ -14,8 +14,11 @@ import io.stele.transport.ReplySplitter;
 import io.stele.transport.Requests;
 import io.stele.transport.codec.GoodbyeReason;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -303,6 +306,28 @@ class HostileClientTest {
     }
 
     @Test
+    void shouldSendNoGoodbyeToASilentClientThatMaySpeakAnotherProtocol() throws IOException {
+        context.handshakeTimeoutNs(TimeUnit.MILLISECONDS.toNanos(50)).protocol(new PortProtocol() {
+            @Override
+            public Match sniff(DirectBuffer bytes, int length) {
+                return Match.MORE;
+            }
+
+            @Override
+            public void adopt(Channel channel, ByteBuf received) {
+                throw new AssertionError("no client has sent enough");
+            }
+        });
+        open();
+        for (String sent : List.of("", "PRI")) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), link.ports()[0])) {
+                socket.getOutputStream().write(sent.getBytes(StandardCharsets.US_ASCII));
+                assertEquals(-1, socket.getInputStream().read());
+            }
+        }
+    }
+
+    @Test
     void shouldDisconnectClientsThatLeaveAFrameIncomplete() {
         context.frameTimeoutNs(TimeUnit.MILLISECONDS.toNanos(50));
         open();
@@ -436,7 +461,7 @@ class HostileClientTest {
 
             @Override
             public void adopt(Channel channel, ByteBuf received) {
-                adopted.add(received.toString(java.nio.charset.StandardCharsets.US_ASCII));
+                adopted.add(received.toString(StandardCharsets.US_ASCII));
                 received.release();
                 var unused = channel.close();
             }
