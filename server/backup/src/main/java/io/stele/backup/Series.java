@@ -93,9 +93,13 @@ public record Series(BackupStore store, String name, long clusterId, long startI
         return isFork && other.startIndex <= startIndex && (other.isFork || other.startIndex < startIndex);
     }
 
-    /** Whether the time in its name is earlier than in that of another series of its cluster. */
+    /**
+     * Whether the time in its name is earlier than in that of another series of its cluster. Within one second the
+     * index decides: a data directory never begins a series before the start of its last one.
+     */
     public boolean beganBefore(Series other) {
-        return name.substring(0, TIME_END).compareTo(other.name.substring(0, TIME_END)) < 0;
+        int byTime = name.substring(0, TIME_END).compareTo(other.name.substring(0, TIME_END));
+        return byTime == 0 ? startIndex < other.startIndex : byTime < 0;
     }
 
     public Listing list() throws IOException {
