@@ -30,11 +30,6 @@ final class EarlyRefusals {
         this.limits = limits;
     }
 
-    /** Whether this is {@link #REFUSAL}, or the same from the node. */
-    static boolean isRefusal(Status status) {
-        return status.getCode() == REFUSAL.getCode() && REFUSAL.getDescription().equals(status.getDescription());
-    }
-
     boolean isOverloaded() {
         return gate.isRestricted();
     }

@@ -48,6 +48,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private RequestBuffer unparsed;
     private int unreturnedWindow;
     private boolean hasMetOverload;
+    private boolean isRefusedEarly;
     private boolean hasRequest;
 
     /** Whether it counts as a write that is on its way to the node. */
@@ -140,7 +141,10 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         hasMetOverload = true;
         if (EarlyRefusals.isWrite(route.requestType()) || EarlyRefusals.beginsWritingTxn(route.requestType(), first)) {
             switch (refusals.admit(timeoutNs, timeoutNs())) {
-                case REFUSED -> abort(EarlyRefusals.REFUSAL);
+                case REFUSED -> {
+                    isRefusedEarly = true;
+                    abort(EarlyRefusals.REFUSAL);
+                }
                 case COUNTED -> isAwaited = true;
                 case UNCONCERNED -> {}
             }
@@ -431,7 +435,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         }
         boolean isWhole = !hasSentHeaders;
         hasSentHeaders = true;
-        if (isWhole && EarlyRefusals.isRefusal(status) && connection.canBatchRefusal()) {
+        if (isWhole && isRefusedEarly && connection.canBatchRefusal()) {
             connection.batchRefusal(stream, hasLastFrame);
         } else {
             writeLast(isWhole ? GrpcHeaders.trailersOnly(HttpResponseStatus.OK, status) : GrpcHeaders.trailers(status));
