@@ -23,12 +23,14 @@ import io.stele.gateway.etcdserverpb.PutResponse;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.RequestOp;
+import io.stele.gateway.etcdserverpb.ResponseOp;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.mvccpb.KeyValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -161,6 +163,33 @@ class KvServiceTest {
                     .getHeaderBuilder()
                     .setRevision(revision);
             assertEquals(expected.build(), response);
+        }
+    }
+
+    @Test
+    void shouldAnswerEachPutOfABatchWhateverFollowsIt() {
+        kv.put(put("batch/other", "before"));
+        RequestOp withPrevious =
+                putOp(put("batch/other", "after").toBuilder().setPrevKv(true).build());
+        for (int count : new int[] {0, 2, 64, 127}) {
+            for (boolean isMixed : List.of(false, true)) {
+                TxnRequest.Builder txn = TxnRequest.newBuilder();
+                for (int i = 0; i < count; i++) {
+                    txn.addSuccess(putOp(put("batch/" + i, "v")));
+                }
+                TxnResponse response = kv.txn((isMixed ? txn.addSuccess(withPrevious) : txn).build());
+
+                ResponseOp.Builder expected = ResponseOp.newBuilder();
+                expected.getResponsePutBuilder()
+                        .getHeaderBuilder()
+                        .setRevision(response.getHeader().getRevision());
+                assertEquals(txn.getSuccessCount(), response.getResponsesCount());
+                assertEquals(
+                        Collections.nCopies(count, expected.build()),
+                        response.getResponsesList().subList(0, count));
+                assertTrue(!isMixed
+                        || response.getResponses(count).getResponsePut().hasPrevKv());
+            }
         }
     }
 

@@ -86,7 +86,7 @@ public final class ReplyReader extends ReplyDecoder<ResponseOp, KeyValue> {
         return RangeWriter.write(member(), reply);
     }
 
-    /** A guarded update, which Kubernetes sends most, is encoded directly. */
+    /** Puts are encoded directly: a guarded update, which Kubernetes sends most, or a loader's batch. */
     public WireMessage encodedTxn(MessageSequence reply) {
         expect(reply, TxnReplyDecoder.TEMPLATE_ID);
         WireMessage update = PutWriter.writeTxn(member(), reply);

@@ -11,7 +11,7 @@ import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.codec.TxnReplyDecoder;
 
 /**
- * Encodes a PutResponse, or the TxnResponse to a guarded update.
+ * Encodes a PutResponse, or the TxnResponse to a guarded update or a batch of puts.
  *
  * <pre>
  *   | 0x0A length | 0x08 cluster | 0x10 member | 0x18 revision | 0x20 term | 0x28 leader |   0x12 length KeyValue |
@@ -48,32 +48,42 @@ public final class PutWriter {
     }
 
     /**
-     * Encodes the TxnResponse to a guarded update: one put, without its previous pair. Expects the sequence at the
-     * transaction's reply, and does not move it. Returns null for any other reply.
+     * Encodes the TxnResponse to puts without their previous pairs. Expects the sequence at the transaction's reply,
+     * and does not move it. Returns null for any other reply.
      */
     public static WireMessage writeTxn(ResponseHeader member, MessageSequence reply) {
         TxnReplyDecoder txn =
                 new TxnReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
-        if (txn.replyCount() != 1
-                || RequestFrame.templateId(reply.buffer(), reply.position()) != PutReplyDecoder.TEMPLATE_ID) {
-            return null;
-        }
-        PutReplyDecoder put =
-                new PutReplyDecoder().wrapAndApplyHeader(reply.buffer(), reply.position(), new MessageHeaderDecoder());
-        if (put.flags().previous()) {
-            return null;
+        PutReplyDecoder put = new PutReplyDecoder();
+        MessageHeaderDecoder putHeader = new MessageHeaderDecoder();
+        int position = reply.position();
+        for (long remaining = txn.replyCount(); remaining > 0; remaining--) {
+            if (RequestFrame.templateId(reply.buffer(), position) != PutReplyDecoder.TEMPLATE_ID
+                    || put.wrapAndApplyHeader(reply.buffer(), position, putHeader)
+                            .flags()
+                            .previous()) {
+                return null;
+            }
+            position = put.limit();
         }
         WireBuffer out = begin(member, txn.revision(), txn.raftTerm());
         out.field(TAG_SUCCEEDED, txn.flags().succeeded() ? 1 : 0);
-        int headerLength = fieldLength(put.revision());
+        for (int at = reply.position(); at < position; at = put.limit()) {
+            writeOperation(put.wrapAndApplyHeader(reply.buffer(), at, putHeader).revision(), out);
+        }
+        return out.take();
+    }
+
+    private static void writeOperation(long revision, WireBuffer out) {
+        int headerLength = fieldLength(revision);
+        out.reserve(headerLength + 3 * SHORT_PREFIX_LENGTH);
         out.tag(TAG_OPERATION);
         out.varint(headerLength + 2 * SHORT_PREFIX_LENGTH);
         out.tag(TAG_OPERATION_PUT);
         out.varint(headerLength + SHORT_PREFIX_LENGTH);
         out.tag(TAG_HEADER);
         out.varint(headerLength);
-        out.field(TAG_REVISION, put.revision());
-        return out.take();
+        out.field(TAG_REVISION, revision);
     }
 
     private static WireBuffer begin(ResponseHeader member, long revision, long raftTerm) {
