@@ -1,6 +1,5 @@
 package io.stele.transport.client;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -18,20 +17,25 @@ public final class OverloadGate {
         REFUSED
     }
 
-    private record Backlog(long timeoutNsMin, long timeoutNsMax, long costNs, AtomicLong neededNs) {}
+    private record Backlog(long timeoutNsMin, long timeoutNsMax, long neededNs, long costNs, long seenCount) {}
 
     /** Null without an overload. */
     private volatile Backlog backlog;
 
     private volatile boolean hasRefused;
-    private final AtomicInteger waitingCount = new AtomicInteger();
+    private final AtomicLong begunCount = new AtomicLong();
+    private final AtomicLong endedCount = new AtomicLong();
+
+    /** The requests that had left for the node at the end of its last cycle. Later ones may still be in its queue. */
+    private long seenCount;
 
     /**
      * Restricts the callers whose timeouts lie in this range. The next write needs {@code neededNs}, and
      * {@code costNs} more for each request that is on its way to the node. Node thread.
      */
     public void restrict(long timeoutNsMin, long timeoutNsMax, long neededNs, long costNs) {
-        backlog = new Backlog(timeoutNsMin, timeoutNsMax, costNs, new AtomicLong(neededNs));
+        backlog = new Backlog(timeoutNsMin, timeoutNsMax, neededNs, costNs, seenCount);
+        seenCount = endedCount.get();
     }
 
     /** Lets every write pass. Node thread. */
@@ -39,6 +43,7 @@ public final class OverloadGate {
         if (backlog != null) {
             backlog = null;
         }
+        seenCount = endedCount.get();
     }
 
     /** Whether a write was refused since the last call. Node thread. */
@@ -61,7 +66,7 @@ public final class OverloadGate {
         if (current == null || timeoutNs <= current.timeoutNsMin || timeoutNs > current.timeoutNsMax) {
             return Verdict.UNCONCERNED;
         }
-        if (current.neededNs.get() + waitingCount.get() * current.costNs >= remainingNs) {
+        if (current.neededNs + (begunCount.get() - current.seenCount) * current.costNs >= remainingNs) {
             hasRefused = true;
             return Verdict.REFUSED;
         }
@@ -71,15 +76,11 @@ public final class OverloadGate {
 
     /** A request waits where the node cannot see it, and so is ahead of a new write. Any thread. */
     public void onWaitBegan() {
-        waitingCount.incrementAndGet();
+        begunCount.incrementAndGet();
     }
 
-    /** Such a request has left for the node, or has ended. It counts until the node's next cycle. Any thread. */
+    /** Such a request has left for the node, or has ended. It counts until the node has polled it. Any thread. */
     public void onWaitEnded() {
-        waitingCount.decrementAndGet();
-        Backlog current = backlog;
-        if (current != null) {
-            current.neededNs.addAndGet(current.costNs);
-        }
+        endedCount.incrementAndGet();
     }
 }

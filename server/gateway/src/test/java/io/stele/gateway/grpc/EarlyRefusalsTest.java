@@ -145,6 +145,9 @@ class EarlyRefusalsTest {
         assertEquals(OK, client.response(sent).status());
         assertEquals(REFUSED, client.call(call("Put"), PUT).status(), "the node has not seen them yet");
 
+        restrict(5, 3);
+        assertEquals(REFUSED, client.call(call("Put"), PUT).status(), "they came after that cycle's poll");
+
         restrict(9, 3);
         assertEquals(OK, client.call(call("Put"), PUT).status());
     }
