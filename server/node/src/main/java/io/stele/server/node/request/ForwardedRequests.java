@@ -50,8 +50,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  * <p>A leader change does not end the wait at once. After a leadership transfer the former leader still answers what it
  * has proposed, and returns the rest ({@link ReturnedRequests}), which is then sent to its successor. The client is
  * told that the outcome is unknown only if the former leader has stopped, or has been silent for an election timeout.
- * After a transfer, a write also gets {@link #RETURN_NS_MAX} from when it was sent, since a busy member answers late.
- * A request that is safe to repeat is sent to the next leader instead.
+ * After a transfer, a write also gets {@link #RETURN_NS_MAX} from when it was sent, or from the reply to the one before
+ * it, since a busy member answers late. A request that is safe to repeat is sent to the next leader instead.
  */
 final class ForwardedRequests {
 
@@ -298,7 +298,7 @@ final class ForwardedRequests {
         long timeoutNs = replyTimeoutNs(request);
         long silenceNsMax = request.term == raft.term() ? Math.max(timeoutNs, RETURN_NS_MAX) : timeoutNs;
         boolean mayStillAnswer =
-                request.wasHandedOver && !isRepeatable(request.envelope) && nowNs - request.sentNs < RETURN_NS_MAX;
+                request.wasHandedOver && !isRepeatable(request.envelope) && nowNs - progressNs < RETURN_NS_MAX;
         return request.hasLeaderStopped || (!mayStillAnswer && nowNs - request.leaderContactNs >= silenceNsMax);
     }
 
