@@ -306,7 +306,12 @@ public final class Envelope {
 
     /** How much longer a caller with a timeout waits. */
     public long remainingNs(long nowNs) {
-        return callerTimeoutNs - callerSpentNs - (nowNs - receivedNs);
+        return callerTimeoutNs - callerSpentNs - ageNs(nowNs);
+    }
+
+    /** The time since the transport read the request. */
+    public long ageNs(long nowNs) {
+        return nowNs - receivedNs;
     }
 
     /** Copies the request, so that it can be executed later. */

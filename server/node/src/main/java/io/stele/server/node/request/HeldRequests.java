@@ -44,6 +44,7 @@ final class HeldRequests {
         private final MemoryAccount account = new MemoryAccount(Long.MAX_VALUE);
         private final RequestQueue<Envelope> requests = RequestQueue.of(account);
         private long forwardedBytes;
+        private int forwardedCount;
         private Wait wait = Wait.LEADER;
 
         boolean isFullForClients() {
@@ -51,7 +52,10 @@ final class HeldRequests {
         }
 
         Envelope counted(Envelope request, int sign) {
-            forwardedBytes += request.origin() == Origin.FORWARDED ? (long) sign * request.footprint() : 0;
+            if (request.origin() == Origin.FORWARDED) {
+                forwardedBytes += (long) sign * request.footprint();
+                forwardedCount += sign;
+            }
             return request;
         }
     }
@@ -140,19 +144,16 @@ final class HeldRequests {
         return lineOf(request).wait == Wait.CAPACITY;
     }
 
-    /** Whether ordinary requests wait for capacity. */
-    boolean hasBacklog() {
-        return ordinary.wait == Wait.CAPACITY;
-    }
-
-    /** The ordinary requests that wait. */
-    int count() {
-        return ordinary.requests.count();
+    /** Tells the window which ordinary requests wait for it. */
+    void afterApply(long nowNs) {
+        window.afterApply(ordinary.wait == Wait.CAPACITY, ordinary.requests.count(), ordinary.forwardedCount, nowNs);
     }
 
     /** Whether a write, with the requests that wait here, would miss its deadline. */
     boolean isTooLate(Envelope write, long nowNs) {
-        return write == retried ? window.refusesOldest(write, nowNs) : window.refusesNew(write, count(), nowNs);
+        return write == retried
+                ? window.refusesOldest(write, nowNs)
+                : window.refusesNew(write, ordinary.requests.count(), ordinary.forwardedCount, nowNs);
     }
 
     /** Whether the clients have to keep their requests. */
@@ -185,6 +186,7 @@ final class HeldRequests {
             return 0;
         }
         line.forwardedBytes = 0;
+        line.forwardedCount = 0;
         return line.requests.removeIf(request -> request.origin() == Origin.FORWARDED, request -> {
             renew(request);
             to.accept(request);

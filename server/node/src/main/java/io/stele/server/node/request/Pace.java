@@ -16,6 +16,9 @@ import java.util.concurrent.TimeUnit;
  * too late. A long backlog serves no more callers than a short one, and requests also queue where the member cannot see
  * them. So a new request needs three quarters of the timeout as a margin, and one whose turn has come a quarter.
  *
+ * <p>Where several members feed one backlog, that holds for a member with an equal share of it or more. The request of
+ * a member with less needs only half of the timeout, so no member's clients can displace another's.
+ *
  * <p>The margins shrink while no request is late, and the overload ends when none is refused. Otherwise a loader that
  * replaces each refused request with a new one would keep it going.
  */
@@ -38,7 +41,7 @@ final class Pace {
     private long countAtBegin;
     private long lastCount;
 
-    /** The time for one request in the last interval, and the lower of that and the one before; 0 while unknown. */
+    /** The time for one request in the last interval, and the estimate of that time; 0 while unknown. */
     private long lastCostNs;
 
     private long costNs;
@@ -58,21 +61,37 @@ final class Pace {
             missedTimeoutNs = 0;
         }
         if (!isBehind || !hasBacklog) {
-            beginInterval(doneCount, nowNs);
             backlogBeganNs = nowNs;
-            if (missedTimeoutNs == 0) {
-                lastCostNs = 0;
-                costNs = 0;
-                floorNs = Long.MAX_VALUE;
-            }
+        }
+        if (missedTimeoutNs == 0 && (!isBehind || !hasBacklog)) {
+            beginInterval(doneCount, nowNs);
+            lastCostNs = 0;
+            costNs = 0;
+            floorNs = Long.MAX_VALUE;
         } else if (doneCount > lastCount && nowNs - intervalBeganNs >= INTERVAL_NS) {
             long sampleNs = Math.max(1, (nowNs - intervalBeganNs) / (doneCount - countAtBegin));
-            costNs = Math.min(lastCostNs, sampleNs); // the faster of two, so that a pause refuses nothing
+            costNs = estimate(sampleNs, nowNs - intervalBeganNs, backlogBeganNs - intervalBeganNs <= 0);
             lastCostNs = sampleNs;
             beginInterval(doneCount, nowNs);
         }
         hasBacklog = isBehind;
         lastCount = doneCount;
+    }
+
+    /**
+     * Before an overload, the faster of two intervals counts, so that a pause refuses nothing. In one, the rate is
+     * averaged over the wait that it has to predict. Single intervals differ severalfold on a busy host, and the backlog
+     * would swing between too long and empty. An interval with idle time can only show that the estimate is too high.
+     */
+    private long estimate(long sampleNs, long elapsedNs, boolean wasBusy) {
+        if (missedTimeoutNs == 0 || costNs == 0) {
+            return Math.min(lastCostNs, sampleNs);
+        }
+        if (!wasBusy && sampleNs > costNs) {
+            return costNs;
+        }
+        double weight = Math.min(0.5, 4.0 * elapsedNs / missedTimeoutNs);
+        return Math.max(1, Math.round(1 / (weight / sampleNs + (1 - weight) / costNs)));
     }
 
     private void beginInterval(long doneCount, long nowNs) {
@@ -134,7 +153,15 @@ final class Pace {
 
     /** Whether the owner has to refuse a new request that would have so many others ahead of it. */
     boolean refusesNew(Envelope request, long aheadCount, long nowNs) {
-        return refuses(request, aheadCount, hasBacklog ? 3 : 1, nowNs);
+        return refusesNew(request, aheadCount, Long.MAX_VALUE, nowNs);
+    }
+
+    /** {@code shareNs}: how long the backlog would take if every member had as much in it as the request's. */
+    boolean refusesNew(Envelope request, long aheadCount, long shareNs, long nowNs) {
+        long neededNs = hasBacklog
+                ? neededByNewNs(aheadCount, shareNs, request.ageNs(nowNs), nowNs)
+                : neededNs(aheadCount * costNs, 1, nowNs);
+        return refuses(request, neededNs, nowNs);
     }
 
     /** A network thread has refused a request that {@link #shareWith} concerns. */
@@ -144,29 +171,35 @@ final class Pace {
 
     /**
      * Lets the network threads apply {@link #refusesNew}. They have a backlog of their own, and so ask for the full
-     * margin. A caller whose timeout is shorter than that is left to the node.
+     * margin. A caller whose timeout is shorter than that is left to the node. Each of the member's
+     * {@code ownCount} requests adds {@code shareCostNs} to its share.
      */
-    void shareWith(OverloadGate gate, long aheadCount, long nowNs) {
+    void shareWith(OverloadGate gate, long aheadCount, long ownCount, long shareCostNs, long nowNs) {
         if (missedTimeoutNs == 0) {
             gate.open();
         } else {
-            gate.restrict(missedTimeoutNs / 4 * 3, concernedNsMax(), neededNs(aheadCount, 3, nowNs), costNs);
+            long shareNs = ownCount * shareCostNs;
+            gate.restrict(
+                    missedTimeoutNs / 4 * 3,
+                    concernedNsMax(),
+                    neededByNewNs(aheadCount, shareNs, 0, nowNs),
+                    shareNs < aheadCount * costNs ? Math.max(costNs, shareCostNs) : costNs);
         }
     }
 
     /** Likewise for a request whose turn has come. */
     boolean refusesOldest(Envelope request, long aheadCount, long nowNs) {
         observe(request, nowNs);
-        return refuses(request, aheadCount, 1, nowNs);
+        return refuses(request, neededNs(aheadCount * costNs, 1, nowNs), nowNs);
     }
 
-    private boolean refuses(Envelope request, long aheadCount, int quarters, long nowNs) {
+    private boolean refuses(Envelope request, long neededNs, long nowNs) {
         long timeoutNs = request.callerTimeoutNs();
         if (timeoutNs == 0) {
             return false;
         }
-        long neededNs = timeoutNs <= concernedNsMax() ? neededNs(aheadCount, quarters, nowNs) : 0;
-        boolean isLate = neededNs >= request.remainingNs(nowNs) && !request.isUrgent();
+        boolean isLate =
+                (timeoutNs <= concernedNsMax() ? neededNs : 0) >= request.remainingNs(nowNs) && !request.isUrgent();
         if (isLate && timeoutNs > missedTimeoutNs / 2) {
             refusedNs = nowNs;
         }
@@ -177,8 +210,14 @@ final class Pace {
         return missedTimeoutNs + missedTimeoutNs / (TOLERANCE - 1);
     }
 
-    private long neededNs(long aheadCount, int quarters, long nowNs) {
-        return aheadCount * costNs + quarters * marginNs(nowNs) / 4;
+    /** The full margin counts from the request's arrival, or the node would refuse what the gate has just let pass. */
+    private long neededByNewNs(long aheadCount, long shareNs, long ageNs, long nowNs) {
+        long waitNs = aheadCount * costNs;
+        return Math.max(neededNs(Math.min(waitNs, shareNs), 3, nowNs) - ageNs, neededNs(waitNs, 2, nowNs));
+    }
+
+    private long neededNs(long waitNs, int quarters, long nowNs) {
+        return waitNs + quarters * marginNs(nowNs) / 4;
     }
 
     /** A request may have to wait for the batch before its own, so the floor counts twice. */

@@ -1,6 +1,7 @@
 package io.stele.server.node.request;
 
 import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Stage;
 import org.agrona.BitUtil;
 
@@ -20,6 +21,7 @@ final class PendingProposals {
     private long progressNs;
     private long head;
     private long tail;
+    private int forwardedCount;
 
     /** The first proposals that are not known to be durable here, and not known to be committed. */
     private long firstUnsynced;
@@ -41,6 +43,11 @@ final class PendingProposals {
         return (int) (tail - head);
     }
 
+    /** Those of them that followers have forwarded. */
+    int forwardedCount() {
+        return forwardedCount;
+    }
+
     boolean isFull() {
         return count() > mask;
     }
@@ -55,6 +62,7 @@ final class PendingProposals {
         terms[slot] = term;
         proposedNs[slot] = nowNs;
         requests[slot] = request.keepHead();
+        forwardedCount += request.origin() == Origin.FORWARDED ? 1 : 0;
     }
 
     void onDurable(long logIndex, long nowNs) {
@@ -139,6 +147,7 @@ final class PendingProposals {
     private Envelope take(long position) {
         Envelope request = requests[slot(position)];
         requests[slot(position)] = null;
+        forwardedCount -= request.origin() == Origin.FORWARDED ? 1 : 0;
         if (request.stage() == Stage.APPLY) {
             request.reassign(Stage.DISK, diskWaitNs - diskWaitAtCommitNs[slot(position)]);
         }

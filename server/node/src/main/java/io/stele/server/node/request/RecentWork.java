@@ -3,7 +3,7 @@ package io.stele.server.node.request;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/** The entries that a member has applied in each of the last seconds. They show what a busy member is capable of. */
+/** The entries that a leader has applied, or a follower has seen committed, in each of the last seconds. They show what a busy member is capable of. */
 final class RecentWork {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int SECONDS = 32;
@@ -19,7 +19,7 @@ final class RecentWork {
     private long totalCount;
     private long bestCount;
 
-    /** {@code doneCount} rises by one with each applied entry. */
+    /** {@code doneCount} rises by one with each such entry. */
     void onCycle(long doneCount, long nowNs) {
         long elapsedNs = nowNs - secondBeganNs;
         if (hasBegun && elapsedNs < SECOND_NS) {
@@ -40,6 +40,11 @@ final class RecentWork {
         hasBegun = true;
         secondBeganNs = nowNs;
         doneAtBegin = doneCount;
+    }
+
+    /** The time for one entry in the last second, or that whole second if it had none. */
+    long lastCostNs() {
+        return SECOND_NS / Math.max(1, counts[(next + SECONDS - 1) % SECONDS]);
     }
 
     /** The time for one entry in the best second; 0 if the member has done too little to judge such a backlog. */

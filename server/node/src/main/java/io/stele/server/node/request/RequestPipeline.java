@@ -408,7 +408,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Acts on what was applied: lease timers, watch events, finished compactions and membership changes. */
     public int afterApply(boolean isNodeBusy, long nowNs) {
-        window.afterApply(held.hasBacklog(), held.count(), nowNs);
+        held.afterApply(nowNs);
         int workCount = delayed.doWork(nowNs)
                 + leaseKeeper.doWork(polledNs, hasKeepAliveFromBefore)
                 + watches.deliver(isNodeBusy, nowNs);

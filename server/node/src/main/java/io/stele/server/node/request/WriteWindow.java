@@ -2,6 +2,7 @@ package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.log.RaftSetup;
 import io.stele.transport.client.OverloadGate;
 
@@ -12,7 +13,8 @@ import io.stele.transport.client.OverloadGate;
  *
  * <p>The time of recent applies bounds a sudden burst. Once there is a backlog, its {@link Pace} also counts the waits
  * for the disk and the node's other work. A follower measures the pace of its forwarded writes instead, so that it
- * refuses most of an overload itself.
+ * refuses an overload itself. The leader leaves that to its followers, and refuses a forwarded write only if the
+ * backlog grows well beyond what they aim at.
  */
 final class WriteWindow {
     /** Places that only {@linkplain Envelope#isUrgent urgent} requests take. */
@@ -28,6 +30,7 @@ final class WriteWindow {
     private final PendingProposals pending;
     private final OverloadGate gate;
     private final long electionTimeoutNs;
+    private final ForwardLatency latency;
     private Pace pace = new Pace();
     private RecentWork recent = new RecentWork();
     private boolean isLeader;
@@ -43,6 +46,7 @@ final class WriteWindow {
         this.pending = pending;
         this.gate = gate;
         this.electionTimeoutNs = electionTimeoutNs;
+        latency = new ForwardLatency(raft);
     }
 
     /** A longer apply than an election timeout says nothing more about the next ones. */
@@ -67,7 +71,7 @@ final class WriteWindow {
             pace.onRefusedByLeader(write, nowNs);
         } else {
             answeredCount++;
-            pace.onLatency(waitedNs);
+            pace.onLatency(latency.onAnswered(waitedNs));
             pace.observe(write, nowNs);
         }
     }
@@ -79,7 +83,7 @@ final class WriteWindow {
     }
 
     /** {@code hasWaiting}: whether writes wait before the log, or before the link to the leader. */
-    void afterApply(boolean hasWaiting, int waitingCount, long nowNs) {
+    void afterApply(boolean hasWaiting, int waitingCount, int waitingForwardedCount, long nowNs) {
         if (gate.pollRefused()) {
             pace.onRefusedAtGate(nowNs);
         }
@@ -94,8 +98,11 @@ final class WriteWindow {
             recent.onCycle(raft.appliedIndex(), nowNs);
         } else {
             pace.onCycle(hasWaiting || (forwardedCount > 0 && isLeaderBehind), answeredCount, nowNs);
+            recent.onCycle(raft.commitIndex(), nowNs);
+            latency.onCycle(nowNs);
         }
-        pace.shareWith(gate, begunCount() + waitingCount, nowNs);
+        long aheadCount = begunCount() + waitingCount;
+        pace.shareWith(gate, aheadCount, ownCount(aheadCount, waitingForwardedCount), shareCostNs(), nowNs);
     }
 
     /** Two commit latencies, so that the window doubles where it limits the pace itself. False unless this leads. */
@@ -122,13 +129,24 @@ final class WriteWindow {
         return isBehind() || pace.isOverloaded();
     }
 
-    /** See {@link Pace#refusesNew}. The count is that of the writes that wait before the log. */
-    boolean refusesNew(Envelope request, int waitingCount, long nowNs) {
+    /** See {@link Pace#refusesNew}. The counts are those of the writes that wait before the log. */
+    boolean refusesNew(Envelope request, int waitingCount, int waitingForwardedCount, long nowNs) {
         long aheadCount = begunCount() + waitingCount;
-        if (isBehind()) {
+        if (isLeader && isBehind()) {
             pace.foresee(request, aheadCount, recent.provenCostNs(aheadCount), nowNs);
         }
-        return pace.refusesNew(request, aheadCount, nowNs);
+        long ownCount = request.origin() == Origin.FORWARDED ? 0 : ownCount(aheadCount, waitingForwardedCount);
+        return pace.refusesNew(request, aheadCount, ownCount * shareCostNs(), nowNs);
+    }
+
+    /** The writes of this member's own clients among those ahead. */
+    private long ownCount(long aheadCount, int waitingForwardedCount) {
+        return isLeader ? Math.max(0, aheadCount - pending.forwardedCount() - waitingForwardedCount) : aheadCount;
+    }
+
+    /** The time for one write of each voter. */
+    private long shareCostNs() {
+        return raft.membership().voterCount() * (isLeader ? pace.costNs() : recent.lastCostNs());
     }
 
     /** See {@link Pace#refusesOldest}. */

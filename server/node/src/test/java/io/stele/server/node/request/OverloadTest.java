@@ -181,6 +181,52 @@ class OverloadTest {
         assertFalse(load.clients.get(0).overloadGate().isRestricted());
     }
 
+    /**
+     * The leader's pace varies, as on a busy host. A write that is refused behind the gate has been decoded and perhaps
+     * forwarded, which takes the time of the others.
+     */
+    @ParameterizedTest
+    @CsvSource({"1, 3, 2000", "2, 3, 2000", "3, 10, 2000", "4, 2, 4000", "5, 5, 3000"})
+    void shouldServeTheClientsOfEveryMemberAndRefuseTheRestAtTheirGate(long seed, int times, int timeoutMs) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Load> loads = new ArrayList<>();
+        cluster.members.forEach(member -> loads.add(new Load(member, MILLISECONDS.toNanos(timeoutMs), true)));
+        loads.forEach(load -> load.asksGate = true);
+
+        offerToAll(loads, times, 3 * timeoutMs, random);
+        for (Load load : loads) {
+            load.answeredInTime.clear();
+            load.refusedCount = 0;
+            load.refusedAtGateCount = 0;
+        }
+        offerToAll(loads, times, 10_000, random);
+
+        int leaked = loads.stream().mapToInt(load -> load.refusedCount).sum();
+        int atGates = loads.stream().mapToInt(load -> load.refusedAtGateCount).sum();
+        List<Integer> served =
+                loads.stream().map(load -> load.answeredInTime.size()).toList();
+        int total = served.stream().mapToInt(Integer::intValue).sum();
+        assertTrue(total > 0.9 * 10 * CAPACITY, "served " + served);
+        assertTrue(served.stream().allMatch(count -> count > total / 5), "served " + served);
+        assertTrue(atGates > 5 * leaked, leaked + " got past the gates, which refused " + atGates);
+    }
+
+    private void offerToAll(List<Load> loads, int times, int durationMs, SplittableRandom random) {
+        long endNs = cluster.nowNs + MILLISECONDS.toNanos(durationMs);
+        long changeNs = cluster.nowNs;
+        for (long dueNs = cluster.nowNs; cluster.nowNs < endNs; cluster.round()) {
+            if (cluster.nowNs >= changeNs) {
+                leader.updateNs = random.nextLong(COST_NS / 4, 2 * COST_NS);
+                changeNs = cluster.nowNs + MILLISECONDS.toNanos(random.nextLong(300));
+            }
+            for (; dueNs <= cluster.nowNs; dueNs += random.nextLong(2 * SECONDS.toNanos(1) / CAPACITY / times)) {
+                loads.get(random.nextInt(loads.size())).send(PUT);
+            }
+            loads.forEach(Load::collect);
+        }
+    }
+
     /** A transaction that waits is validated once, and its envelope is then used for other requests. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -322,6 +368,23 @@ class OverloadTest {
 
         assertEquals(count, forwarded.succeededCount);
         assertEquals("own", leader.getNow("key", false));
+    }
+
+    /** The former leader has writes in its log that have waited for seconds, and applies them in under a second. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4})
+    void shouldAnswerEveryForwardedWriteOfABacklogAcrossALeadershipTransfer(int slowdown) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        Member follower = cluster.follower();
+        leader.updateNs = COST_NS;
+        Load load = new Load(follower, SECONDS.toNanos(30), true);
+        load.offer(PUT, 3, 2, () -> {});
+
+        leader.updateNs = slowdown * COST_NS;
+        assertEquals("ok", leader.moveLeader(cluster.beside(leader, follower).id()));
+        load.drain();
+
+        assertEquals(load.sentNs.size(), load.succeededCount);
     }
 
     /** The control: without deadlines, every write waits until its caller has given up. */
