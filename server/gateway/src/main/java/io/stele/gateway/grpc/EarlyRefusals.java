@@ -47,6 +47,20 @@ final class EarlyRefusals {
         gate.onWaitEnded();
     }
 
+    /** See {@link UploadPace#tryAwait}. */
+    boolean tryAwait(UploadPace uploads, long timeoutNs) {
+        boolean isAwaited = uploads.tryAwait(timeoutNs, System.nanoTime());
+        if (!isAwaited) {
+            limits.onReached(Limit.OVERLOAD);
+        }
+        return isAwaited;
+    }
+
+    /** Whether requests of this type carry values. */
+    static boolean isUpload(Class<?> requestType) {
+        return requestType == PutRequest.class || requestType == TxnRequest.class;
+    }
+
     /** Whether every request of this type writes keys. */
     static boolean isWrite(Class<?> requestType) {
         return requestType == PutRequest.class || requestType == DeleteRangeRequest.class;

@@ -48,11 +48,13 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private RequestBuffer unparsed;
     private int unreturnedWindow;
     private boolean hasMetOverload;
-    private boolean isRefusedEarly;
     private boolean hasRequest;
 
     /** Whether it counts as a write that is on its way to the node. */
     private boolean isAwaited;
+
+    /** Whether the connection's {@link UploadPace} awaits its body. */
+    private boolean isUploading;
 
     private boolean hasLastFrame;
     private boolean isInputDone;
@@ -141,17 +143,28 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         hasMetOverload = true;
         if (EarlyRefusals.isWrite(route.requestType()) || EarlyRefusals.beginsWritingTxn(route.requestType(), first)) {
             switch (refusals.admit(timeoutNs, timeoutNs())) {
-                case REFUSED -> {
-                    isRefusedEarly = true;
-                    abort(EarlyRefusals.REFUSAL);
-                }
+                case REFUSED -> abort(EarlyRefusals.REFUSAL, true);
                 case COUNTED -> isAwaited = true;
                 case UNCONCERNED -> {}
             }
         }
     }
 
+    /** Refuses an upload that is still incomplete, if too many are ahead of it. */
+    void awaitBody() {
+        if (!hasRequest && !isOver && !isPaused) {
+            isUploading = connection.earlyRefusals().tryAwait(connection.uploads(), timeoutNs);
+            if (!isUploading) {
+                abort(EarlyRefusals.REFUSAL, true);
+            }
+        }
+    }
+
     private void endWait() {
+        if (isUploading) {
+            isUploading = false;
+            connection.uploads().onWaitEnded();
+        }
         if (isAwaited) {
             isAwaited = false;
             connection.earlyRefusals().onWaitEnded();
@@ -168,6 +181,9 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
                     break;
                 }
                 hasRequest = true;
+                if (EarlyRefusals.isUpload(route.requestType())) {
+                    connection.uploads().onArrived();
+                }
                 endWait();
                 route.counts().onReceived();
                 if (route.takesOneRequest()) {
@@ -430,12 +446,16 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
 
     @Override
     public void fail(Status status) {
+        fail(status, false);
+    }
+
+    private void fail(Status status, boolean isEarlyRefusal) {
         if (!finish(status.getCode())) {
             return;
         }
         boolean isWhole = !hasSentHeaders;
         hasSentHeaders = true;
-        if (isWhole && isRefusedEarly && connection.canBatchRefusal()) {
+        if (isWhole && isEarlyRefusal && connection.canBatchRefusal()) {
             connection.batchRefusal(stream, hasLastFrame);
         } else {
             writeLast(isWhole ? GrpcHeaders.trailersOnly(HttpResponseStatus.OK, status) : GrpcHeaders.trailers(status));
@@ -473,8 +493,12 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
 
     @Override
     public void abort(Status status) {
+        abort(status, false);
+    }
+
+    private void abort(Status status, boolean isEarlyRefusal) {
         if (!isOver) {
-            fail(status);
+            fail(status, isEarlyRefusal);
             if (onCancel != null) {
                 onCancel.run();
             }
@@ -487,6 +511,9 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
             return false;
         }
         isOver = true;
+        if (isUploading && (code == Status.Code.CANCELLED || code == Status.Code.DEADLINE_EXCEEDED)) {
+            connection.uploads().onAbandoned(timeoutNs, spentNs(), System.nanoTime());
+        }
         endWait();
         route.counts().onHandled(code, startedNs);
         releaseRequest();

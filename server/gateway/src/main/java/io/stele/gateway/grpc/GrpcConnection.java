@@ -16,6 +16,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
@@ -41,6 +42,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private final ResponseBatch batch;
     private final OpenStreams streams;
     private final Keepalive keepalive;
+    private final UploadPace uploads = new UploadPace(System.nanoTime());
     private final Runnable flushTask = this::flushNow;
 
     private ChannelHandlerContext context;
@@ -76,17 +78,33 @@ final class GrpcConnection extends Http2ConnectionHandler {
         pingAcks = new PingAcks(added.executor(), this::acknowledgePing);
         added.pipeline().addBefore(added.name(), null, batch);
         super.handlerAdded(added);
-        decoder()
-                .flowController()
-                .incrementWindowSize(
-                        connection().connectionStream(),
-                        GrpcServer.FLOW_CONTROL_WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+        resizeWindow(GrpcServer.FLOW_CONTROL_WINDOW);
         scheduleKeepalive(System.nanoTime());
+    }
+
+    /** Sets the connection's window. A smaller one takes effect once the client has used what it was given. */
+    private void resizeWindow(int length) throws Http2Exception {
+        Http2LocalFlowController flow = decoder().flowController();
+        Http2Stream all = connection().connectionStream();
+        if (length != flow.initialWindowSize(all)) {
+            flow.incrementWindowSize(all, length - flow.initialWindowSize(all));
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ignored, Object message) throws Exception {
+        if (message instanceof ByteBuf bytes) {
+            uploads.onRead(bytes.readableBytes());
+        }
+        super.channelRead(context, message);
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ignored) throws Exception {
-        keepalive.onRead(System.nanoTime());
+        long nowNs = System.nanoTime();
+        keepalive.onRead(nowNs);
+        streams.onReadComplete();
+        resizeWindow(uploads.window(nowNs));
         if (budgets.partial().isBusy()) {
             discardSomeReadBytes();
             flush(context); // Netty's handler would read more although auto-read is off
@@ -132,6 +150,10 @@ final class GrpcConnection extends Http2ConnectionHandler {
         return server.earlyRefusals();
     }
 
+    UploadPace uploads() {
+        return uploads;
+    }
+
     MessageDecoder messages() {
         return server.messages();
     }
@@ -162,8 +184,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         try {
             return batch.addPart(stream, bytes).addListener(written -> afterData());
         } catch (Http2Exception | RuntimeException | Error e) {
-            logFault("a response", e);
-            cutOff();
+            onBatchLost(e);
             return context.newFailedFuture(e);
         }
     }
@@ -218,9 +239,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         try {
             batch.add(stream, message, messageLength);
         } catch (Http2Exception | RuntimeException | Error e) {
-            // Earlier responses were lost with the batch, and the client's HPACK table is now behind.
-            logFault("a response", e);
-            cutOff();
+            onBatchLost(e);
             return;
         }
         flushLater();
@@ -237,8 +256,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         try {
             batch.addRefusal(stream);
         } catch (Http2Exception | RuntimeException | Error e) {
-            logFault("a response", e);
-            cutOff();
+            onBatchLost(e);
             return;
         }
         flushLater();
@@ -247,6 +265,12 @@ final class GrpcConnection extends Http2ConnectionHandler {
         if (!hasRequestEnded) {
             resetLater(stream);
         }
+    }
+
+    /** Earlier responses were lost with the batch, and the client's HPACK table is now behind. */
+    private void onBatchLost(Throwable cause) {
+        logFault("a response", cause);
+        cutOff();
     }
 
     void returnWindow(Http2Stream stream, int length) {

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  * the HTTP handlers.
  */
 public final class GrpcServer implements AutoCloseable {
-    /** The window of each stream and of the connection. It is fixed, because growing it costs a ping per batch. */
+    /** The window of each stream and of the connection. Growing it would cost a ping per batch. */
     static final int FLOW_CONTROL_WINDOW = 1024 * 1024;
 
     private static final int METADATA_BYTES_MAX = 16 * 1024;

@@ -49,6 +49,10 @@ final class OpenStreams extends Http2EventAdapter {
     private final Routes routes;
     private final Http2Connection.PropertyKey key;
     private final GrpcServer.Services services;
+
+    /** The puts and transactions that have begun in this round of reads; null if there are none. */
+    private List<GrpcCall<?, ?>> newUploads;
+
     private boolean isCheckingDeadlines;
     private int abandonedCount;
 
@@ -106,6 +110,21 @@ final class OpenStreams extends Http2EventAdapter {
         }
         entry.call = new GrpcCall<>(connection, stream, route, headers, timeoutNs);
         entry.call.start();
+        if (EarlyRefusals.isUpload(route.requestType())) {
+            if (newUploads == null) {
+                newUploads = new ArrayList<>();
+            }
+            newUploads.add(entry.call);
+        }
+    }
+
+    /** A client sends the headers of several calls and then their bodies, so only now can a body be missing. */
+    void onReadComplete() {
+        List<GrpcCall<?, ?>> uploads = newUploads;
+        if (uploads != null) {
+            newUploads = null;
+            uploads.forEach(GrpcCall::awaitBody);
+        }
     }
 
     private static long heapBytes(Http2Headers headers, boolean isHttp) {

@@ -1,0 +1,117 @@
+package io.stele.gateway.grpc;
+
+import io.netty.handler.codec.http2.Http2CodecUtil;
+
+/**
+ * Measures how fast one connection delivers its writes, and tells which of them would arrive too late.
+ *
+ * <p>If a client starts more writes than its link or HTTP/2's flow control lets through, it sends their headers at once
+ * and queues their bodies. All of them then expire during the upload, and the node never sees that overload. A call
+ * that is refused by its headers leaves the client's queue, so the others arrive in time. Headers wait
+ * behind all bodies that flow control has let into the socket, so the connection's window has to shrink as well.
+ *
+ * <p>Like the node, this refuses nothing before a write has missed its deadline, and then only callers that are no
+ * more patient than that one. The bodies that are awaited may then take a quarter of the timeout. That grows while none
+ * is late, or a loader that replaces each refused write with a new one would be refused forever.
+ */
+final class UploadPace {
+    /** The time for the awaited bodies grows by a whole timeout in this many timeouts. */
+    private static final int GROWING_TIMEOUTS = 32;
+
+    /** Clients round their timeouts, so two that differ by this fraction are the same. */
+    private static final int TOLERANCE = 15;
+
+    private int awaitedCount;
+
+    /** The longest timeout of an awaited body, since none was awaited. */
+    private long longestTimeoutNs;
+
+    private long intervalBeganNs;
+    private long arrivedCount;
+    private long readBytes;
+
+    /** The time for one body in the last interval, and the rate of all bytes. */
+    private long costNs = Long.MAX_VALUE;
+
+    private double bytesPerNs;
+
+    /** The longest timeout that was missed in this overload; 0 without one. */
+    private long missedTimeoutNs;
+
+    private long missedNs;
+    private long refusedNs;
+
+    UploadPace(long nowNs) {
+        intervalBeganNs = nowNs;
+    }
+
+    void onRead(int length) {
+        readBytes += length;
+    }
+
+    /** The body of a write has arrived, whether or not it was awaited. */
+    void onArrived() {
+        arrivedCount++;
+    }
+
+    /** Decides on a write whose body has not come with its headers. Unless it is refused, it is awaited from now on. */
+    boolean tryAwait(long timeoutNs, long nowNs) {
+        if (nowNs - intervalBeganNs > timeoutNs / 4 && timeoutNs > missedTimeoutNs / 2) {
+            costNs = Math.max(1, (nowNs - intervalBeganNs) / Math.max(1, arrivedCount));
+            bytesPerNs = (double) readBytes / (nowNs - intervalBeganNs);
+            intervalBeganNs = nowNs;
+            arrivedCount = 0;
+            readBytes = 0;
+        }
+        endOverloadIfOver(nowNs);
+        if (isConcerned(timeoutNs) && awaitedCount > Math.max(allowedNs(nowNs) / costNs, arrivedCount)) {
+            refusedNs = nowNs;
+            return false;
+        }
+        longestTimeoutNs = awaitedCount == 0 ? timeoutNs : Math.max(longestTimeoutNs, timeoutNs);
+        awaitedCount++;
+        return true;
+    }
+
+    /** An awaited body has arrived, or its call has ended. */
+    void onWaitEnded() {
+        awaitedCount--;
+    }
+
+    /**
+     * The caller of an awaited body has given up, so long after its headers came. Its own clock began earlier, so half
+     * of the timeout counts as a miss.
+     */
+    void onAbandoned(long timeoutNs, long spentNs, long nowNs) {
+        endOverloadIfOver(nowNs);
+        if (spentNs > timeoutNs / 2 && timeoutNs > missedTimeoutNs / 2) {
+            missedTimeoutNs = Math.max(missedTimeoutNs, timeoutNs);
+            missedNs = nowNs;
+            refusedNs = nowNs;
+        }
+    }
+
+    /** The window that the connection should have. Only an overload without more patient callers shrinks it. */
+    int window(long nowNs) {
+        endOverloadIfOver(nowNs);
+        if (missedTimeoutNs == 0 || !isConcerned(longestTimeoutNs)) {
+            return GrpcServer.FLOW_CONTROL_WINDOW;
+        }
+        double length = Math.max(Http2CodecUtil.DEFAULT_WINDOW_SIZE, bytesPerNs * allowedNs(nowNs) / 2);
+        return (int) Math.min(GrpcServer.FLOW_CONTROL_WINDOW, length);
+    }
+
+    private boolean isConcerned(long timeoutNs) {
+        return timeoutNs - missedTimeoutNs <= missedTimeoutNs / TOLERANCE;
+    }
+
+    private long allowedNs(long nowNs) {
+        return missedTimeoutNs / 4 + (nowNs - missedNs) / GROWING_TIMEOUTS;
+    }
+
+    private void endOverloadIfOver(long nowNs) {
+        if (nowNs - refusedNs >= missedTimeoutNs) {
+            missedTimeoutNs = 0;
+        }
+    }
+}
