@@ -80,8 +80,8 @@ final class Pace {
 
     /**
      * Before an overload, the faster of two intervals counts, so that a pause refuses nothing. In one, the rate is
-     * averaged over the wait that it has to predict. Single intervals differ severalfold on a busy host, and the backlog
-     * would swing between too long and empty. An interval with idle time can only show that the estimate is too high.
+     * averaged over the wait that it has to predict. Single intervals differ severalfold on a busy host, and the
+     * backlog would swing between too long and empty. An interval with idle time can only lower the estimate.
      */
     private long estimate(long sampleNs, long elapsedNs, boolean wasBusy) {
         if (missedTimeoutNs == 0 || costNs == 0) {

@@ -3,7 +3,10 @@ package io.stele.server.node.request;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/** The entries that a leader has applied, or a follower has seen committed, in each of the last seconds. They show what a busy member is capable of. */
+/**
+ * The entries that a leader has applied, or a follower has seen committed, in each of the last seconds. They show what
+ * a busy cluster is capable of.
+ */
 final class RecentWork {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int SECONDS = 32;
