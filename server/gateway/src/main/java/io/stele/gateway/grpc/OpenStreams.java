@@ -206,6 +206,11 @@ final class OpenStreams extends Http2EventAdapter {
     }
 
     @Override
+    public void onSettingsAckRead(ChannelHandlerContext context) {
+        connection.uploads().onSettingsAcknowledged(System.nanoTime());
+    }
+
+    @Override
     public void onPingRead(ChannelHandlerContext context, long data) {
         connection.onPing(data);
     }

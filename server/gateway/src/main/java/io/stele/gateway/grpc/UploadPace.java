@@ -11,8 +11,8 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
  * behind all bodies that flow control has let into the socket, so the connection's window has to shrink as well.
  *
  * <p>Like the node, this refuses nothing before a write has missed its deadline, and then only callers that are no
- * more patient than that one. The bodies that are awaited may then take a quarter of the timeout. That grows while none
- * is late, or a loader that replaces each refused write with a new one would be refused forever.
+ * more patient than that one. The bodies that are awaited may then take a round trip and a quarter of the timeout.
+ * That grows while none is late, or a loader that replaces each refused write with a new one would be refused forever.
  */
 final class UploadPace {
     /** The time for the awaited bodies grows by a whole timeout in this many timeouts. */
@@ -23,9 +23,10 @@ final class UploadPace {
 
     private int awaitedCount;
 
-    /** The longest timeout of an awaited body, since none was awaited. */
-    private long longestTimeoutNs;
+    /** When the server sent its settings, and how long the client took to acknowledge them. */
+    private final long connectedNs;
 
+    private long roundTripNs;
     private long intervalBeganNs;
     private long arrivedCount;
     private long readBytes;
@@ -42,7 +43,15 @@ final class UploadPace {
     private long refusedNs;
 
     UploadPace(long nowNs) {
+        connectedNs = nowNs;
         intervalBeganNs = nowNs;
+    }
+
+    /** No body was in the way then, so this shows the distance to the client. */
+    void onSettingsAcknowledged(long nowNs) {
+        if (roundTripNs == 0) {
+            roundTripNs = nowNs - connectedNs;
+        }
     }
 
     void onRead(int length) {
@@ -56,19 +65,19 @@ final class UploadPace {
 
     /** Decides on a write whose body has not come with its headers. Unless it is refused, it is awaited from now on. */
     boolean tryAwait(long timeoutNs, long nowNs) {
-        if (nowNs - intervalBeganNs > timeoutNs / 4 && timeoutNs > missedTimeoutNs / 2) {
+        endOverloadIfOver(nowNs);
+        if (nowNs - intervalBeganNs > (missedTimeoutNs == 0 ? timeoutNs : missedTimeoutNs) / 4 + roundTripNs) {
             costNs = Math.max(1, (nowNs - intervalBeganNs) / Math.max(1, arrivedCount));
             bytesPerNs = (double) readBytes / (nowNs - intervalBeganNs);
             intervalBeganNs = nowNs;
             arrivedCount = 0;
             readBytes = 0;
         }
-        endOverloadIfOver(nowNs);
-        if (isConcerned(timeoutNs) && awaitedCount > Math.max(allowedNs(nowNs) / costNs, arrivedCount)) {
+        boolean isConcerned = timeoutNs - missedTimeoutNs <= missedTimeoutNs / TOLERANCE;
+        if (isConcerned && awaitedCount > Math.max(allowedNs(nowNs) / costNs, arrivedCount)) {
             refusedNs = nowNs;
             return false;
         }
-        longestTimeoutNs = awaitedCount == 0 ? timeoutNs : Math.max(longestTimeoutNs, timeoutNs);
         awaitedCount++;
         return true;
     }
@@ -91,22 +100,21 @@ final class UploadPace {
         }
     }
 
-    /** The window that the connection should have. Only an overload without more patient callers shrinks it. */
+    /**
+     * The window that the connection should have. It must not limit the rate that it is derived from. A client can send
+     * at least half a window in each round trip, so one of four round trips lets the rate double.
+     */
     int window(long nowNs) {
         endOverloadIfOver(nowNs);
-        if (missedTimeoutNs == 0 || !isConcerned(longestTimeoutNs)) {
+        if (missedTimeoutNs == 0) {
             return GrpcServer.FLOW_CONTROL_WINDOW;
         }
-        double length = Math.max(Http2CodecUtil.DEFAULT_WINDOW_SIZE, bytesPerNs * allowedNs(nowNs) / 2);
-        return (int) Math.min(GrpcServer.FLOW_CONTROL_WINDOW, length);
-    }
-
-    private boolean isConcerned(long timeoutNs) {
-        return timeoutNs - missedTimeoutNs <= missedTimeoutNs / TOLERANCE;
+        double length = bytesPerNs * Math.max(allowedNs(nowNs) / 2, 4 * roundTripNs);
+        return (int) Math.min(GrpcServer.FLOW_CONTROL_WINDOW, Math.max(Http2CodecUtil.DEFAULT_WINDOW_SIZE, length));
     }
 
     private long allowedNs(long nowNs) {
-        return missedTimeoutNs / 4 + (nowNs - missedNs) / GROWING_TIMEOUTS;
+        return missedTimeoutNs / 4 + roundTripNs + (nowNs - missedNs) / GROWING_TIMEOUTS;
     }
 
     private void endOverloadIfOver(long nowNs) {

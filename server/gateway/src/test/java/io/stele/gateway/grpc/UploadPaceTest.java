@@ -50,7 +50,6 @@ class UploadPaceTest {
 
         double useful = (double) arrivedCount * frameCount * TICK_NS / (10 * timeoutNs);
         assertTrue(useful > 0.9, "useful share " + useful);
-        assertTrue(pace.window(nowNs) <= GrpcServer.FLOW_CONTROL_WINDOW);
         offer(random, 0, frameCount, timeoutNs, 2 * timeoutNs);
         refusedCount = 0;
         for (long burstNs = 0; burstNs < timeoutNs * 9 / 10; burstNs += frameCount * TICK_NS) {
@@ -72,9 +71,8 @@ class UploadPaceTest {
     }
 
     @Test
-    void shouldShrinkTheWindowOnlyWhileNoMorePatientCallerUploads() {
+    void shouldShrinkTheWindowAndRefuseNoMorePatientCaller() {
         offer(new SplittableRandom(1), 3, 3, SECONDS.toNanos(2), SECONDS.toNanos(6));
-        assertTrue(pace.window(nowNs) < FRAMES_PER_SECOND * FRAME_LENGTH / 3, "more than a sixth of the timeout");
 
         refusedCount = 0;
         for (int i = 0; i < 100; i++) {
@@ -82,8 +80,25 @@ class UploadPaceTest {
         }
 
         assertEquals(0, refusedCount);
-        assertEquals(GrpcServer.FLOW_CONTROL_WINDOW, pace.window(nowNs));
+        assertTrue(pace.window(nowNs) < FRAMES_PER_SECOND * FRAME_LENGTH / 3, "more than a sixth of the timeout");
         assertFalse(pace.tryAwait(SECONDS.toNanos(2), nowNs));
+    }
+
+    /** The link is wide, so only the window limits the client: to half of it in each round trip. */
+    @ParameterizedTest
+    @CsvSource({"20, 100", "100, 1000", "200, 1000", "300, 2000", "500, 10000"})
+    void shouldNotKeepADistantClientSlowAfterAMiss(int roundTripMs, int timeoutMs) {
+        long timeoutNs = MILLISECONDS.toNanos(timeoutMs);
+        long roundTripNs = MILLISECONDS.toNanos(roundTripMs);
+        pace.onSettingsAcknowledged(roundTripNs);
+        for (nowNs = roundTripNs; nowNs < 3 * timeoutNs + 10 * roundTripNs; nowNs += roundTripNs) {
+            pace.onAbandoned(timeoutNs, timeoutNs, nowNs);
+            assertTrue(pace.tryAwait(timeoutNs, nowNs));
+            pace.onWaitEnded();
+            pace.onRead(pace.window(nowNs) / 2);
+        }
+        pace.onAbandoned(timeoutNs, timeoutNs, nowNs);
+        assertEquals(GrpcServer.FLOW_CONTROL_WINDOW, pace.window(nowNs));
     }
 
     @Test

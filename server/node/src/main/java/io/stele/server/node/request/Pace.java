@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * them. So a new request needs three quarters of the timeout as a margin, and one whose turn has come a quarter.
  *
  * <p>Where several members feed one backlog, that holds for a member with an equal share of it or more. The request of
- * a member with less needs only half of the timeout, so no member's clients can displace another's.
+ * a member with less needs only half of the timeout, so that a member which hears of room first does not take it all.
  *
  * <p>The margins shrink while no request is late, and the overload ends when none is refused. Otherwise a loader that
  * replaces each refused request with a new one would keep it going.
