@@ -129,7 +129,7 @@ class UploadPaceTest {
     private void offer(SplittableRandom random, int times, int frameCount, long timeoutNs, long durationNs) {
         long endNs = nowNs + durationNs;
         for (long dueNs = nowNs; nowNs < endNs; tick()) {
-            for (; times > 0 && dueNs <= nowNs; dueNs += random.nextLong(2 * frameCount * TICK_NS / times)) {
+            for (; times > 0 && dueNs <= nowNs; dueNs += random.nextLong(2L * frameCount * TICK_NS / times)) {
                 start(timeoutNs, frameCount);
             }
         }
