@@ -22,18 +22,19 @@ final class UploadPace {
     private static final int TOLERANCE = 15;
 
     private int awaitedCount;
-
-    /** When the server sent its settings, and how long the client took to acknowledge them. */
     private final long connectedNs;
 
+    /** How long the client took to acknowledge the server's settings; 0 until it has. */
     private long roundTripNs;
+
     private long intervalBeganNs;
     private long arrivedCount;
     private long readBytes;
 
-    /** The time for one body in the last interval, and the rate of all bytes. */
+    /** The time for one body in the last interval. */
     private long costNs = Long.MAX_VALUE;
 
+    /** The rate of all bytes in that interval, also those of refused calls. */
     private double bytesPerNs;
 
     /** The longest timeout that was missed in this overload; 0 without one. */
@@ -47,7 +48,7 @@ final class UploadPace {
         intervalBeganNs = nowNs;
     }
 
-    /** No body was in the way then, so this shows the distance to the client. */
+    /** The settings are exchanged before bodies queue up, so this measures the round trip alone. */
     void onSettingsAcknowledged(long nowNs) {
         if (roundTripNs == 0) {
             roundTripNs = nowNs - connectedNs;
@@ -88,8 +89,8 @@ final class UploadPace {
     }
 
     /**
-     * The caller of an awaited body has given up, so long after its headers came. Its own clock began earlier, so half
-     * of the timeout counts as a miss.
+     * The client has given up an awaited body, {@code spentNs} after its headers came. The client's clock began
+     * earlier, so half of the timeout counts as a missed deadline.
      */
     void onAbandoned(long timeoutNs, long spentNs, long nowNs) {
         endOverloadIfOver(nowNs);
