@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>No estimate refuses anything until a request has really missed its deadline in a backlog, because the first ones
  * of a cold member can be a hundred times too high. So a burst, or a loader that limits itself, is served whole for as
- * long as that is possible. Only a member that has {@linkplain RecentWork shown its capacity} foresees the miss.
+ * long as that is possible. Only a member that has {@linkplain RecentWork shown its capacity} foresees the miss, in a
+ * surge beyond that capacity.
  *
  * <p>Such a miss begins an <em>overload</em>, for callers that are no more patient than that one. A queue that only
  * dropped expired requests would now do no useful work, because a request that is begun at the last moment is answered
@@ -121,13 +122,14 @@ final class Pace {
     }
 
     /**
-     * Notes whether a new request is bound to be late, both at a proven pace and at the present one. The backlog first
-     * gets a quarter of the timeout to show a better one.
+     * Notes whether a new request would be late at the present pace, while requests arrive faster than the proven one.
+     * The backlog first gets an eighth of the timeout to show a better pace. It also has to be longer, even at the
+     * proven pace, than the quarter of the timeout that an overload allows.
      */
     void foresee(Envelope request, long aheadCount, long provenCostNs, long nowNs) {
-        long neededNs = aheadCount * Math.min(costNs, provenCostNs);
-        boolean isLate = neededNs > 0 && neededNs >= request.remainingNs(nowNs);
-        if (isLate && missedTimeoutNs == 0 && nowNs - backlogBeganNs >= request.callerTimeoutNs() / 4) {
+        long timeoutNs = request.callerTimeoutNs();
+        boolean isLasting = nowNs - backlogBeganNs >= timeoutNs / 8 && aheadCount * provenCostNs >= timeoutNs / 4;
+        if (isLasting && missedTimeoutNs == 0 && aheadCount * costNs >= request.remainingNs(nowNs)) {
             onMissed(request, nowNs);
         }
     }

@@ -33,6 +33,7 @@ final class WriteWindow {
     private final ForwardLatency latency;
     private Pace pace = new Pace();
     private RecentWork recent = new RecentWork();
+    private ArrivalRate arrivals = new ArrivalRate();
     private boolean isLeader;
     private long applyNs;
 
@@ -91,11 +92,13 @@ final class WriteWindow {
             isLeader = raft.isLeader();
             pace = new Pace();
             recent = new RecentWork();
+            arrivals = new ArrivalRate();
         }
         if (isLeader) {
             boolean isSlow = raft.commitIndex() > raft.appliedIndex() || pending.oldestAgeNs(nowNs) > electionTimeoutNs;
             pace.onCycle(hasWaiting || isSlow, raft.appliedIndex(), nowNs);
             recent.onCycle(raft.appliedIndex(), nowNs);
+            arrivals.onCycle(raft.lastIndex() + waitingCount, nowNs);
         } else {
             pace.onCycle(hasWaiting || (forwardedCount > 0 && isLeaderBehind), answeredCount, nowNs);
             recent.onCycle(raft.commitIndex(), nowNs);
@@ -132,8 +135,9 @@ final class WriteWindow {
     /** See {@link Pace#refusesNew}. The counts are those of the writes that wait before the log. */
     boolean refusesNew(Envelope request, int waitingCount, int waitingForwardedCount, long nowNs) {
         long aheadCount = begunCount() + waitingCount;
-        if (isLeader && isBehind()) {
-            pace.foresee(request, aheadCount, recent.provenCostNs(aheadCount), nowNs);
+        long provenCostNs = recent.provenCostNs(aheadCount);
+        if (isLeader && arrivals.exceeds(provenCostNs)) {
+            pace.foresee(request, aheadCount, provenCostNs, nowNs);
         }
         long ownCount = request.origin() == Origin.FORWARDED ? 0 : ownCount(aheadCount, waitingForwardedCount);
         return pace.refusesNew(request, aheadCount, ownCount * shareCostNs(), nowNs);

@@ -101,6 +101,14 @@ class OverloadTest {
             collect();
         }
 
+        /** One round of a loader that replaces each answered write with a new one. */
+        void keepInFlight(int count) {
+            while (sentNs.size() - succeededCount - refusedCount < count) {
+                send(PUT);
+            }
+            round();
+        }
+
         void collect() {
             for (SimClient client : clients) {
                 for (byte[] frame = client.receive(); frame != null; frame = client.receive()) {
@@ -255,18 +263,67 @@ class OverloadTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void shouldRefuseBeforeAnyWriteIsLateOnceTheLeaderHasShownItsCapacity(int times) {
-        assertEquals("ok", leader.putNow("key", "first"));
-        leader.updateNs = COST_NS;
-        Load before = new Load(leader, SECONDS.toNanos(30), true);
-        before.offer(PUT, 1, 15, () -> {});
-        before.drain();
-
+        showCapacity();
         Load load = new Load(leader, SECONDS.toNanos(2), true);
         load.offer(PUT, times, 2, () -> {});
 
         assertTrue(load.refusedCount > 0);
         load.drain();
         assertEquals(load.succeededCount, load.answeredInTime.size());
+    }
+
+    /** A surge slows the leader down, which has to receive it and runs code that is not compiled yet. */
+    @ParameterizedTest
+    @CsvSource({"3, 2, 2000", "3, 4, 2000", "5, 3, 2000", "2, 4, 3000", "4, 3, 4000"})
+    void shouldBeginToRefuseASurgeOnceItWouldBeLateAtThePresentPace(int times, int slowdown, int timeoutMs) {
+        showCapacity();
+        leader.updateNs = slowdown * COST_NS;
+        Load load = new Load(leader, MILLISECONDS.toNanos(timeoutMs), true);
+        int[] acceptedCount = {0};
+
+        load.offer(PUT, times, 3, () -> {
+            boolean isRestricted = load.clients.get(0).overloadGate().isRestricted();
+            acceptedCount[0] = isRestricted ? acceptedCount[0] : load.sentNs.size();
+        });
+
+        int inTimeAtProvenPace = CAPACITY * timeoutMs / 1000;
+        assertTrue(acceptedCount[0] < inTimeAtProvenPace, acceptedCount[0] + " were accepted before the overload");
+        load.drain();
+        assertEquals(load.succeededCount, load.answeredInTime.size());
+    }
+
+    /** At the pace of the slow moment it would be late, but it sends no faster than it is answered. */
+    @ParameterizedTest
+    @CsvSource({"true, 300", "true, 450", "false, 350"})
+    void shouldRefuseNothingOfALoaderWhenAWarmLeaderIsSlowForAMoment(boolean isAtLeader, int inFlightCount) {
+        showCapacity();
+        long slowNs = cluster.nowNs + SECONDS.toNanos(3);
+        Load load = new Load(isAtLeader ? leader : cluster.follower(), SECONDS.toNanos(4), true);
+        while (load.sentNs.size() < 1500) {
+            boolean isSlow = cluster.nowNs > slowNs && cluster.nowNs < slowNs + SECONDS.toNanos(1);
+            leader.updateNs = isSlow ? 4 * COST_NS : COST_NS;
+            load.keepInFlight(inFlightCount);
+        }
+        load.drain();
+        assertEquals(load.sentNs.size(), load.answeredInTime.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 3, 2", "false, 3, 2", "true, 5, 1", "true, 2, 4"})
+    void shouldServeASurgeWholeThatEndsInTime(boolean isAtLeader, int times, int seconds) {
+        showCapacity();
+        Load load = new Load(isAtLeader ? leader : cluster.follower(), SECONDS.toNanos(5), true);
+        load.offer(PUT, times, seconds, () -> {});
+        load.drain();
+        assertEquals(load.sentNs.size(), load.answeredInTime.size());
+    }
+
+    private void showCapacity() {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Load before = new Load(leader, SECONDS.toNanos(30), true);
+        before.offer(PUT, 1, 25, () -> {});
+        before.drain();
     }
 
     /** What it has done lately is far below what it can do. */
@@ -327,10 +384,7 @@ class OverloadTest {
         Load load = new Load(isAtLeader ? leader : cluster.follower(), SECONDS.toNanos(4), true);
         while (load.sentNs.size() < 1500) {
             leader.updateNs = cluster.nowNs < warmNs ? 4 * COST_NS : COST_NS;
-            while (load.sentNs.size() - load.succeededCount - load.refusedCount < inFlightCount) {
-                load.send(PUT);
-            }
-            load.round();
+            load.keepInFlight(inFlightCount);
         }
         load.drain();
         assertEquals(load.sentNs.size(), load.answeredInTime.size());
@@ -463,10 +517,7 @@ class OverloadTest {
         leader.updateNs = COST_NS;
         Load load = new Load(isAtLeader ? leader : cluster.follower(), SECONDS.toNanos(3), true);
         while (load.sentNs.size() < 2000) {
-            while (load.sentNs.size() - load.succeededCount - load.refusedCount < inFlightCount) {
-                load.send(PUT);
-            }
-            load.round();
+            load.keepInFlight(inFlightCount);
         }
         load.drain();
         assertEquals(load.sentNs.size(), load.answeredInTime.size());
