@@ -84,6 +84,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private int unsentPongs;
 
     private State state = State.SNIFFING;
+    /** Why the connection is refused as soon as its first bytes tell the protocol; null if it is admitted. */
+    private String refusal;
+
     private final Clearance clearance = new Clearance();
     /** Whether the node is checking the client's credentials, before a long request is buffered. */
     private boolean isChecking;
@@ -166,9 +169,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         loop.add(this);
         caller = ChannelCaller.of(channel, point.isPeerPort());
         AcceptedSocket slot = AcceptedSocket.of(channel);
-        String refusal = slot.refusal;
+        refusal = slot.refusal;
         if (refusal != null) {
-            goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refusal);
+            if (!maySpeakAnotherProtocol()) {
+                goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refusal);
+            }
         } else if (point.use() != PortUse.METRICS
                 && (point.isPeerPort()
                         || !link.requiresAuthentication()
@@ -270,6 +275,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
         in.skipBytes(PREFACE_LENGTH);
         state = State.HANDSHAKE;
+        if (refusal != null) {
+            goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refusal);
+        }
         return true;
     }
 
@@ -280,6 +288,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         for (PortProtocol protocol : point.protocols()) {
             switch (protocol.sniff(view, length)) {
                 case YES -> {
+                    if (refusal != null) {
+                        refuseOtherProtocol(in);
+                        return true;
+                    }
                     adopt(protocol, in);
                     return false;
                 }
@@ -290,19 +302,27 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         if (more && length < SNIFFED_LENGTH_MAX) {
             return false;
         }
-        ByteBuf refusal = point.isPeerPort() ? PeerPortRefusal.reply(in) : null;
-        if (refusal != null) {
-            end(GoodbyeReason.BAD_PREFACE, PeerPortRefusal.TEXT, refusal);
+        ByteBuf reply = point.isPeerPort() ? PeerPortRefusal.reply(in) : null;
+        if (reply != null) {
+            end(GoodbyeReason.BAD_PREFACE, PeerPortRefusal.TEXT, reply);
         } else if (matched == PREFACE_LENGTH - 2) {
-            goodbye(GoodbyeReason.UNSUPPORTED_VERSION, UNSUPPORTED_VERSION);
+            endNative(GoodbyeReason.UNSUPPORTED_VERSION, UNSUPPORTED_VERSION);
         } else if (view.getByte(0) == TlsHandshake.FIRST_BYTE) {
-            goodbye(
+            endNative(
                     GoodbyeReason.BAD_PREFACE,
                     "the client started TLS on a plaintext port; it must use an http:// URL");
         } else {
-            goodbye(GoodbyeReason.BAD_PREFACE, "the client's protocol is not served on this port");
+            endNative(GoodbyeReason.BAD_PREFACE, "the client's protocol is not served on this port");
         }
         return true;
+    }
+
+    /** A gRPC client gets a plain close. After an HTTP/2 handshake, it would connect again without a backoff. */
+    private void refuseOtherProtocol(ByteBuf in) {
+        ByteBuf reply = HttpRefusal.beginsHttp1(in)
+                ? HttpRefusal.reply(in, "503 Service Unavailable", refusal)
+                : Unpooled.EMPTY_BUFFER;
+        end(GoodbyeReason.TOO_MANY_CONNECTIONS, refusal, reply);
     }
 
     private void adopt(PortProtocol protocol, ByteBuf in) {
@@ -740,9 +760,20 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void goodbye(GoodbyeReason reason, String text) {
-        if (state != State.CLOSING && state != State.CLOSED) {
-            end(reason, text, loop.handshakes().goodbye(channel.alloc(), reason, text));
+        if (maySpeakAnotherProtocol()) {
+            end(reason, text, Unpooled.EMPTY_BUFFER);
+        } else if (state != State.CLOSING && state != State.CLOSED) {
+            endNative(reason, text);
         }
+    }
+
+    /** A gRPC client would report a Goodbye as an internal error. On a plain close, it connects again. */
+    private boolean maySpeakAnotherProtocol() {
+        return state == State.SNIFFING && !point.protocols().isEmpty();
+    }
+
+    private void endNative(GoodbyeReason reason, String text) {
+        end(reason, text, loop.handshakes().goodbye(channel.alloc(), reason, text));
     }
 
     private void end(GoodbyeReason reason, String text, ByteBuf lastBytes) {
@@ -764,8 +795,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     void sweep(long nowNs) {
         switch (state) {
             case SNIFFING, HANDSHAKE -> {
-                if (nowNs - startedNs > context.handshakeTimeoutNs) {
-                    onHandshakeTimeout();
+                if (refusal != null && nowNs - startedNs > LINGER_NS) {
+                    goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refusal);
+                } else if (nowNs - startedNs > context.handshakeTimeoutNs) {
+                    goodbye(GoodbyeReason.HANDSHAKE_TIMEOUT, "timed out waiting for the first request");
                 }
             }
             case OPEN -> sweepOpen(nowNs);
@@ -775,16 +808,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                 }
             }
             case CLOSED -> {}
-        }
-    }
-
-    /** A gRPC client would report a Goodbye as an internal error. On a plain close, it connects again. */
-    private void onHandshakeTimeout() {
-        String text = "timed out waiting for the first request";
-        if (state == State.SNIFFING && !point.protocols().isEmpty()) {
-            end(GoodbyeReason.HANDSHAKE_TIMEOUT, text, Unpooled.EMPTY_BUFFER);
-        } else {
-            goodbye(GoodbyeReason.HANDSHAKE_TIMEOUT, text);
         }
     }
 

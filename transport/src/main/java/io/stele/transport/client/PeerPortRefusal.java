@@ -1,7 +1,5 @@
 package io.stele.transport.client;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.netty.buffer.ByteBuf;
 
 /**
@@ -17,13 +15,7 @@ final class PeerPortRefusal {
 
     /** Null unless the bytes begin like a request of HTTP/1 or HTTP/2. */
     static ByteBuf reply(ByteBuf received) {
-        String start = received.toString(received.readerIndex(), Math.min(3, received.readableBytes()), US_ASCII);
-        return switch (start) {
-            case "PRI", "GET", "HEA", "POS", "PUT", "DEL" ->
-                received.alloc()
-                        .buffer()
-                        .writeBytes(("HTTP/1.0 400 Bad Request\r\n\r\n" + TEXT + "\n").getBytes(US_ASCII));
-            default -> null;
-        };
+        boolean isHttp = HttpRefusal.beginsHttp1(received) || HttpRefusal.beginsHttp2(received);
+        return isHttp ? HttpRefusal.reply(received, "400 Bad Request", TEXT) : null;
     }
 }

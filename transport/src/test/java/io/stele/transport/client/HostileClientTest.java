@@ -320,10 +320,7 @@ class HostileClientTest {
         });
         open();
         for (String sent : List.of("", "PRI")) {
-            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), link.ports()[0])) {
-                socket.getOutputStream().write(sent.getBytes(StandardCharsets.US_ASCII));
-                assertEquals(-1, socket.getInputStream().read());
-            }
+            assertEquals("", replyTo(sent));
         }
     }
 
@@ -375,6 +372,41 @@ class HostileClientTest {
         until(() -> link.connectionCount() <= 2);
         shouldStillServe();
         peers.forEach(SocketPeer::cut);
+    }
+
+    @Test
+    void shouldRefuseAConnectionInTheProtocolThatItsClientSpeaks() throws IOException {
+        context.connectionsMax(1).protocol(new PortProtocol() {
+            @Override
+            public Match sniff(DirectBuffer bytes, int length) {
+                return length < "GET".length() ? Match.MORE : Match.YES;
+            }
+
+            @Override
+            public void adopt(Channel channel, ByteBuf received) {
+                throw new AssertionError("the connection is beyond the limit");
+            }
+        });
+        open();
+        SocketPeer admitted = greetedPeer();
+        String text = "the limit of 1 connections is reached";
+
+        assertEquals("", replyTo("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
+        assertEquals("", replyTo(""));
+        assertEquals("HTTP/1.0 503 Service Unavailable\r\n\r\n" + text + "\n", replyTo("GET /health HTTP/1.1\r\n\r\n"));
+        SocketPeer refused = peer();
+        refused.write(SocketPeer.hello(1));
+        assertGoodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refused);
+        assertEquals(text, refused.reasonText());
+        assertEquals(4, link.goodbyeCount(GoodbyeReason.TOO_MANY_CONNECTIONS));
+        admitted.cut();
+    }
+
+    private String replyTo(String request) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), link.ports()[0])) {
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        }
     }
 
     @Test
