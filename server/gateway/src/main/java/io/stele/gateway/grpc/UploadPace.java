@@ -1,6 +1,7 @@
 package io.stele.gateway.grpc;
 
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.stele.transport.client.OverloadPeriod;
 
 /**
  * Measures how fast one connection delivers its writes, and tells which of them would arrive too late.
@@ -10,17 +11,10 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
  * that is refused by its headers leaves the client's queue, so the others arrive in time. Headers wait
  * behind all bodies that flow control has let into the socket, so the connection's window has to shrink as well.
  *
- * <p>Like the node, this refuses nothing before a write has missed its deadline, and then only callers that are no
- * more patient than that one. The bodies that are awaited may then take a round trip and a quarter of the timeout.
- * That grows while none is late, or a loader that replaces each refused write with a new one would be refused forever.
+ * <p>In an {@linkplain OverloadPeriod overload}, the awaited bodies may take a round trip and a quarter of the timeout.
  */
 final class UploadPace {
-    /** The time for the awaited bodies grows by a whole timeout in this many timeouts. */
-    private static final int GROWING_TIMEOUTS = 32;
-
-    /** Clients round their timeouts, so two that differ by this fraction are the same. */
-    private static final int TOLERANCE = 15;
-
+    private final OverloadPeriod period = new OverloadPeriod();
     private int awaitedCount;
     private final long connectedNs;
 
@@ -36,12 +30,6 @@ final class UploadPace {
 
     /** The rate of all bytes in that interval, also those of refused calls. */
     private double bytesPerNs;
-
-    /** The longest timeout that was missed in this overload; 0 without one. */
-    private long missedTimeoutNs;
-
-    private long missedNs;
-    private long refusedNs;
 
     UploadPace(long nowNs) {
         connectedNs = nowNs;
@@ -67,16 +55,22 @@ final class UploadPace {
     /** Decides on a write whose body has not come with its headers. Unless it is refused, it is awaited from now on. */
     boolean tryAwait(long timeoutNs, long nowNs) {
         endOverloadIfOver(nowNs);
-        if (nowNs - intervalBeganNs > (missedTimeoutNs == 0 ? timeoutNs : missedTimeoutNs) / 4 + roundTripNs) {
-            costNs = Math.max(1, (nowNs - intervalBeganNs) / Math.max(1, arrivedCount));
+        if (nowNs - intervalBeganNs > (period.isOverloaded() ? period.timeoutNs() : timeoutNs) / 4 + roundTripNs) {
+            long sampleNs = Math.max(1, (nowNs - intervalBeganNs) / Math.max(1, arrivedCount));
+            // The bodies share the link, so none is complete for a while after their number has grown.
+            costNs = period.isTrial(nowNs) ? Math.min(costNs, sampleNs) : sampleNs;
             bytesPerNs = (double) readBytes / (nowNs - intervalBeganNs);
             intervalBeganNs = nowNs;
             arrivedCount = 0;
             readBytes = 0;
         }
-        boolean isConcerned = timeoutNs - missedTimeoutNs <= missedTimeoutNs / TOLERANCE;
-        if (isConcerned && awaitedCount > Math.max(allowedNs(nowNs) / costNs, arrivedCount)) {
-            refusedNs = nowNs;
+        boolean isExcess = timeoutNs <= period.concernedNsMax() && awaitedCount > arrivedCount;
+        long waitNs = (long) ((double) awaitedCount * costNs) - roundTripNs;
+        if (isExcess) {
+            period.onQueue(waitNs, nowNs);
+        }
+        if (isExcess && waitNs > period.timeoutNs() / 4 && !period.isTrial(nowNs)) {
+            period.onRefused(nowNs);
             return false;
         }
         awaitedCount++;
@@ -94,10 +88,8 @@ final class UploadPace {
      */
     void onAbandoned(long timeoutNs, long spentNs, long nowNs) {
         endOverloadIfOver(nowNs);
-        if (spentNs > timeoutNs / 2 && timeoutNs > missedTimeoutNs / 2) {
-            missedTimeoutNs = Math.max(missedTimeoutNs, timeoutNs);
-            missedNs = nowNs;
-            refusedNs = nowNs;
+        if (spentNs > timeoutNs / 2) {
+            period.onMissed(timeoutNs, nowNs);
         }
     }
 
@@ -107,20 +99,14 @@ final class UploadPace {
      */
     int window(long nowNs) {
         endOverloadIfOver(nowNs);
-        if (missedTimeoutNs == 0) {
+        if (!period.isOverloaded()) {
             return GrpcServer.FLOW_CONTROL_WINDOW;
         }
-        double length = bytesPerNs * Math.max(allowedNs(nowNs) / 2, 4 * roundTripNs);
+        double length = bytesPerNs * Math.max((period.timeoutNs() / 4 + roundTripNs) / 2, 4 * roundTripNs);
         return (int) Math.min(GrpcServer.FLOW_CONTROL_WINDOW, Math.max(Http2CodecUtil.DEFAULT_WINDOW_SIZE, length));
     }
 
-    private long allowedNs(long nowNs) {
-        return missedTimeoutNs / 4 + roundTripNs + (nowNs - missedNs) / GROWING_TIMEOUTS;
-    }
-
     private void endOverloadIfOver(long nowNs) {
-        if (nowNs - refusedNs >= missedTimeoutNs) {
-            missedTimeoutNs = 0;
-        }
+        period.endIfQuiet(period.timeoutNs(), nowNs);
     }
 }

@@ -59,6 +59,19 @@ class UploadPaceTest {
         assertEquals(GrpcServer.FLOW_CONTROL_WINDOW, pace.window(nowNs));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 3, 3, 2000", "2, 10, 3, 2000", "3, 2, 1, 1000", "4, 3, 20, 5000"})
+    void shouldLetNoWriteExpireInALastingOverload(long seed, int times, int frameCount, int timeoutMs) {
+        long timeoutNs = MILLISECONDS.toNanos(timeoutMs);
+        SplittableRandom random = new SplittableRandom(seed);
+        offer(random, times, frameCount, timeoutNs, 5 * timeoutNs);
+        lateCount = 0;
+
+        offer(random, times, frameCount, timeoutNs, 100 * timeoutNs);
+
+        assertEquals(0, lateCount);
+    }
+
     /** The control. */
     @Test
     void shouldDeliverNothingInTimeWithoutRefusals() {
@@ -116,7 +129,7 @@ class UploadPaceTest {
         long timeoutNs = SECONDS.toNanos(2);
         pace.onAbandoned(timeoutNs, timeoutNs, nowNs);
         while (nowNs < 40 * timeoutNs) {
-            refusedCount = nowNs < 32 * timeoutNs ? 0 : refusedCount;
+            refusedCount = nowNs < 17 * timeoutNs ? 0 : refusedCount;
             for (int i = turns.size(); i < 40; i++) {
                 start(timeoutNs, 3);
             }

@@ -2,6 +2,7 @@ package io.stele.server.node.request;
 
 import io.stele.server.node.envelope.Envelope;
 import io.stele.transport.client.OverloadGate;
+import io.stele.transport.client.OverloadPeriod;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,16 +13,13 @@ import java.util.concurrent.TimeUnit;
  * long as that is possible. Only a member that has {@linkplain RecentWork shown its capacity} foresees the miss, in a
  * surge beyond that capacity.
  *
- * <p>Such a miss begins an <em>overload</em>, for callers that are no more patient than that one. A queue that only
+ * <p>Such a miss begins an {@linkplain OverloadPeriod overload}. A queue that only
  * dropped expired requests would now do no useful work, because a request that is begun at the last moment is answered
  * too late. A long backlog serves no more callers than a short one, and requests also queue where the member cannot see
  * them. So a new request needs three quarters of the timeout as a margin, and one whose turn has come a quarter.
  *
  * <p>Where several members feed one backlog, that holds for a member with an equal share of it or more. The request of
  * a member with less needs only half of the timeout, so that a member which hears of room first does not take it all.
- *
- * <p>The margins shrink while no request is late, and the overload ends when none is refused. Otherwise a loader that
- * replaces each refused request with a new one would keep it going.
  */
 final class Pace {
     /** Many duty cycles, and much shorter than a usual timeout. */
@@ -30,12 +28,7 @@ final class Pace {
     /** An overload outlasts the last refusal by this long, as requests come in waves; in a backlog by a timeout. */
     private static final long OVERLOAD_NS = 5 * INTERVAL_NS;
 
-    /** The margins are gone after this many timeouts. A lasting overload then costs one round of late requests. */
-    private static final int SHRINKING_TIMEOUTS = 32;
-
-    /** Clients round their timeouts, and requests take time to get here. So this fraction of one tells nothing. */
-    private static final int TOLERANCE = 16;
-
+    private final OverloadPeriod period = new OverloadPeriod();
     private boolean hasBacklog;
     private long backlogBeganNs;
     private long intervalBeganNs;
@@ -50,21 +43,13 @@ final class Pace {
     /** The shortest time that a request has taken since the backlog began. Refusing others does not save that. */
     private long floorNs = Long.MAX_VALUE;
 
-    /** The longest timeout that was missed in this overload; 0 without one. */
-    private long missedTimeoutNs;
-
-    private long missedNs;
-    private long refusedNs;
-
     /** {@code doneCount} rises by one with each finished request. */
     void onCycle(boolean isBehind, long doneCount, long nowNs) {
-        if (nowNs - refusedNs >= Math.max(OVERLOAD_NS, isBehind ? missedTimeoutNs : 0)) {
-            missedTimeoutNs = 0;
-        }
+        period.endIfQuiet(Math.max(OVERLOAD_NS, isBehind ? period.timeoutNs() : 0), nowNs);
         if (!isBehind || !hasBacklog) {
             backlogBeganNs = nowNs;
         }
-        if (missedTimeoutNs == 0 && (!isBehind || !hasBacklog)) {
+        if (!isOverloaded() && (!isBehind || !hasBacklog)) {
             beginInterval(doneCount, nowNs);
             lastCostNs = 0;
             costNs = 0;
@@ -85,13 +70,13 @@ final class Pace {
      * backlog would swing between too long and empty. An interval with idle time can only lower the estimate.
      */
     private long estimate(long sampleNs, long elapsedNs, boolean wasBusy) {
-        if (missedTimeoutNs == 0 || costNs == 0) {
+        if (!isOverloaded() || costNs == 0) {
             return Math.min(lastCostNs, sampleNs);
         }
         if (!wasBusy && sampleNs > costNs) {
             return costNs;
         }
-        double weight = Math.min(0.5, 4.0 * elapsedNs / missedTimeoutNs);
+        double weight = Math.min(0.5, 4.0 * elapsedNs / period.timeoutNs());
         return Math.max(1, Math.round(1 / (weight / sampleNs + (1 - weight) / costNs)));
     }
 
@@ -111,12 +96,13 @@ final class Pace {
     }
 
     boolean isOverloaded() {
-        return missedTimeoutNs != 0;
+        return period.isOverloaded();
     }
 
     /** Notes whether a request that has waited or is being served has run out of time. */
     void observe(Envelope request, long nowNs) {
-        if (request.callerTimeoutNs() != 0 && request.remainingNs(nowNs) <= request.callerTimeoutNs() / TOLERANCE) {
+        long timeoutNs = request.callerTimeoutNs();
+        if (timeoutNs != 0 && request.remainingNs(nowNs) <= timeoutNs / OverloadPeriod.TOLERANCE) {
             onMissed(request, nowNs);
         }
     }
@@ -129,7 +115,7 @@ final class Pace {
     void foresee(Envelope request, long aheadCount, long provenCostNs, long nowNs) {
         long timeoutNs = request.callerTimeoutNs();
         boolean isLasting = nowNs - backlogBeganNs >= timeoutNs / 8 && aheadCount * provenCostNs >= timeoutNs / 4;
-        if (isLasting && missedTimeoutNs == 0 && aheadCount * costNs >= request.remainingNs(nowNs)) {
+        if (isLasting && !isOverloaded() && aheadCount * costNs >= request.remainingNs(nowNs)) {
             onMissed(request, nowNs);
         }
     }
@@ -146,10 +132,8 @@ final class Pace {
     }
 
     private void beginOverload(Envelope request, long nowNs) {
-        if (!request.isUrgent() && request.callerTimeoutNs() > missedTimeoutNs / 2) {
-            missedTimeoutNs = Math.max(missedTimeoutNs, request.callerTimeoutNs());
-            missedNs = nowNs;
-            refusedNs = nowNs;
+        if (!request.isUrgent()) {
+            period.onMissed(request.callerTimeoutNs(), nowNs);
         }
     }
 
@@ -160,6 +144,7 @@ final class Pace {
 
     /** {@code shareNs}: how long the backlog would take if every member had as much in it as the request's. */
     boolean refusesNew(Envelope request, long aheadCount, long shareNs, long nowNs) {
+        period.onQueue(aheadCount * costNs, nowNs);
         long neededNs = hasBacklog
                 ? neededByNewNs(aheadCount, shareNs, request.ageNs(nowNs), nowNs)
                 : neededNs(aheadCount * costNs, 1, nowNs);
@@ -168,7 +153,7 @@ final class Pace {
 
     /** A network thread has refused a request that {@link #shareWith} concerns. */
     void onRefusedAtGate(long nowNs) {
-        refusedNs = nowNs;
+        period.onRefused(nowNs);
     }
 
     /**
@@ -177,13 +162,13 @@ final class Pace {
      * {@code ownCount} requests adds {@code shareCostNs} to its share.
      */
     void shareWith(OverloadGate gate, long aheadCount, long ownCount, long shareCostNs, long nowNs) {
-        if (missedTimeoutNs == 0) {
+        if (!isOverloaded()) {
             gate.open();
         } else {
             long shareNs = ownCount * shareCostNs;
             gate.restrict(
-                    missedTimeoutNs / 4 * 3,
-                    concernedNsMax(),
+                    period.timeoutNs() / 4 * 3,
+                    period.concernedNsMax(),
                     neededByNewNs(aheadCount, shareNs, 0, nowNs),
                     shareNs < aheadCount * costNs ? Math.max(costNs, shareCostNs) : costNs);
         }
@@ -200,16 +185,12 @@ final class Pace {
         if (timeoutNs == 0) {
             return false;
         }
-        boolean isLate =
-                (timeoutNs <= concernedNsMax() ? neededNs : 0) >= request.remainingNs(nowNs) && !request.isUrgent();
-        if (isLate && timeoutNs > missedTimeoutNs / 2) {
-            refusedNs = nowNs;
+        boolean isConcerned = timeoutNs <= period.concernedNsMax();
+        boolean isLate = (isConcerned ? neededNs : 0) >= request.remainingNs(nowNs) && !request.isUrgent();
+        if (isLate && timeoutNs > period.timeoutNs() / 2) {
+            period.onRefused(nowNs);
         }
         return isLate;
-    }
-
-    private long concernedNsMax() {
-        return missedTimeoutNs + missedTimeoutNs / (TOLERANCE - 1);
     }
 
     /** The full margin counts from the request's arrival, or the node would refuse what the gate has just let pass. */
@@ -225,6 +206,6 @@ final class Pace {
     /** A request may have to wait for the batch before its own, so the floor counts twice. */
     private long marginNs(long nowNs) {
         long unavoidableNs = floorNs == Long.MAX_VALUE ? 0 : 2 * floorNs;
-        return Math.max(0, missedTimeoutNs - unavoidableNs - (nowNs - missedNs) / SHRINKING_TIMEOUTS);
+        return period.isTrial(nowNs) ? 0 : Math.max(0, period.timeoutNs() - unavoidableNs);
     }
 }

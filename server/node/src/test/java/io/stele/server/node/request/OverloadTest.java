@@ -63,6 +63,7 @@ class OverloadTest {
         private final long timeoutNs;
         private int succeededCount;
         private int refusedCount;
+        private long latencySumNs;
 
         /** Whether the writes pass the member's gate first, as those of gRPC do. */
         private boolean asksGate;
@@ -122,6 +123,7 @@ class OverloadTest {
             long beganNs = sentNs.get((int) ReplySplitter.correlationId(reply, 0));
             if (error == null) {
                 succeededCount++;
+                latencySumNs += cluster.nowNs - beganNs;
                 if (cluster.nowNs - beganNs <= timeoutNs) {
                     answeredInTime.add(cluster.nowNs);
                 }
@@ -316,6 +318,42 @@ class OverloadTest {
         load.offer(PUT, times, seconds, () -> {});
         load.drain();
         assertEquals(load.sentNs.size(), load.answeredInTime.size());
+    }
+
+    /** A pause or a slow moment then makes no write late, and callers hold few writes in memory. */
+    @ParameterizedTest
+    @CsvSource({"true, 3, 1000", "false, 3, 1000", "true, 10, 600", "false, 2, 800"})
+    void shouldKeepTheBacklogShortAndNoWriteLateInALastingOverload(boolean isAtLeader, int times, int timeoutMs) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Member member = isAtLeader ? leader : cluster.follower();
+        Load first = new Load(member, MILLISECONDS.toNanos(timeoutMs), true);
+        first.offer(PUT, times, 4, () -> {});
+        Load load = new Load(member, MILLISECONDS.toNanos(timeoutMs), true);
+
+        double useful = load.offer(PUT, times, 40 * timeoutMs / 1000, () -> {});
+
+        assertTrue(useful > 0.9, "useful share " + useful);
+        assertEquals(load.succeededCount, load.answeredInTime.size());
+        long meanNs = load.latencySumNs / load.succeededCount;
+        assertTrue(meanNs < load.timeoutNs * 2 / 5, "the mean latency in nanoseconds is " + meanNs);
+    }
+
+    /** It needs more than the quarter of its timeout that an overload allows. */
+    @ParameterizedTest
+    @CsvSource({"true, 80", "true, 130", "false, 80", "false, 130"})
+    void shouldStopRefusingALoaderThatReplacesEachRefusedWrite(boolean isAtLeader, int inFlightCount) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        Load load = new Load(isAtLeader ? leader : cluster.follower(), SECONDS.toNanos(1), true);
+        long beganNs = cluster.nowNs;
+        int refusedBefore = 0;
+        while (cluster.nowNs - beganNs < SECONDS.toNanos(25)) {
+            leader.updateNs = cluster.nowNs - beganNs < SECONDS.toNanos(2) ? 4 * COST_NS : COST_NS;
+            refusedBefore = cluster.nowNs - beganNs < SECONDS.toNanos(20) ? load.refusedCount : refusedBefore;
+            load.keepInFlight(inFlightCount);
+        }
+        assertTrue(refusedBefore > 0, "no overload began");
+        assertEquals(refusedBefore, load.refusedCount);
     }
 
     private void showCapacity() {
