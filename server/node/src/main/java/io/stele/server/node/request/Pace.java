@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>No estimate refuses anything until a request has really missed its deadline in a backlog, because the first ones
  * of a cold member can be a hundred times too high. So a burst, or a loader that limits itself, is served whole for as
- * long as that is possible. Only a member that has {@linkplain RecentWork shown its capacity} foresees the miss, in a
- * surge beyond that capacity.
+ * long as that is possible. Only a member that has {@linkplain RecentWork shown its capacity} foresees the miss, when
+ * requests arrive faster than that.
  *
- * <p>Such a miss begins an {@linkplain OverloadPeriod overload}. A queue that only
- * dropped expired requests would now do no useful work, because a request that is begun at the last moment is answered
- * too late. A long backlog serves no more callers than a short one, and requests also queue where the member cannot see
- * them. So a new request needs three quarters of the timeout as a margin, and one whose turn has come a quarter.
+ * <p>Such a miss begins an {@linkplain OverloadPeriod overload}. A queue that only dropped expired requests would now
+ * do no useful work, because a request that is begun at the last moment is answered too late. A long backlog serves no
+ * more callers than a short one, and requests also queue where the member cannot see them. So a new request needs three
+ * quarters of the timeout as a margin, and one whose turn has come a quarter.
  *
  * <p>Where several members feed one backlog, that holds for a member with an equal share of it or more. The request of
  * a member with less needs only half of the timeout, so that a member which hears of room first does not take it all.

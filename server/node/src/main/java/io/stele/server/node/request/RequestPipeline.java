@@ -130,7 +130,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         fairShare = new FairShare(connections, responder, access::limits, this::resume, time.nanoTime());
         responder.meter(fairShare);
         reads = new LinearizableReads(config.bootId());
-        window = new WriteWindow(raft, pending, clients.overloadGate(), config.electionTimeoutNs());
+        window = new WriteWindow(raft, pending, clients.overloadGate(), config);
         held = new HeldRequests(raft, peers, window, responder, this::submit);
         heldChanges = new HeldRequests(raft, peers, window, responder, this::submit);
         gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder, this::submit);

@@ -4,6 +4,7 @@ import io.stele.consensus.RaftStatus;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.log.RaftSetup;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.transport.client.OverloadGate;
 
 /**
@@ -30,24 +31,27 @@ final class WriteWindow {
     private final PendingProposals pending;
     private final OverloadGate gate;
     private final long electionTimeoutNs;
-    private final ForwardLatency latency;
+    private final WriteLatency latency;
     private Pace pace = new Pace();
     private RecentWork recent = new RecentWork();
     private ArrivalRate arrivals = new ArrivalRate();
     private boolean isLeader;
     private long applyNs;
 
+    /** What a commit takes the leader when no entries queue on the peer links. */
+    private long commitNs;
+
     // A follower sees the leader's backlog in its own forwarded writes.
     private long forwardedCount;
     private long answeredCount;
     private boolean isLeaderBehind;
 
-    WriteWindow(RaftStatus raft, PendingProposals pending, OverloadGate gate, long electionTimeoutNs) {
+    WriteWindow(RaftStatus raft, PendingProposals pending, OverloadGate gate, NodeConfig config) {
         this.raft = raft;
         this.pending = pending;
         this.gate = gate;
-        this.electionTimeoutNs = electionTimeoutNs;
-        latency = new ForwardLatency(raft);
+        electionTimeoutNs = config.electionTimeoutNs();
+        latency = new WriteLatency(raft, config);
     }
 
     /** A longer apply than an election timeout says nothing more about the next ones. */
@@ -72,14 +76,14 @@ final class WriteWindow {
             pace.onRefusedByLeader(write, nowNs);
         } else {
             answeredCount++;
-            pace.onLatency(latency.onAnswered(waitedNs));
+            pace.onLatency(latency.ofForwardedNs(waitedNs));
             pace.observe(write, nowNs);
         }
     }
 
     /** This leader has applied a write. */
     void onAnswered(Envelope write, long nowNs) {
-        pace.onLatency(pending.commitLatencyNs());
+        pace.onLatency(commitNs);
         pace.observe(write, nowNs);
     }
 
@@ -95,6 +99,7 @@ final class WriteWindow {
             arrivals = new ArrivalRate();
         }
         if (isLeader) {
+            commitNs = latency.ofCommitNs(pending.commitLatencyNs());
             boolean isSlow = raft.commitIndex() > raft.appliedIndex() || pending.oldestAgeNs(nowNs) > electionTimeoutNs;
             pace.onCycle(hasWaiting || isSlow, raft.appliedIndex(), nowNs);
             recent.onCycle(raft.appliedIndex(), nowNs);
@@ -102,7 +107,7 @@ final class WriteWindow {
         } else {
             pace.onCycle(hasWaiting || (forwardedCount > 0 && isLeaderBehind), answeredCount, nowNs);
             recent.onCycle(raft.commitIndex(), nowNs);
-            latency.onCycle(nowNs);
+            latency.onFollowerCycle(nowNs);
         }
         long aheadCount = begunCount() + waitingCount;
         pace.shareWith(gate, aheadCount, ownCount(aheadCount, waitingForwardedCount), shareCostNs(), nowNs);
@@ -113,7 +118,7 @@ final class WriteWindow {
         if (!raft.isLeader()) {
             return false;
         }
-        long horizonNs = electionTimeoutNs + 2 * pending.commitLatencyNs();
+        long horizonNs = electionTimeoutNs + 2 * commitNs;
         long costNs = Math.max(applyNs, pace.costNs());
         long count = unappliedCount();
         boolean isFull = count >= RaftSetup.PENDING_MAX - RESERVED_COUNT

@@ -20,9 +20,12 @@ import io.stele.transport.TimingsFlag;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.OverloadGate;
 import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -42,8 +45,8 @@ class OverloadTest {
     private static final Request PUT = Request.put("key", "value");
     private static final Request.Range MISS = Request.get("none");
 
-    private SimCluster cluster =
-            new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.walSegmentBytes = 1024 * 1024);
+    private final Links links = new Links();
+    private SimCluster cluster = new SimCluster(3, links, 0, member -> member.walSegmentBytes = 1024 * 1024);
     private Member leader = cluster.leader();
 
     /** JUnit keeps the instance of a parameterized test. */
@@ -52,6 +55,23 @@ class OverloadTest {
         cluster.close();
         cluster = null;
         leader = null;
+    }
+
+    /** Each member sends its entries and forwarded writes over one link, which is unlimited at first. */
+    private final class Links implements SimPeerFaults {
+        private final Map<Long, Long> freeNs = new HashMap<>();
+        private long byteNs;
+        private long distanceNs;
+
+        @Override
+        public long delayNs(long from, long to, StreamKind streamKind, int length) {
+            if (byteNs == 0 || streamKind != StreamKind.BULK) {
+                return distanceNs;
+            }
+            long sentNs = Math.max(cluster.nowNs, freeNs.getOrDefault(from, cluster.nowNs)) + length * byteNs;
+            freeNs.put(from, sentNs);
+            return sentNs - cluster.nowNs + distanceNs;
+        }
     }
 
     /** Callers with one timeout, on enough connections that none reaches its limit of requests in flight. */
@@ -235,6 +255,37 @@ class OverloadTest {
             }
             loads.forEach(Load::collect);
         }
+    }
+
+    /** The entries queue on the leader's link, so their commit latency is no reason to accept more of them. */
+    @ParameterizedTest
+    @CsvSource({"1, 3, 2000, 0", "2, 3, 2000, 20", "3, 10, 2000, 1", "4, 2, 4000, 10"})
+    void shouldServeTheClientsOfEveryMemberInTimeOverANarrowPeerLink(
+            long seed, int times, int timeoutMs, int distanceMs) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        Request put = Request.put("key", "v".repeat(1000));
+        links.byteNs = SECONDS.toNanos(1) / CAPACITY / (2 * 1100);
+        links.distanceNs = MILLISECONDS.toNanos(distanceMs);
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Load> loads = new ArrayList<>();
+        cluster.members.forEach(member -> loads.add(new Load(member, MILLISECONDS.toNanos(timeoutMs), true)));
+        loads.forEach(load -> load.asksGate = true);
+
+        long endNs = cluster.nowNs + MILLISECONDS.toNanos(6L * timeoutMs);
+        for (long dueNs = cluster.nowNs; cluster.nowNs < endNs; cluster.round()) {
+            for (; dueNs <= cluster.nowNs; dueNs += random.nextLong(2 * SECONDS.toNanos(1) / CAPACITY / times)) {
+                loads.get(random.nextInt(loads.size())).send(put);
+            }
+            loads.forEach(Load::collect);
+        }
+
+        long sinceNs = endNs - MILLISECONDS.toNanos(4L * timeoutMs);
+        List<Long> served = loads.stream()
+                .map(load -> load.answeredInTime.stream().filter(atNs -> atNs > sinceNs).count())
+                .toList();
+        long total = served.stream().mapToLong(Long::longValue).sum();
+        assertTrue(total > 0.85 * CAPACITY * 4 * timeoutMs / 1000, "served " + served);
+        assertTrue(served.stream().allMatch(count -> count > total / 6), "served " + served);
     }
 
     /** A transaction that waits is validated once, and its envelope is then used for other requests. */
