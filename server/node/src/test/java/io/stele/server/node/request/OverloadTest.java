@@ -281,7 +281,9 @@ class OverloadTest {
 
         long sinceNs = endNs - MILLISECONDS.toNanos(4L * timeoutMs);
         List<Long> served = loads.stream()
-                .map(load -> load.answeredInTime.stream().filter(atNs -> atNs > sinceNs).count())
+                .map(load -> load.answeredInTime.stream()
+                        .filter(atNs -> atNs > sinceNs)
+                        .count())
                 .toList();
         long total = served.stream().mapToLong(Long::longValue).sum();
         assertTrue(total > 0.85 * CAPACITY * 4 * timeoutMs / 1000, "served " + served);
