@@ -25,7 +25,7 @@ public enum Limit {
     BLOCKING_READER("blocking-reader", "the client is behind with its response, and others need what that holds"),
     MEMORY("memory", "the member's memory budget is used up"),
     PENDING_WRITES("pending-writes", "too many writes wait for a leader or for their commit"),
-    OVERLOAD("overload", "more work arrives than the member does, so the request would have missed its deadline"),
+    OVERLOAD("overload", "the member or its network has too much work, so the request would have missed its deadline"),
     GATEWAY_QUEUE("gateway-queue", "too many bytes of gRPC and JSON requests wait for the node"),
     PENDING_READS("pending-reads", "too many reads wait for a leader or for a read index"),
     UNCHECKED_REQUESTS("unchecked-requests", "too many requests wait for a check of their credentials"),
