@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * <p>No estimate refuses anything until a request has really missed its deadline in a backlog, because the first ones
  * of a cold member can be a hundred times too high. So a burst, or a loader that limits itself, is served whole for as
  * long as that is possible. Only a member that has {@linkplain RecentWork shown its capacity} foresees the miss, when
- * requests arrive faster than that.
+ * a {@linkplain SurgeDetector surge} exceeds that.
  *
  * <p>Such a miss begins an {@linkplain OverloadPeriod overload}. A queue that only dropped expired requests would now
  * do no useful work, because a request that is begun at the last moment is answered too late. A long backlog serves no
@@ -108,13 +108,13 @@ final class Pace {
     }
 
     /**
-     * Notes whether a new request would be late at the present pace, while requests arrive faster than the proven one.
-     * The backlog first gets an eighth of the timeout to show a better pace. It also has to be longer, even at the
-     * proven pace, than the quarter of the timeout that an overload allows.
+     * Notes whether a new request would be late at the present pace, while a surge exceeds the proven one.
+     * The backlog first gets an eighth of the timeout to show a better pace. Its growth, which takes {@code growthNs}
+     * at the proven pace, also has to exceed the quarter of the timeout that an overload allows.
      */
-    void foresee(Envelope request, long aheadCount, long provenCostNs, long nowNs) {
+    void foresee(Envelope request, long aheadCount, long growthNs, long nowNs) {
         long timeoutNs = request.callerTimeoutNs();
-        boolean isLasting = nowNs - backlogBeganNs >= timeoutNs / 8 && aheadCount * provenCostNs >= timeoutNs / 4;
+        boolean isLasting = nowNs - backlogBeganNs >= timeoutNs / 8 && growthNs >= timeoutNs / 4;
         if (isLasting && !isOverloaded() && aheadCount * costNs >= request.remainingNs(nowNs)) {
             onMissed(request, nowNs);
         }

@@ -34,7 +34,7 @@ final class WriteWindow {
     private final WriteLatency latency;
     private Pace pace = new Pace();
     private RecentWork recent = new RecentWork();
-    private ArrivalRate arrivals = new ArrivalRate();
+    private SurgeDetector surge = new SurgeDetector();
     private boolean isLeader;
     private long applyNs;
 
@@ -96,14 +96,14 @@ final class WriteWindow {
             isLeader = raft.isLeader();
             pace = new Pace();
             recent = new RecentWork();
-            arrivals = new ArrivalRate();
+            surge = new SurgeDetector();
         }
         if (isLeader) {
             commitNs = latency.ofCommitNs(pending.commitLatencyNs());
             boolean isSlow = raft.commitIndex() > raft.appliedIndex() || pending.oldestAgeNs(nowNs) > electionTimeoutNs;
             pace.onCycle(hasWaiting || isSlow, raft.appliedIndex(), nowNs);
             recent.onCycle(raft.appliedIndex(), nowNs);
-            arrivals.onCycle(raft.lastIndex() + waitingCount, nowNs);
+            surge.onCycle(raft.lastIndex() + waitingCount, unappliedCount() + waitingCount, nowNs);
         } else {
             pace.onCycle(hasWaiting || (forwardedCount > 0 && isLeaderBehind), answeredCount, nowNs);
             recent.onCycle(raft.commitIndex(), nowNs);
@@ -141,8 +141,8 @@ final class WriteWindow {
     boolean refusesNew(Envelope request, int waitingCount, int waitingForwardedCount, long nowNs) {
         long aheadCount = begunCount() + waitingCount;
         long provenCostNs = recent.provenCostNs(aheadCount);
-        if (isLeader && arrivals.exceeds(provenCostNs)) {
-            pace.foresee(request, aheadCount, provenCostNs, nowNs);
+        if (isLeader && surge.exceeds(provenCostNs)) {
+            pace.foresee(request, aheadCount, surge.growthCount(aheadCount) * provenCostNs, nowNs);
         }
         long ownCount = request.origin() == Origin.FORWARDED ? 0 : ownCount(aheadCount, waitingForwardedCount);
         return pace.refusesNew(request, aheadCount, ownCount * shareCostNs(), nowNs);

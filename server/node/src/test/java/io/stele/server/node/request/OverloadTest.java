@@ -363,6 +363,32 @@ class OverloadTest {
         assertEquals(load.sentNs.size(), load.answeredInTime.size());
     }
 
+    /** Replies come in batches over a narrow link, and so for moments the writes arrive faster than any are applied. */
+    @ParameterizedTest
+    @CsvSource({"true, 300, 800", "true, 450, 1000", "false, 350, 1100", "true, 400, 1300"})
+    void shouldRefuseNothingOfALoaderThatSendsInBatchesWhenAWarmLeaderIsSlowForAMoment(
+            boolean isAtLeader, int inFlightCount, int batchMs) {
+        showCapacity();
+        long slowNs = cluster.nowNs + SECONDS.toNanos(3);
+        long batchNs = cluster.nowNs;
+        int dueCount = 0;
+        Load load = new Load(isAtLeader ? leader : cluster.follower(), SECONDS.toNanos(4), true);
+        while (load.sentNs.size() < 1500) {
+            boolean isSlow = cluster.nowNs > slowNs && cluster.nowNs < slowNs + MILLISECONDS.toNanos(1500);
+            leader.updateNs = isSlow ? 4 * COST_NS : COST_NS;
+            if (cluster.nowNs >= batchNs) {
+                batchNs += MILLISECONDS.toNanos(batchMs);
+                dueCount = load.succeededCount + load.refusedCount + inFlightCount;
+            }
+            for (int i = 0; i < 5 && load.sentNs.size() < dueCount; i++) {
+                load.send(PUT);
+            }
+            load.round();
+        }
+        load.drain();
+        assertEquals(load.sentNs.size(), load.answeredInTime.size());
+    }
+
     @ParameterizedTest
     @CsvSource({"true, 3, 2", "false, 3, 2", "true, 5, 1", "true, 2, 4"})
     void shouldServeASurgeWholeThatEndsInTime(boolean isAtLeader, int times, int seconds) {
