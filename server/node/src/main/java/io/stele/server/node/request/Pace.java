@@ -43,9 +43,15 @@ final class Pace {
     /** The shortest time that a request has taken since the backlog began. Refusing others does not save that. */
     private long floorNs = Long.MAX_VALUE;
 
+    /** Holds for an interval after a refusal by the leader, whose backlog the few forwarded writes do not show. */
+    private boolean isLeaderRefusing;
+
+    private long leaderRefusedNs;
+
     /** {@code doneCount} rises by one with each finished request. */
     void onCycle(boolean isBehind, long doneCount, long nowNs) {
         period.endIfQuiet(Math.max(OVERLOAD_NS, isBehind ? period.timeoutNs() : 0), nowNs);
+        isLeaderRefusing &= nowNs - leaderRefusedNs < INTERVAL_NS;
         if (!isBehind || !hasBacklog) {
             backlogBeganNs = nowNs;
         }
@@ -128,6 +134,10 @@ final class Pace {
 
     /** The leader has refused the request. That needs no pace, which is unknown for as long as it refuses them all. */
     void onRefusedByLeader(Envelope request, long nowNs) {
+        if (request.callerTimeoutNs() > period.timeoutNs() / 2) {
+            isLeaderRefusing = true;
+            leaderRefusedNs = nowNs;
+        }
         beginOverload(request, nowNs);
     }
 
@@ -169,7 +179,7 @@ final class Pace {
             gate.restrict(
                     period.timeoutNs() / 4 * 3,
                     period.concernedNsMax(),
-                    neededByNewNs(aheadCount, shareNs, 0, nowNs),
+                    isLeaderRefusing ? period.concernedNsMax() : neededByNewNs(aheadCount, shareNs, 0, nowNs),
                     shareNs < aheadCount * costNs ? Math.max(costNs, shareCostNs) : costNs);
         }
     }
