@@ -14,6 +14,8 @@ import io.stele.transport.client.OverloadPeriod;
  * <p>In an {@linkplain OverloadPeriod overload}, the awaited bodies may take a round trip and a quarter of the timeout.
  */
 final class UploadPace {
+    private static final int AVERAGED_INTERVALS = 4;
+
     private final OverloadPeriod period = new OverloadPeriod();
     private int awaitedCount;
     private final long connectedNs;
@@ -25,10 +27,10 @@ final class UploadPace {
     private long arrivedCount;
     private long readBytes;
 
-    /** The time for one body in the last interval. */
+    /** The time for one body in the last interval, or in the last few of an overload. */
     private long costNs = Long.MAX_VALUE;
 
-    /** The rate of all bytes in that interval, also those of refused calls. */
+    /** The rate of all bytes in the last interval, also those of refused calls. */
     private double bytesPerNs;
 
     UploadPace(long nowNs) {
@@ -57,8 +59,7 @@ final class UploadPace {
         endOverloadIfOver(nowNs);
         if (nowNs - intervalBeganNs > (period.isOverloaded() ? period.timeoutNs() : timeoutNs) / 4 + roundTripNs) {
             long sampleNs = Math.max(1, (nowNs - intervalBeganNs) / Math.max(1, arrivedCount));
-            // The bodies share the link, so none is complete for a while after their number has grown.
-            costNs = period.isTrial(nowNs) ? Math.min(costNs, sampleNs) : sampleNs;
+            costNs = estimate(sampleNs, nowNs);
             bytesPerNs = (double) readBytes / (nowNs - intervalBeganNs);
             intervalBeganNs = nowNs;
             arrivedCount = 0;
@@ -75,6 +76,18 @@ final class UploadPace {
         }
         awaitedCount++;
         return true;
+    }
+
+    /**
+     * The bodies share the link, so they are complete in waves, and an overload needs the average rate. None is
+     * complete for a while after their number has grown, so a slow interval in a trial does not count.
+     */
+    private long estimate(long sampleNs, long nowNs) {
+        if (!period.isOverloaded()) {
+            return sampleNs;
+        }
+        long averageNs = Math.round(AVERAGED_INTERVALS / (1.0 / sampleNs + (AVERAGED_INTERVALS - 1.0) / costNs));
+        return period.isTrial(nowNs) ? Math.min(costNs, averageNs) : averageNs;
     }
 
     /** An awaited body has arrived, or its call has ended. */

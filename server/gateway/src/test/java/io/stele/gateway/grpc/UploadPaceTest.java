@@ -8,9 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A client on a narrow link, in simulated time. As in gRPC's clients, its streams take turns with one frame each. */
 class UploadPaceTest {
@@ -60,7 +64,7 @@ class UploadPaceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 3, 3, 2000", "2, 10, 3, 2000", "3, 2, 1, 1000", "4, 3, 20, 5000"})
+    @MethodSource("lastingOverloads")
     void shouldLetNoWriteExpireInALastingOverload(long seed, int times, int frameCount, int timeoutMs) {
         long timeoutNs = MILLISECONDS.toNanos(timeoutMs);
         SplittableRandom random = new SplittableRandom(seed);
@@ -70,6 +74,18 @@ class UploadPaceTest {
         offer(random, times, frameCount, timeoutNs, 100 * timeoutNs);
 
         assertEquals(0, lateCount);
+    }
+
+    static Stream<Arguments> lastingOverloads() {
+        return LongStream.range(0, 10)
+                .boxed()
+                .flatMap(seed -> Stream.of(
+                        Arguments.of(seed, 3, 3, 2000),
+                        Arguments.of(seed, 10, 3, 2000),
+                        Arguments.of(seed, 2, 1, 1000),
+                        Arguments.of(seed, 3, 20, 5000),
+                        Arguments.of(seed, 5, 2, 500),
+                        Arguments.of(seed, 10, 8, 3000)));
     }
 
     /** The control. */
