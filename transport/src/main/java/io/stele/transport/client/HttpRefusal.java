@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** Answers an HTTP client whose connection is refused before any handler has parsed its request. */
 final class HttpRefusal {
-    private static final Set<String> METHOD_STARTS = Set.of("GET", "HEA", "POS", "PUT", "DEL");
+    private static final Set<String> METHOD_STARTS = Set.of("GET", "HEA", "POS", "PUT", "DEL", "OPT", "PAT");
 
     private HttpRefusal() {}
 

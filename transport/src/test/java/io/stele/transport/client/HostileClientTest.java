@@ -393,12 +393,14 @@ class HostileClientTest {
 
         assertEquals("", replyTo("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
         assertEquals("", replyTo(""));
-        assertEquals("HTTP/1.0 503 Service Unavailable\r\n\r\n" + text + "\n", replyTo("GET /health HTTP/1.1\r\n\r\n"));
+        String unavailable = "HTTP/1.0 503 Service Unavailable\r\n\r\n" + text + "\n";
+        assertEquals(unavailable, replyTo("GET /health HTTP/1.1\r\n\r\n"));
+        assertEquals(unavailable, replyTo("OPTIONS /v3/kv/put HTTP/1.1\r\n\r\n"));
         SocketPeer refused = peer();
         refused.write(SocketPeer.hello(1));
         assertGoodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refused);
         assertEquals(text, refused.reasonText());
-        assertEquals(4, link.goodbyeCount(GoodbyeReason.TOO_MANY_CONNECTIONS));
+        assertEquals(5, link.goodbyeCount(GoodbyeReason.TOO_MANY_CONNECTIONS));
         admitted.cut();
     }
 
