@@ -17,12 +17,16 @@ public final class OverloadPeriod {
     /** Clients round their timeouts, and requests take time to get here. So this fraction of one tells nothing. */
     public static final int TOLERANCE = 16;
 
-    /** A trial follows this many timeouts after the last miss or trial. */
+    /** The first trial follows this many timeouts after the last miss, because the cause is often a short pause. */
+    private static final int TIMEOUTS_BEFORE_FIRST_TRIAL = 2;
+
+    /** Each further one follows this many timeouts after the last miss or trial. */
     private static final int TIMEOUTS_BEFORE_TRIAL = 16;
 
     private long timeoutNs;
     private long confirmedNs;
     private long refusedNs;
+    private boolean hasFailedTrial;
 
     public boolean isOverloaded() {
         return timeoutNs != 0;
@@ -41,6 +45,7 @@ public final class OverloadPeriod {
     /** A caller with this timeout has missed its deadline. A much less patient one says nothing about the others. */
     public void onMissed(long callerTimeoutNs, long nowNs) {
         if (callerTimeoutNs > timeoutNs / 2) {
+            hasFailedTrial |= isTrial(nowNs);
             timeoutNs = Math.max(timeoutNs, callerTimeoutNs);
             confirmedNs = nowNs;
             refusedNs = nowNs;
@@ -55,18 +60,21 @@ public final class OverloadPeriod {
     public void endIfQuiet(long quietNs, long nowNs) {
         if (nowNs - refusedNs >= quietNs) {
             timeoutNs = 0;
+            hasFailedTrial = false;
         }
     }
 
     /** A new request would have to wait this long. */
     public void onQueue(long waitNs, long nowNs) {
         if (isTrial(nowNs) && waitNs > timeoutNs / 4 * 3) {
+            hasFailedTrial = true;
             confirmedNs = nowNs;
         }
     }
 
     /** Whether the owner has to accept the requests that can be in time, without a margin. */
     public boolean isTrial(long nowNs) {
-        return isOverloaded() && (nowNs - confirmedNs) / TIMEOUTS_BEFORE_TRIAL >= timeoutNs;
+        int timeouts = hasFailedTrial ? TIMEOUTS_BEFORE_TRIAL : TIMEOUTS_BEFORE_FIRST_TRIAL;
+        return isOverloaded() && (nowNs - confirmedNs) / timeouts >= timeoutNs;
     }
 }

@@ -145,7 +145,7 @@ class UploadPaceTest {
         long timeoutNs = SECONDS.toNanos(2);
         pace.onAbandoned(timeoutNs, timeoutNs, nowNs);
         while (nowNs < 40 * timeoutNs) {
-            refusedCount = nowNs < 17 * timeoutNs ? 0 : refusedCount;
+            refusedCount = nowNs < 3 * timeoutNs ? 0 : refusedCount;
             for (int i = turns.size(); i < 40; i++) {
                 start(timeoutNs, 3);
             }

@@ -426,9 +426,9 @@ class OverloadTest {
         Load load = new Load(isAtLeader ? leader : cluster.follower(), SECONDS.toNanos(1), true);
         long beganNs = cluster.nowNs;
         int refusedBefore = 0;
-        while (cluster.nowNs - beganNs < SECONDS.toNanos(25)) {
+        while (cluster.nowNs - beganNs < SECONDS.toNanos(12)) {
             leader.updateNs = cluster.nowNs - beganNs < SECONDS.toNanos(2) ? 4 * COST_NS : COST_NS;
-            refusedBefore = cluster.nowNs - beganNs < SECONDS.toNanos(20) ? load.refusedCount : refusedBefore;
+            refusedBefore = cluster.nowNs - beganNs < SECONDS.toNanos(6) ? load.refusedCount : refusedBefore;
             load.keepInFlight(inFlightCount);
         }
         assertTrue(refusedBefore > 0, "no overload began");
