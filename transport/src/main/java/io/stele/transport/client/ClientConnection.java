@@ -22,6 +22,7 @@ import io.stele.transport.codec.PingRequestDecoder;
 import io.stele.transport.codec.ProbeRequestDecoder;
 import io.stele.transport.codec.SetCredentialsDecoder;
 import io.stele.transport.codec.SetTimeoutDecoder;
+import io.stele.transport.socket.CallerTimeouts;
 import io.stele.transport.socket.FrameDescriptor;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -105,6 +106,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     /** From the last SetTimeout. */
     private long callerTimeoutNs;
+
+    private final SocketWait socketWait = new SocketWait();
 
     private int clientFrameLengthMax;
     private ByteBuf collected;
@@ -495,8 +498,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         int length = hasContext ? frameLength - TracedFrame.CONTEXT_LENGTH : frameLength;
         TraceParent trace = hasContext && context.isTracing ? TracedFrame.parent(view, frameLength) : null;
         Caller sender = caller.withTrace(trace);
-        return (!point.isPeerPort() && loop.offerToReader(this, sender, lastReadNs, callerTimeoutNs, view, 0, length))
-                || passToNode(sender, lastReadNs, callerTimeoutNs, view, length);
+        long waitedNs = socketWait.waitedNs(callerTimeoutNs / CallerTimeouts.STEPS, lastReadNs);
+        long spentNs = callerTimeoutNs == 0 ? 0 : Math.min(waitedNs, callerTimeoutNs - 1);
+        long timeoutNs = callerTimeoutNs - spentNs;
+        return (!point.isPeerPort() && loop.offerToReader(this, sender, lastReadNs, timeoutNs, view, 0, length))
+                || enqueue(sender, lastReadNs, timeoutNs, spentNs, view, length);
     }
 
     /** Only the I/O thread answers probes. If the client's replies are backed up, the probe waits here. */
@@ -507,15 +513,20 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // a new token or trace makes a new instance
     public boolean passToNode(Caller sender, long receivedNs, long timeoutNs, DirectBuffer frame, int length) {
+        return enqueue(sender, receivedNs, timeoutNs, 0, frame, length);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a new token or trace makes a new instance
+    private boolean enqueue(
+            Caller sender, long receivedNs, long timeoutNs, long spentNs, DirectBuffer frame, int length) {
         if (state != State.OPEN) {
             return true; // the client is gone
         }
         Caller newCaller = sender == queuedCaller ? null : sender;
         if (link.ingress().holdsBack(sender, frame, 0)
                 || !link.ingress()
-                        .offerRequest(id, newCaller, receivedNs, timeoutNs, 0, frame, length, Ingress.NO_TAIL)) {
+                        .offerRequest(id, newCaller, receivedNs, timeoutNs, spentNs, frame, length, Ingress.NO_TAIL)) {
             loop.onIngressFull();
             return false;
         }
@@ -537,9 +548,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     private void replaceTimeout(int length) {
-        callerTimeoutNs = loop.handshakes().newTimeoutNs(view, length);
-        if (callerTimeoutNs < 0) {
+        SetTimeoutDecoder setting = loop.handshakes().newTimeout(view, length);
+        if (setting == null) {
             goodbye(GoodbyeReason.MALFORMED, "SetTimeout is malformed");
+        } else {
+            callerTimeoutNs = TimeUnit.MILLISECONDS.toNanos(setting.timeoutMs());
+            socketWait.onSetTimeout(TimeUnit.MILLISECONDS.toNanos(setting.intervalMs()), lastReadNs);
         }
     }
 
@@ -672,6 +686,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private void pause() {
         if (!isPaused) {
             isPaused = true;
+            socketWait.onPaused(loop.nowNs());
             channel.config().setAutoRead(false);
         }
     }
@@ -683,6 +698,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
         isPaused = false;
         frameStartedNs = loop.nowNs();
+        socketWait.onResumed(frameStartedNs);
         if (collected != null) {
             decodeCollected();
         }

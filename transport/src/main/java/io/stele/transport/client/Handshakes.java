@@ -65,13 +65,11 @@ final class Handshakes {
         return new String(token, UTF_8);
     }
 
-    /** The timeout of a SetTimeout frame; -1 if the frame is malformed. */
-    long newTimeoutNs(DirectBuffer frame, int length) {
+    /** A SetTimeout frame; null if it is malformed. */
+    SetTimeoutDecoder newTimeout(DirectBuffer frame, int length) {
         return MessageSequence.measure(frame, 0, length) != length
-                ? -1
-                : TimeUnit.MILLISECONDS.toNanos(timeoutDecoder
-                        .wrapAndApplyHeader(frame, 0, headerDecoder)
-                        .timeoutMs());
+                ? null
+                : timeoutDecoder.wrapAndApplyHeader(frame, 0, headerDecoder);
     }
 
     ByteBuf serverHello(ByteBufAllocator allocator, int wireVersion) {

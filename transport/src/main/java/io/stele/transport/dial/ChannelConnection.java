@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandler;
 import io.stele.transport.SendResult;
+import io.stele.transport.socket.CallerTimeouts;
 import io.stele.transport.socket.ReusedBuffer;
 import io.stele.transport.socket.RunFlag;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,8 +15,6 @@ import org.agrona.DirectBuffer;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 final class ChannelConnection implements ServerConnection, Runnable {
     private static final int WRITE_CHUNKS_MAX = 4;
-    private static final int TIMEOUT_SCHEMA_VERSION_MIN = 6;
-
     final HandshakeProgress progress;
 
     private final Dialer dialer;
@@ -59,7 +58,7 @@ final class ChannelConnection implements ServerConnection, Runnable {
 
     @Override
     public int send(DirectBuffer request, int offset, int length, long correlationId, long timeoutNs) {
-        return wireVersion < TIMEOUT_SCHEMA_VERSION_MIN
+        return wireVersion < CallerTimeouts.SCHEMA_VERSION_MIN
                 ? send(request, offset, length, correlationId)
                 : wakeIfQueued(queue.offer(request, offset, length, correlationId, timeoutNs));
     }

@@ -7,6 +7,7 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.SetCredentialsDecoder;
 import io.stele.transport.codec.SetTimeoutDecoder;
+import io.stele.transport.socket.CallerTimeouts;
 import io.stele.transport.socket.FrameDescriptor;
 import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;
@@ -27,9 +28,6 @@ final class SendQueue {
     /** The start of a frame, which is never split. */
     private static final int HEAD_LENGTH = CORRELATION_OFFSET + Long.BYTES;
 
-    /** The timeouts that are told apart between one and its double. */
-    private static final int TIMEOUT_STEPS = 32;
-
     /** A piece of the stream, with the correlation IDs of the requests that begin in it. */
     static final class Chunk {
         final HeapBuffer bytes = new HeapBuffer(new byte[CHUNK_LENGTH]);
@@ -42,6 +40,10 @@ final class SendQueue {
     private SoftReference<ArrayDeque<Chunk>> unused = new SoftReference<>(null);
     private long queuedBytes;
     private long timeoutMs;
+
+    /** When the last SetTimeout was queued, by the sum of the intervals that the server has been told. */
+    private long timeoutSetNs = System.nanoTime();
+
     private boolean isClosed;
 
     /** The last frame may exceed the capacity. */
@@ -49,16 +51,18 @@ final class SendQueue {
         this.capacity = capacity;
     }
 
-    /** Appends a request, behind a SetTimeout if the last one does not fit its caller's timeout. */
+    /** Appends a request, behind a SetTimeout if the last one is old or does not fit its caller's timeout. */
     synchronized int offer(DirectBuffer frame, int offset, int length, long correlationId, long timeoutNs) {
         long neededMs = roundedMs(timeoutNs);
-        if (neededMs != timeoutMs) {
-            DirectBuffer setting = ClientHandshake.setTimeout(neededMs);
+        long intervalMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - timeoutSetNs);
+        if (neededMs != timeoutMs || intervalMs >= Math.max(1, timeoutMs / CallerTimeouts.STEPS)) {
+            DirectBuffer setting = ClientHandshake.setTimeout(neededMs, intervalMs);
             int result = offer(setting, 0, setting.capacity(), 0);
             if (result != SendResult.QUEUED) {
                 return result;
             }
             timeoutMs = neededMs;
+            timeoutSetNs += TimeUnit.MILLISECONDS.toNanos(intervalMs);
         }
         return offer(frame, offset, length, correlationId);
     }
@@ -66,7 +70,7 @@ final class SendQueue {
     /** Rounds up, so that the server never gives up before the caller, and so that most requests share a value. */
     private static long roundedMs(long timeoutNs) {
         long exactMs = Math.min(Math.max(0, timeoutNs - 1) / TimeUnit.MILLISECONDS.toNanos(1) + 1, Integer.MAX_VALUE);
-        long stepMs = Math.max(1, Long.highestOneBit(exactMs) / TIMEOUT_STEPS);
+        long stepMs = Math.max(1, Long.highestOneBit(exactMs) / CallerTimeouts.STEPS);
         return (exactMs + stepMs - 1) & -stepMs;
     }
 

@@ -304,6 +304,11 @@ public final class Envelope {
         return callerTimeoutNs;
     }
 
+    /** How long the caller had waited before the transport read the request. */
+    public long callerSpentNs() {
+        return callerSpentNs;
+    }
+
     /** How much longer a caller with a timeout waits. */
     public long remainingNs(long nowNs) {
         return callerTimeoutNs - callerSpentNs - ageNs(nowNs);

@@ -154,7 +154,8 @@ final class Pace {
 
     /** {@code shareNs}: how long the backlog would take if every member had as much in it as the request's. */
     boolean refusesNew(Envelope request, long aheadCount, long shareNs, long nowNs) {
-        period.onQueue(aheadCount * costNs, nowNs);
+        long spentNs = request.callerTimeoutNs() <= period.concernedNsMax() ? request.callerSpentNs() : 0;
+        period.onQueue(spentNs + aheadCount * costNs, nowNs);
         long neededNs = hasBacklog
                 ? neededByNewNs(aheadCount, shareNs, request.ageNs(nowNs), nowNs)
                 : neededNs(aheadCount * costNs, 1, nowNs);

@@ -435,6 +435,32 @@ class OverloadTest {
         assertEquals(refusedBefore, load.refusedCount);
     }
 
+    /** The node holds only a part of a backlog of long writes. The rest waits in the sockets. */
+    @ParameterizedTest
+    @CsvSource({"true, 1000, 800", "true, 2000, 1700", "false, 1000, 850"})
+    void shouldEndATrialWhenWritesHaveWaitedTooLongBeforeTheyAreRead(boolean isAtLeader, int timeoutMs, int spentMs) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Member member = isAtLeader ? leader : cluster.follower();
+        Load load = new Load(member, MILLISECONDS.toNanos(timeoutMs), true);
+        Load delayed = new Load(member, MILLISECONDS.toNanos(timeoutMs - spentMs), true);
+        delayed.clients.forEach(client -> client.spentNs(MILLISECONDS.toNanos(spentMs)));
+        OverloadGate gate = load.clients.get(0).overloadGate();
+        int[] backlogMax = {0};
+        long lastingNs = cluster.nowNs + 3 * load.timeoutNs;
+
+        load.offer(PUT, 3, 8 * timeoutMs / 1000, () -> {
+            if (gate.isRestricted()) {
+                delayed.send(PUT);
+                delayed.collect();
+            }
+            int backlog = load.sentNs.size() - load.succeededCount - load.refusedCount;
+            backlogMax[0] = cluster.nowNs < lastingNs ? 0 : Math.max(backlogMax[0], backlog);
+        });
+
+        assertTrue(backlogMax[0] < CAPACITY * timeoutMs / 2000, "the backlog grew to " + backlogMax[0]);
+    }
+
     private void showCapacity() {
         assertEquals("ok", leader.putNow("key", "first"));
         leader.updateNs = COST_NS;
