@@ -148,6 +148,7 @@
         | PutRequest                                     ====> |
         | <====  ErrorReply{RESOURCE_EXHAUSTED, notApplied, more}  the member is overloaded; do not retry at once
         | <====  ErrorReply{DEADLINE_EXCEEDED, notApplied}     |   instead: the timeout had passed already
+        | <====  Busy                                          |   unasked: the requests wait their turn, so stay
 
   TEXTS are for people, and may change in any release. Only etcd's error texts are fixed, because they identify errors in
   etcd's API. Version 5 adds the codes that were missing, to StatusReply, WatchCanceledReply and Goodbye.
@@ -414,6 +415,7 @@
         <field name="timeoutMs" id="1" type="uint32" description="0: without a limit"/>
         <field name="intervalMs" id="2" type="uint32" description="The time since the client sent the previous SetTimeout, or opened the connection"/>
     </sbe:message>
+    <sbe:message name="Busy" id="103" semanticType="HANDSHAKE" sinceVersion="6" description="The server has paused reading this connection, but is finishing writes; no reply"/>
     <sbe:message name="TraceContext" id="8" semanticType="HANDSHAKE" sinceVersion="3" description="The caller's span, as in W3C's traceparent; last message of a request frame">
         <field name="traceIdHigh" id="1" type="int64" description="The first 16 hexadecimal digits of the trace ID"/>
         <field name="traceIdLow" id="2" type="int64" description="The other 16; if all 32 are 0, the message is ignored"/>

@@ -72,6 +72,12 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
     }
 
     @Override
+    public void onBusy() {
+        handler.onBusy();
+        handler.onRepliesRead();
+    }
+
+    @Override
     public void onReceiving(long correlationId) {
         if (handler instanceof MemberConnection connection) {
             connection.onReceiving(correlationId);

@@ -533,6 +533,11 @@ final class MemberConnection implements ServerHandler {
     }
 
     @Override
+    public void onBusy() {
+        silence.onFrame(true);
+    }
+
+    @Override
     public void onRepliesRead() {
         if (silence.endRead()) {
             heard();

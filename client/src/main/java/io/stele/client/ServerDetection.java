@@ -151,6 +151,11 @@ final class ServerDetection implements ServerHandler {
     }
 
     @Override
+    public void onBusy() {
+        handler.onBusy();
+    }
+
+    @Override
     public void onRepliesRead() {
         if (isStele) {
             handler.onRepliesRead();

@@ -76,6 +76,9 @@ final class ModelCluster implements Scheduler {
         /** How much longer than a round trip a handshake takes. */
         long handshakeNs;
 
+        /** Until then, requests wait in its sockets. */
+        long pausedUntilNs;
+
         int putCount;
         int dialCount;
         int probeCount;
@@ -190,6 +193,10 @@ final class ModelCluster implements Scheduler {
         wires.forEach(wire -> wire.isForgotten = true);
     }
 
+    void sendBusy(Node node) {
+        List.copyOf(wires).stream().filter(wire -> wire.node == node).forEach(wire -> wire.receiver.onBusy());
+    }
+
     int timerCount() {
         return events.size();
     }
@@ -296,7 +303,7 @@ final class ModelCluster implements Scheduler {
 
         @Override
         public void send(byte[] frame) {
-            requestNs = Math.max(requestNs, nowNs + node.delayNs);
+            requestNs = Math.max(Math.max(requestNs, node.pausedUntilNs), nowNs + node.delayNs);
             after(requestNs - nowNs, () -> serve(new HeapBuffer(frame)));
         }
 

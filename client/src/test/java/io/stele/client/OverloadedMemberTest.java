@@ -5,7 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class OverloadedMemberTest {
     @Test
@@ -21,6 +26,30 @@ final class OverloadedMemberTest {
         assertEquals(Outcome.NOT_APPLIED, refusal.outcome());
         assertTrue(refusal.isTransient());
         assertEquals(1, cluster.nodes.stream().mapToInt(node -> node.putCount).sum());
+    }
+
+    /** Through a follower, the writes would join the same backlog. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldLeaveALeaderThatHasPausedTheConnectionOnlyIfItSendsNoBusy(boolean sendsBusy) {
+        ModelCluster cluster = new ModelCluster(3, 1);
+        SteleClient client = SteleClient.connect(cluster.context());
+        cluster.join(client.kv().put("key", "value"));
+        cluster.park(1000 * ModelCluster.MS);
+        int before = cluster.leader.putCount;
+        cluster.leader.pausedUntilNs = cluster.nanoTime() + 1500 * ModelCluster.MS;
+
+        List<CompletableFuture<?>> puts = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            puts.add(client.kv().put("key", "value"));
+            cluster.park(250 * ModelCluster.MS);
+            if (sendsBusy) {
+                cluster.sendBusy(cluster.leader);
+            }
+        }
+        puts.forEach(cluster::join);
+
+        assertEquals(sendsBusy, cluster.leader.putCount - before == puts.size());
     }
 
     @Test

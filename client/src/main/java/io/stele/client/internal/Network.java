@@ -47,6 +47,9 @@ public interface Network extends EventLoop {
         /** A further part of a long reply has arrived, but cannot be decoded yet. The ID of a pushed frame is 0. */
         default void onReceiving(long correlationId) {}
 
+        /** See {@link io.stele.transport.dial.ServerHandler#onBusy}. */
+        default void onBusy() {}
+
         /** A reply has a lower revision than one before its request: a member lags, or the cluster was rolled back. */
         default void onLowerRevision() {}
 

@@ -108,6 +108,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private long callerTimeoutNs;
 
     private final SocketWait socketWait = new SocketWait();
+    private boolean knowsBusy;
 
     private int clientFrameLengthMax;
     private ByteBuf collected;
@@ -384,6 +385,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
         clientFrameLengthMax = (int) Math.min(hello.frameLengthMax(), FrameDescriptor.FRAME_LENGTH_CEILING);
         int wireVersion = Math.min(hello.wireVersion(), ClientHelloDecoder.SCHEMA_VERSION);
+        knowsBusy = wireVersion >= CallerTimeouts.SCHEMA_VERSION_MIN;
         hello.skipClientName();
         if (!useToken(Handshakes.token(hello))) {
             return true;
@@ -706,6 +708,27 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             channel.config().setAutoRead(true);
         }
         loop.announce();
+    }
+
+    /**
+     * The node has finished writes since the last sweep. A client whose ping waits in the socket would take the member
+     * for hung, and send all its requests again through another one. That is harmless if it has only one.
+     */
+    void reportBusy(long sweptNs) {
+        if (state == State.OPEN
+                && knowsBusy
+                && socketWait.wasPausedSince(sweptNs)
+                && hasSeveralRequests()
+                && !isWriting()
+                && unsentPongs == 0) {
+            replyDirectly(loop.handshakes().busy(channel.alloc()));
+        }
+    }
+
+    private boolean hasSeveralRequests() {
+        int length = collected == null ? 0 : collected.readableBytes() - LENGTH_LENGTH;
+        return requestCount > egress.replyCount()
+                || (length > 0 && length > collected.getIntLE(collected.readerIndex()));
     }
 
     // ---- writing

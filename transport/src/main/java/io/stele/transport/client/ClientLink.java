@@ -132,6 +132,14 @@ public interface ClientLink extends AutoCloseable {
     /** Reports the leader that the member knows of, or 0, for {@link LocalLink#leaderId}. */
     default void reportLeader(long memberId) {}
 
+    /**
+     * Reports how many writes the log or the leader has answered. While that rises, the link tells the clients that it
+     * holds back that the member is busy, and not hung.
+     *
+     * @since 0.9.0
+     */
+    default void reportAnsweredWrites(long count) {}
+
     /** Protects the caller's connection from eviction; see {@link AcceptedSocket}. */
     default void onAuthenticated(Caller caller) {}
 

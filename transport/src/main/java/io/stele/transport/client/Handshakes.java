@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.BusyEncoder;
 import io.stele.transport.codec.ClientHelloDecoder;
 import io.stele.transport.codec.GoodbyeEncoder;
 import io.stele.transport.codec.GoodbyeReason;
@@ -96,6 +97,11 @@ final class Handshakes {
         PingReplyEncoder encoder = new PingReplyEncoder().wrapAndApplyHeader(buffer, 0, headerEncoder);
         encoder.correlationId(ReplySplitter.correlationId(ping, 0)).revision(0).raftTerm(0);
         encoder.flags().clear();
+        return frame(allocator.directBuffer(), buffer, encoder.limit());
+    }
+
+    ByteBuf busy(ByteBufAllocator allocator) {
+        BusyEncoder encoder = new BusyEncoder().wrapAndApplyHeader(buffer, 0, headerEncoder);
         return frame(allocator.directBuffer(), buffer, encoder.limit());
     }
 

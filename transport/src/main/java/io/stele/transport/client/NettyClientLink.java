@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -60,6 +61,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final ConnectionTable table;
     private final Ingress ingress;
     private final OverloadGate overloadGate = new OverloadGate();
+    private final AtomicLong answeredWriteCount = new AtomicLong();
     private final SharedPool sharedPool;
     private final PartialFrames partialFrames;
     private final NetworkThreads threads;
@@ -402,6 +404,15 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         if (leaderId != memberId) {
             leaderId = memberId;
         }
+    }
+
+    @Override
+    public void reportAnsweredWrites(long count) {
+        answeredWriteCount.lazySet(count);
+    }
+
+    long answeredWriteCount() {
+        return answeredWriteCount.get();
     }
 
     @Override

@@ -80,6 +80,8 @@ final class NetworkLoop implements Runnable {
     private boolean hasEnqueued;
     private boolean isAnnounceDue;
     private boolean isSweeping;
+    private long sweptNs = System.nanoTime();
+    private long sweptWriteCount;
     private long requestCount;
 
     /** {@code isForeign}: the loop belongs to an in-process client, not to the link or the node. */
@@ -396,11 +398,18 @@ final class NetworkLoop implements Runnable {
 
     private void sweepAll() {
         long nowNs = System.nanoTime();
+        long writeCount = link.answeredWriteCount();
         for (int i = connections.size() - 1; i >= 0; i--) {
             if (i < connections.size()) {
-                connections.get(i).sweep(nowNs);
+                ClientConnection connection = connections.get(i);
+                connection.sweep(nowNs);
+                if (writeCount != sweptWriteCount) {
+                    connection.reportBusy(sweptNs);
+                }
             }
         }
+        sweptNs = nowNs;
+        sweptWriteCount = writeCount;
     }
 
     private void sweep() {

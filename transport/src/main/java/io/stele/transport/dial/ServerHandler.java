@@ -27,6 +27,13 @@ public interface ServerHandler {
     /** One reply frame with validated lengths, starting with its SBE header. Valid only during the call. */
     void onReply(DirectBuffer buffer, int offset, int length);
 
+    /**
+     * The server does not read the connection at the moment, and so cannot answer a ping, but it is finishing writes.
+     *
+     * @since 0.9.0
+     */
+    default void onBusy() {}
+
     /** All complete replies of one read from the socket have been passed on. */
     default void onRepliesRead() {}
 

@@ -13,6 +13,7 @@ import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.BusyDecoder;
 import io.stele.transport.codec.GoodbyeDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -208,7 +209,9 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
             channelContext.close();
             return false;
         }
-        if (isOpen) {
+        if (isOpen && templateId == BusyDecoder.TEMPLATE_ID) {
+            handler.onBusy();
+        } else if (isOpen) {
             while (sequence.next()) {
                 // next() validates each message's lengths before the handler decodes it
             }

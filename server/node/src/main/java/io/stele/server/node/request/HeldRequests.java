@@ -72,7 +72,7 @@ final class HeldRequests {
     /** The request being resubmitted: if it is held again, it keeps its place. */
     private Envelope retried;
 
-    private boolean hasProgressed;
+    private long answeredCount;
     private long progressNs;
 
     HeldRequests(RaftStatus raft, Peers peers, WriteWindow window, Responder responder, Consumer<Envelope> resubmit) {
@@ -172,8 +172,12 @@ final class HeldRequests {
 
     /** The log or the leader has answered one of this member's writes. */
     void onProgress(long nowNs) {
-        hasProgressed = true;
+        answeredCount++;
         progressNs = nowNs;
+    }
+
+    long answeredCount() {
+        return answeredCount;
     }
 
     /** Removes the requests that other members have forwarded, and returns their number. */
@@ -194,7 +198,7 @@ final class HeldRequests {
     }
 
     private void renew(Envelope request) {
-        if (hasProgressed && !request.isUrgent()) {
+        if (answeredCount > 0 && !request.isUrgent()) {
             request.onProgress(progressNs);
         }
     }

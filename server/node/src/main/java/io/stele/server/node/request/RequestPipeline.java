@@ -452,6 +452,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     public void flush() {
         clients.reportLeader(raft.leaderId());
+        clients.reportAnsweredWrites(held.answeredCount());
         watches.flush(flushClients);
     }
 

@@ -1,0 +1,184 @@
+package io.stele.transport.client;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.transport.RequestFrame;
+import io.stele.transport.Requests;
+import io.stele.transport.SendResult;
+import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.codec.PutRequestDecoder;
+import io.stele.transport.dial.Dialer;
+import io.stele.transport.dial.DialerContext;
+import io.stele.transport.dial.ServerConnection;
+import io.stele.transport.dial.ServerHandler;
+import io.stele.transport.dial.ServerIdentity;
+import io.stele.transport.socket.CallerTimeouts;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The node holds requests back, so that they wait in the sockets. */
+@Timeout(60)
+class PausedConnectionTest {
+    /** A multiple of the steps in which the client states it. */
+    private static final long TIMEOUT_NS = MILLISECONDS.toNanos(4096);
+
+    private final NettyClientLink link = new NettyClientLink(
+            new ClientLinkContext().address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+    private final Dialer dialer = new Dialer(new DialerContext());
+    private final ExpandableArrayBuffer put = new ExpandableArrayBuffer();
+    private final int putLength = Requests.put(put, 0, 0, "key", new byte[1]);
+    private long answeredCount;
+
+    private record Received(long connectionId, long timeoutNs, long spentNs) {}
+
+    private final class Client implements ServerHandler {
+        private final CompletableFuture<ServerConnection> connected = new CompletableFuture<>();
+        private final CompletableFuture<String> closed = new CompletableFuture<>();
+        private final AtomicInteger busyCount = new AtomicInteger();
+        private long sentCount;
+
+        Client() {
+            dialer.dial("127.0.0.1", link.ports()[0], this);
+        }
+
+        Client send(int count) {
+            for (int i = 0; i < count; i++) {
+                assertEquals(SendResult.QUEUED, connected.join().send(put, 0, putLength, ++sentCount, TIMEOUT_NS));
+            }
+            return this;
+        }
+
+        @Override
+        public void onConnected(ServerConnection connection, ServerIdentity identity) {
+            connected.complete(connection);
+        }
+
+        @Override
+        public void onBusy() {
+            busyCount.incrementAndGet();
+        }
+
+        @Override
+        public void onReply(DirectBuffer buffer, int offset, int length) {}
+
+        @Override
+        public void onSent(long correlationId) {}
+
+        @Override
+        public void onUnsent(long correlationId) {}
+
+        @Override
+        public void onClosed(String text) {
+            connected.completeExceptionally(new AssertionError(text));
+            closed.complete(text);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        dialer.close();
+        link.close();
+    }
+
+    @Test
+    void shouldTellTheNodeHowLongARequestHasWaitedInTheSocket() throws InterruptedException {
+        Client client = new Client();
+        link.holdBack(true);
+        long beganNs = System.nanoTime();
+        answerWritesUntilBusy(client.send(2), 1);
+        long sentNs = System.nanoTime();
+        client.send(1);
+        long uncertainNs = System.nanoTime() - beganNs + TIMEOUT_NS / CallerTimeouts.STEPS;
+        Thread.sleep(uncertainNs / 1_000_000 + 110);
+
+        Received last = release(3).get(2);
+
+        assertTrue(last.spentNs() >= MILLISECONDS.toNanos(100), last.toString());
+        assertTrue(last.spentNs() <= System.nanoTime() - sentNs, last.toString());
+        assertEquals(TIMEOUT_NS, last.spentNs() + last.timeoutNs());
+    }
+
+    @Test
+    void shouldNotSendBusyToAnOlderClientNorToOneThatCanMoveItsOnlyRequest() {
+        SocketPeer older = new SocketPeer(link.ports()[0]);
+        assertNotNull(older.handshake());
+        link.holdBack(true);
+        older.send(put, 0, putLength);
+        older.send(put, 0, putLength);
+        Client light = new Client().send(1);
+
+        answerWritesUntilBusy(new Client().send(2), 3);
+
+        for (Received request : release(5)) {
+            if (request.timeoutNs() == 0) {
+                assertEquals(SendResult.QUEUED, link.send(request.connectionId(), put, 0, putLength));
+            }
+        }
+        link.flush();
+        assertEquals(PutRequestDecoder.TEMPLATE_ID, RequestFrame.templateId(new UnsafeBuffer(older.receive()), 0));
+        assertEquals(0, light.busyCount.get());
+        older.cut();
+    }
+
+    /** The client has to leave a member that hangs. */
+    @Test
+    void shouldNotSendBusyWhileNoWriteIsAnswered() throws InterruptedException {
+        link.holdBack(true);
+        Client client = new Client().send(2);
+        Thread.sleep(600);
+
+        link.close(release(2).get(0).connectionId(), GoodbyeReason.IDLE.value(), "the end");
+        link.flush();
+
+        client.closed.join();
+        assertEquals(0, client.busyCount.get());
+    }
+
+    private void answerWritesUntilBusy(Client client, int count) {
+        long endNs = System.nanoTime() + SECONDS.toNanos(30);
+        while (client.busyCount.get() < count) {
+            assertTrue(System.nanoTime() - endNs < 0, "the client gets no Busy");
+            link.reportAnsweredWrites(++answeredCount);
+            LockSupport.parkNanos(MILLISECONDS.toNanos(1));
+        }
+    }
+
+    private List<Received> release(int count) {
+        List<Received> received = new ArrayList<>();
+        ClientHandler node = new ClientHandler() {
+            @Override
+            public void onConnected(long connectionId) {}
+
+            @Override
+            public void onRequest(long connectionId, DirectBuffer frame, int offset, int length) {
+                received.add(new Received(connectionId, link.timeoutNs(), link.spentNs()));
+            }
+
+            @Override
+            public void onDisconnected(long connectionId) {
+                throw new AssertionError("the connection has ended");
+            }
+        };
+        link.holdBack(false);
+        while (received.size() < count) {
+            link.poll(node, count);
+            LockSupport.parkNanos(MILLISECONDS.toNanos(1));
+        }
+        return received;
+    }
+}
