@@ -144,7 +144,7 @@
   request, or would have read it if it had not paused the connection. So that the server can tell that time, the client
   repeats SetTimeout before a request if the last one is older than a 32nd of the timeout. A member does not begin a
   read or a write that it would finish too late.
-        | SetTimeout{timeoutMs, intervalMs}              ====> |   no reply
+        | SetTimeout{timeoutMs, spentMs, intervalMs}     ====> |   no reply
         | PutRequest                                     ====> |
         | <====  ErrorReply{RESOURCE_EXHAUSTED, notApplied, more}  the member is overloaded; do not retry at once
         | <====  ErrorReply{DEADLINE_EXCEEDED, notApplied}     |   instead: the timeout had passed already
@@ -413,7 +413,8 @@
     </sbe:message>
     <sbe:message name="SetTimeout" id="19" semanticType="HANDSHAKE" sinceVersion="6" description="How long the callers of the requests that follow will wait; no reply">
         <field name="timeoutMs" id="1" type="uint32" description="0: without a limit"/>
-        <field name="intervalMs" id="2" type="uint32" description="The time since the client sent the previous SetTimeout, or opened the connection"/>
+        <field name="spentMs" id="2" type="uint32" description="How long they have waited already. An overload concerns callers by the sum of the two"/>
+        <field name="intervalMs" id="3" type="uint32" description="The time since the client sent the previous SetTimeout, or opened the connection"/>
     </sbe:message>
     <sbe:message name="Busy" id="103" semanticType="HANDSHAKE" sinceVersion="6" description="The server has paused reading this connection, but is finishing writes; no reply"/>
     <sbe:message name="TraceContext" id="8" semanticType="HANDSHAKE" sinceVersion="3" description="The caller's span, as in W3C's traceparent; last message of a request frame">

@@ -110,6 +110,11 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
 
     private final NavigableMap<Bytes, Bytes> store;
     private final FakeCluster cluster;
+    /** Of the last read: the caller's whole timeout, and the part of it that had passed. */
+    volatile long callerTimeoutNs;
+
+    volatile long callerSpentNs;
+
     private final NettyClientLink link;
     private final Thread thread;
     private volatile boolean isClosed;
@@ -241,6 +246,10 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
 
     @Override
     public void onRequest(long connectionId, DirectBuffer frame, int offset, int length) {
+        if (RequestFrame.templateId(frame, offset) == RangeRequestDecoder.TEMPLATE_ID) {
+            callerTimeoutNs = link.timeoutNs() + link.spentNs();
+            callerSpentNs = link.spentNs();
+        }
         if (link.caller().trace() != null) {
             traces.add(link.caller().trace());
         }

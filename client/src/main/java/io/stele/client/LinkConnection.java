@@ -113,12 +113,18 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
 
     @Override
     public int send(DirectBuffer request, int offset, int length, long correlationId) {
-        return send(request, offset, length, correlationId, 0, null);
+        return send(request, offset, length, correlationId, 0, 0, null);
     }
 
     @Override
     public int send(
-            DirectBuffer request, int offset, int length, long correlationId, long timeoutNs, TraceParent parent) {
+            DirectBuffer request,
+            int offset,
+            int length,
+            long correlationId,
+            long timeoutNs,
+            long spentNs,
+            TraceParent parent) {
         if (isClosed) {
             return SendResult.CLOSED;
         }

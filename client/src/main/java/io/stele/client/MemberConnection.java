@@ -284,12 +284,15 @@ final class MemberConnection implements ServerHandler {
         if (pending.isProbe() || pending.kind == Pending.Kind.RESERVED) {
             return connection.send(request, offset, length, pending.correlationId);
         }
-        long timeoutNs = pending.handler instanceof Request call
-                ? call.toldTimeoutNs(nanoTime())
-                : client.context.requestTimeoutNs;
+        long timeoutNs = client.context.requestTimeoutNs;
+        long spentNs = 0;
+        if (pending.handler instanceof Request call) {
+            timeoutNs = Math.max(0, call.toldTimeoutNs(nanoTime()));
+            spentNs = Math.max(0, call.deadline.timeoutNs() - timeoutNs);
+        }
         return parent == null
-                ? connection.send(request, offset, length, pending.correlationId, timeoutNs)
-                : connection.send(request, offset, length, pending.correlationId, timeoutNs, parent);
+                ? connection.send(request, offset, length, pending.correlationId, timeoutNs, spentNs)
+                : connection.send(request, offset, length, pending.correlationId, timeoutNs, spentNs, parent);
     }
 
     void close() {

@@ -71,6 +71,24 @@ final class CallTimeoutTest {
         }
     }
 
+    /** Otherwise the member would take it for a hurried caller, and its miss for no reason to refuse others. */
+    @Test
+    void shouldTellTheMemberHowLongACallHasWaitedInTheClient() throws InterruptedException {
+        Duration timeout = Duration.ofMillis(16_384);
+        try (SteleClient client = SteleClient.connect(context.inFlightMax(1))) {
+            server.readSlowly();
+            var calls = Unblocked.call(() -> List.of(
+                    client.kv().get("sent"), client.kv().withTimeout(timeout).get("queued")));
+            Thread.sleep(600);
+            server.endReads();
+
+            calls.forEach(CompletableFuture::join);
+
+            assertEquals(timeout.toNanos(), server.callerTimeoutNs);
+            assertTrue(server.callerSpentNs >= Duration.ofMillis(300).toNanos(), "spent " + server.callerSpentNs);
+        }
+    }
+
     @Test
     void shouldKeepTheConnection() {
         try (SteleClient client = SteleClient.connect(context)) {

@@ -107,6 +107,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     /** From the last SetTimeout. */
     private long callerTimeoutNs;
 
+    private long callerSpentNs;
+
     private final SocketWait socketWait = new SocketWait();
     private boolean knowsBusy;
 
@@ -501,8 +503,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         TraceParent trace = hasContext && context.isTracing ? TracedFrame.parent(view, frameLength) : null;
         Caller sender = caller.withTrace(trace);
         long waitedNs = socketWait.waitedNs(callerTimeoutNs / CallerTimeouts.STEPS, lastReadNs);
-        long spentNs = callerTimeoutNs == 0 ? 0 : Math.min(waitedNs, callerTimeoutNs - 1);
-        long timeoutNs = callerTimeoutNs - spentNs;
+        long timeoutNs = callerTimeoutNs == 0 ? 0 : Math.max(1, callerTimeoutNs - waitedNs);
+        long spentNs = callerSpentNs + callerTimeoutNs - timeoutNs;
         return (!point.isPeerPort() && loop.offerToReader(this, sender, lastReadNs, timeoutNs, view, 0, length))
                 || enqueue(sender, lastReadNs, timeoutNs, spentNs, view, length);
     }
@@ -555,6 +557,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             goodbye(GoodbyeReason.MALFORMED, "SetTimeout is malformed");
         } else {
             callerTimeoutNs = TimeUnit.MILLISECONDS.toNanos(setting.timeoutMs());
+            callerSpentNs = TimeUnit.MILLISECONDS.toNanos(setting.spentMs());
             socketWait.onSetTimeout(TimeUnit.MILLISECONDS.toNanos(setting.intervalMs()), lastReadNs);
         }
     }

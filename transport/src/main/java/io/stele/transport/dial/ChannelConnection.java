@@ -15,6 +15,7 @@ import org.agrona.DirectBuffer;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 final class ChannelConnection implements ServerConnection, Runnable {
     private static final int WRITE_CHUNKS_MAX = 4;
+
     final HandshakeProgress progress;
 
     private final Dialer dialer;
@@ -57,10 +58,10 @@ final class ChannelConnection implements ServerConnection, Runnable {
     }
 
     @Override
-    public int send(DirectBuffer request, int offset, int length, long correlationId, long timeoutNs) {
+    public int send(DirectBuffer request, int offset, int length, long correlationId, long timeoutNs, long spentNs) {
         return wireVersion < CallerTimeouts.SCHEMA_VERSION_MIN
                 ? send(request, offset, length, correlationId)
-                : wakeIfQueued(queue.offer(request, offset, length, correlationId, timeoutNs));
+                : wakeIfQueued(queue.offer(request, offset, length, correlationId, timeoutNs, spentNs));
     }
 
     private int wakeIfQueued(int result) {

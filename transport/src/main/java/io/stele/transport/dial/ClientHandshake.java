@@ -27,12 +27,13 @@ final class ClientHandshake {
         return new HeapBuffer(Arrays.copyOf(message.byteArray(), encoder.limit()));
     }
 
-    static DirectBuffer setTimeout(long timeoutMs, long intervalMs) {
+    static DirectBuffer setTimeout(long timeoutMs, long spentMs, long intervalMs) {
         HeapBuffer message =
                 new HeapBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + SetTimeoutEncoder.BLOCK_LENGTH]);
         new SetTimeoutEncoder()
                 .wrapAndApplyHeader(message, 0, new MessageHeaderEncoder())
                 .timeoutMs(timeoutMs)
+                .spentMs(spentMs)
                 .intervalMs(Math.min(intervalMs, Integer.MAX_VALUE));
         return message;
     }

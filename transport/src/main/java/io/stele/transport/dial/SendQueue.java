@@ -40,6 +40,7 @@ final class SendQueue {
     private SoftReference<ArrayDeque<Chunk>> unused = new SoftReference<>(null);
     private long queuedBytes;
     private long timeoutMs;
+    private long spentMs;
 
     /** When the last SetTimeout was queued, by the sum of the intervals that the server has been told. */
     private long timeoutSetNs = System.nanoTime();
@@ -52,16 +53,21 @@ final class SendQueue {
     }
 
     /** Appends a request, behind a SetTimeout if the last one is old or does not fit its caller's timeout. */
-    synchronized int offer(DirectBuffer frame, int offset, int length, long correlationId, long timeoutNs) {
+    synchronized int offer(
+            DirectBuffer frame, int offset, int length, long correlationId, long timeoutNs, long spentNs) {
         long neededMs = roundedMs(timeoutNs);
+        long passedMs = roundedMs(timeoutNs + Math.min(spentNs, Long.MAX_VALUE - timeoutNs)) - neededMs;
         long intervalMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - timeoutSetNs);
-        if (neededMs != timeoutMs || intervalMs >= Math.max(1, timeoutMs / CallerTimeouts.STEPS)) {
-            DirectBuffer setting = ClientHandshake.setTimeout(neededMs, intervalMs);
+        if (neededMs != timeoutMs
+                || passedMs != spentMs
+                || intervalMs >= Math.max(1, timeoutMs / CallerTimeouts.STEPS)) {
+            DirectBuffer setting = ClientHandshake.setTimeout(neededMs, passedMs, intervalMs);
             int result = offer(setting, 0, setting.capacity(), 0);
             if (result != SendResult.QUEUED) {
                 return result;
             }
             timeoutMs = neededMs;
+            spentMs = passedMs;
             timeoutSetNs += TimeUnit.MILLISECONDS.toNanos(intervalMs);
         }
         return offer(frame, offset, length, correlationId);

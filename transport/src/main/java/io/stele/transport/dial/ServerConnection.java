@@ -9,19 +9,28 @@ public interface ServerConnection {
     /** Sends one request frame with this correlation id. Returns a SendResult. */
     int send(DirectBuffer request, int offset, int length, long correlationId);
 
-    /** Likewise for a request whose caller waits this much longer. The server is told if it supports that. */
-    default int send(DirectBuffer request, int offset, int length, long correlationId, long timeoutNs) {
+    /**
+     * Likewise for a request whose caller waits {@code timeoutNs} longer, and has waited {@code spentNs} already. The
+     * server is told if it supports that.
+     */
+    default int send(DirectBuffer request, int offset, int length, long correlationId, long timeoutNs, long spentNs) {
         return send(request, offset, length, correlationId);
     }
 
     /** Likewise for a request that continues a span. A server that is too old for that gets the request alone. */
     default int send(
-            DirectBuffer request, int offset, int length, long correlationId, long timeoutNs, TraceParent parent) {
+            DirectBuffer request,
+            int offset,
+            int length,
+            long correlationId,
+            long timeoutNs,
+            long spentNs,
+            TraceParent parent) {
         if (wireVersion() < TracedFrame.SCHEMA_VERSION_MIN) {
-            return send(request, offset, length, correlationId, timeoutNs);
+            return send(request, offset, length, correlationId, timeoutNs, spentNs);
         }
         DirectBuffer frame = TracedFrame.of(request, offset, length, parent);
-        return send(frame, 0, frame.capacity(), correlationId, timeoutNs);
+        return send(frame, 0, frame.capacity(), correlationId, timeoutNs, spentNs);
     }
 
     /** The schema version that both ends support; 1 has no authentication. */

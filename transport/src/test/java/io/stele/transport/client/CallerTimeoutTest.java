@@ -23,10 +23,15 @@ import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The node learns how long the caller of each request waits: never less than that, and little more. */
+/**
+ * The node learns how much longer the caller of each request waits, and its whole timeout: never less than those, and
+ * little more.
+ */
 @Timeout(60)
 class CallerTimeoutTest implements ServerHandler {
     private static final int COUNT = 500;
+
+    private record Times(long leftNs, long wholeNs) {}
 
     private final CompletableFuture<ServerConnection> connected = new CompletableFuture<>();
 
@@ -41,31 +46,38 @@ class CallerTimeoutTest implements ServerHandler {
             SplittableRandom random = new SplittableRandom(1);
             ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
             int length = Requests.put(buffer, 0, 0, "key", new byte[1]);
-            List<Long> sentNs = new ArrayList<>();
+            List<Times> sent = new ArrayList<>();
             for (int i = 0; i < COUNT; i++) {
-                sentNs.add(i % 3 == 2 ? sentNs.get(i - 1) : random.nextLong(1L << random.nextInt(1, 48)));
-                assertEquals(SendResult.QUEUED, connection.send(buffer, 0, length, i + 1, sentNs.get(i)));
+                long leftNs = i % 3 == 2 ? sent.get(i - 1).leftNs() : random.nextLong(1L << random.nextInt(1, 48));
+                long spentNs = random.nextBoolean() ? 0 : random.nextLong(1L << random.nextInt(1, 48));
+                sent.add(new Times(leftNs, leftNs + spentNs));
+                assertEquals(SendResult.QUEUED, connection.send(buffer, 0, length, i + 1, leftNs, spentNs));
             }
 
-            List<Long> receivedNs = receive(link);
+            List<Times> received = receive(link);
 
             for (int i = 0; i < COUNT; i++) {
-                long excessNs = receivedNs.get(i) - sentNs.get(i);
-                long excessNsMax = sentNs.get(i) / 25 + TimeUnit.MILLISECONDS.toNanos(2);
-                assertTrue(receivedNs.get(i) > 0 && excessNs >= 0 && excessNs <= excessNsMax, "request " + i);
+                assertRoundedUp(sent.get(i).leftNs(), received.get(i).leftNs(), i);
+                assertRoundedUp(sent.get(i).wholeNs(), received.get(i).wholeNs(), i);
             }
         }
     }
 
-    private static List<Long> receive(ClientLink link) {
-        List<Long> timeoutsNs = new ArrayList<>();
+    private static void assertRoundedUp(long sentNs, long receivedNs, int index) {
+        long excessNs = receivedNs - sentNs;
+        long excessNsMax = sentNs / 25 + TimeUnit.MILLISECONDS.toNanos(2);
+        assertTrue(receivedNs > 0 && excessNs >= 0 && excessNs <= excessNsMax, "request " + index);
+    }
+
+    private static List<Times> receive(ClientLink link) {
+        List<Times> received = new ArrayList<>();
         ClientHandler node = new ClientHandler() {
             @Override
             public void onConnected(long connectionId) {}
 
             @Override
             public void onRequest(long connectionId, DirectBuffer frame, int offset, int length) {
-                timeoutsNs.add(link.timeoutNs());
+                received.add(new Times(link.timeoutNs(), link.timeoutNs() + link.spentNs()));
             }
 
             @Override
@@ -73,11 +85,11 @@ class CallerTimeoutTest implements ServerHandler {
                 throw new AssertionError("the connection has ended");
             }
         };
-        while (timeoutsNs.size() < COUNT) {
+        while (received.size() < COUNT) {
             link.poll(node, COUNT);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
-        return timeoutsNs;
+        return received;
     }
 
     @Override

@@ -58,7 +58,7 @@ class PausedConnectionTest {
 
         Client send(int count) {
             for (int i = 0; i < count; i++) {
-                assertEquals(SendResult.QUEUED, connected.join().send(put, 0, putLength, ++sentCount, TIMEOUT_NS));
+                assertEquals(SendResult.QUEUED, connected.join().send(put, 0, putLength, ++sentCount, TIMEOUT_NS, 0));
             }
             return this;
         }
