@@ -16,7 +16,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Such a miss begins an {@linkplain OverloadPeriod overload}. A queue that only dropped expired requests would now
  * do no useful work, because a request that is begun at the last moment is answered too late. A long backlog serves no
  * more callers than a short one, and requests also queue where the member cannot see them. So a new request needs three
- * quarters of the timeout as a margin, and one whose turn has come a quarter.
+ * quarters of the timeout as a margin, and one whose turn has come a quarter. For a less patient caller than the one
+ * that was late, those are parts of its own timeout.
  *
  * <p>Where several members feed one backlog, that holds for a member with an equal share of it or more. The request of
  * a member with less needs only half of the timeout, so that a member which hears of room first does not take it all.
@@ -156,9 +157,10 @@ final class Pace {
     boolean refusesNew(Envelope request, long aheadCount, long shareNs, long nowNs) {
         long spentNs = request.callerTimeoutNs() <= period.concernedNsMax() ? request.callerSpentNs() : 0;
         period.onQueue(spentNs + aheadCount * costNs, nowNs);
+        long marginNs = marginNs(request.callerTimeoutNs(), nowNs);
         long neededNs = hasBacklog
-                ? neededByNewNs(aheadCount, shareNs, request.ageNs(nowNs), nowNs)
-                : neededNs(aheadCount * costNs, 1, nowNs);
+                ? neededByNewNs(aheadCount, shareNs, request.ageNs(nowNs), marginNs)
+                : neededNs(aheadCount * costNs, 1, marginNs);
         return refuses(request, neededNs, nowNs);
     }
 
@@ -177,10 +179,11 @@ final class Pace {
             gate.open();
         } else {
             long shareNs = ownCount * shareCostNs;
+            long marginNs = marginNs(period.timeoutNs(), nowNs);
             gate.restrict(
                     period.timeoutNs() / 4 * 3,
                     period.concernedNsMax(),
-                    isLeaderRefusing ? period.concernedNsMax() : neededByNewNs(aheadCount, shareNs, 0, nowNs),
+                    isLeaderRefusing ? period.concernedNsMax() : neededByNewNs(aheadCount, shareNs, 0, marginNs),
                     shareNs < aheadCount * costNs ? Math.max(costNs, shareCostNs) : costNs);
         }
     }
@@ -188,7 +191,7 @@ final class Pace {
     /** Likewise for a request whose turn has come. */
     boolean refusesOldest(Envelope request, long aheadCount, long nowNs) {
         observe(request, nowNs);
-        return refuses(request, neededNs(aheadCount * costNs, 1, nowNs), nowNs);
+        return refuses(request, neededNs(aheadCount * costNs, 1, marginNs(request.callerTimeoutNs(), nowNs)), nowNs);
     }
 
     private boolean refuses(Envelope request, long neededNs, long nowNs) {
@@ -205,18 +208,18 @@ final class Pace {
     }
 
     /** The full margin counts from the request's arrival, or the node would refuse what the gate has just let pass. */
-    private long neededByNewNs(long aheadCount, long shareNs, long ageNs, long nowNs) {
+    private long neededByNewNs(long aheadCount, long shareNs, long ageNs, long marginNs) {
         long waitNs = aheadCount * costNs;
-        return Math.max(neededNs(Math.min(waitNs, shareNs), 3, nowNs) - ageNs, neededNs(waitNs, 2, nowNs));
+        return Math.max(neededNs(Math.min(waitNs, shareNs), 3, marginNs) - ageNs, neededNs(waitNs, 2, marginNs));
     }
 
-    private long neededNs(long waitNs, int quarters, long nowNs) {
-        return waitNs + quarters * marginNs(nowNs) / 4;
+    private static long neededNs(long waitNs, int quarters, long marginNs) {
+        return waitNs + quarters * marginNs / 4;
     }
 
     /** A request may have to wait for the batch before its own, so the floor counts twice. */
-    private long marginNs(long nowNs) {
+    private long marginNs(long timeoutNs, long nowNs) {
         long unavoidableNs = floorNs == Long.MAX_VALUE ? 0 : 2 * floorNs;
-        return period.isTrial(nowNs) ? 0 : Math.max(0, period.timeoutNs() - unavoidableNs);
+        return period.isTrial(nowNs) ? 0 : Math.max(0, Math.min(timeoutNs, period.timeoutNs()) - unavoidableNs);
     }
 }

@@ -518,6 +518,32 @@ class OverloadTest {
         assertEquals(OverloadGate.Verdict.UNCONCERNED, gate.admit(SECONDS.toNanos(3), MILLISECONDS.toNanos(100)));
     }
 
+    /** The late write took most of its timeout to get here, and the loader's wait for less than a quarter of theirs. */
+    @ParameterizedTest
+    @CsvSource({"true, 2000, 60, 4000", "true, 2000, 60, 60000", "true, 4000, 150, 6000", "false, 8000, 260, 20000"})
+    void shouldRefuseNothingOfALoaderWithAShortWaitWhenAMorePatientCallerIsLate(
+            boolean isAtLeader, int timeoutMs, int inFlightCount, int patientMs) {
+        assertEquals("ok", leader.putNow("key", "first"));
+        leader.updateNs = COST_NS;
+        Member member = isAtLeader ? leader : cluster.follower();
+        Load load = new Load(member, MILLISECONDS.toNanos(timeoutMs), true);
+        Load delayed = new Load(member, MILLISECONDS.toNanos(200), true);
+        delayed.clients.forEach(client -> client.spentNs(MILLISECONDS.toNanos(patientMs - 200)));
+        boolean wasOverloaded = false;
+
+        for (int count = 600; count <= 1800; count += 600) {
+            while (load.sentNs.size() < count) {
+                load.keepInFlight(inFlightCount);
+                wasOverloaded |= load.clients.get(0).overloadGate().isRestricted();
+            }
+            delayed.send(PUT);
+        }
+        load.drain();
+
+        assertTrue(wasOverloaded, "no overload began");
+        assertEquals(load.sentNs.size(), load.answeredInTime.size());
+    }
+
     /** At the pace of its first second, it would be late. */
     @ParameterizedTest
     @CsvSource({"true, 400", "true, 500", "false, 450"})
