@@ -5,7 +5,6 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.socket.RunFlag;
 import java.lang.invoke.VarHandle;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,7 +66,10 @@ final class NetworkLoop implements Runnable {
     private final ArrayList<ClientConnection> connections = new ArrayList<>();
     private final Set<LocalConnection> locals = new LinkedHashSet<>();
     private final ArrayList<ClientConnection> touched = new ArrayList<>();
-    private final ArrayDeque<Recipient> blocked = new ArrayDeque<>();
+
+    /** Each connection once, although a reply or a Busy frame also makes it try again. */
+    private final Set<Recipient> blocked = new LinkedHashSet<>();
+
     private final LongArrayList disconnected = new LongArrayList();
     private IoReader reader = IoReader.NONE;
 
@@ -282,7 +284,9 @@ final class NetworkLoop implements Runnable {
         }
         // Each connection retries once. If the ring is still full, it queues itself again.
         for (int i = blocked.size(); i > 0; i--) {
-            blocked.poll().resume();
+            Recipient oldest = blocked.iterator().next();
+            blocked.remove(oldest);
+            oldest.resume();
         }
         announce();
     }
