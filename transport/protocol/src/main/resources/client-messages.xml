@@ -413,7 +413,7 @@
     </sbe:message>
     <sbe:message name="SetTimeout" id="19" semanticType="HANDSHAKE" sinceVersion="6" description="How long the callers of the requests that follow will wait; no reply">
         <field name="timeoutMs" id="1" type="uint32" description="0: without a limit"/>
-        <field name="spentMs" id="2" type="uint32" description="How long they have waited already. An overload concerns callers by the sum of the two"/>
+        <field name="spentMs" id="2" type="uint32" description="How long they have waited for the cluster already. An overload concerns callers by the sum of the two, but at most by twice timeoutMs"/>
         <field name="intervalMs" id="3" type="uint32" description="The time since the client sent the previous SetTimeout, or opened the connection"/>
     </sbe:message>
     <sbe:message name="Busy" id="103" semanticType="HANDSHAKE" sinceVersion="6" description="The server has paused reading this connection, but is finishing writes; no reply"/>

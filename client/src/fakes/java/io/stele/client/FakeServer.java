@@ -110,7 +110,7 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
 
     private final NavigableMap<Bytes, Bytes> store;
     private final FakeCluster cluster;
-    /** Of the last read: the caller's whole timeout, and the part of it that had passed. */
+    /** Of the last get or put: the caller's whole timeout, and the part of it that had passed. */
     volatile long callerTimeoutNs;
 
     volatile long callerSpentNs;
@@ -246,7 +246,8 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
 
     @Override
     public void onRequest(long connectionId, DirectBuffer frame, int offset, int length) {
-        if (RequestFrame.templateId(frame, offset) == RangeRequestDecoder.TEMPLATE_ID) {
+        if (RequestFrame.templateId(frame, offset) == RangeRequestDecoder.TEMPLATE_ID
+                || RequestFrame.templateId(frame, offset) == PutRequestDecoder.TEMPLATE_ID) {
             callerTimeoutNs = link.timeoutNs() + link.spentNs();
             callerSpentNs = link.spentNs();
         }

@@ -393,6 +393,9 @@ final class CapacityQueue {
             if (refusal == null && places != admitted && !tryAcquire(place)) {
                 return false;
             }
+            if (places != admitted && place.request != null) {
+                place.request.deadline.onAdmitted(nowNs);
+            }
             places.remove(place);
             left = onRemoved(places, place);
             isDispatching = true;

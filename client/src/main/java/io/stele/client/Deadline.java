@@ -3,6 +3,7 @@ package io.stele.client;
 /** When a {@link Request} began, and when it times out. */
 final class Deadline {
     private long startNs;
+    private long admittedNs;
     private long atNs;
     private long timeoutNs;
     private boolean isOwn;
@@ -10,6 +11,7 @@ final class Deadline {
     /** The call's own timeout is 0 if the client's applies. */
     void start(long nowNs, long ownTimeoutNs, long clientsTimeoutNs) {
         startNs = nowNs;
+        admittedNs = nowNs;
         isOwn = ownTimeoutNs != 0;
         timeoutNs = isOwn ? ownTimeoutNs : clientsTimeoutNs;
         atNs = nowNs + timeoutNs;
@@ -20,6 +22,16 @@ final class Deadline {
         if (!isOwn && progressNs + timeoutNs - atNs > 0) {
             atNs = progressNs + timeoutNs;
         }
+    }
+
+    /** The request has waited until now for the client's own limits. */
+    void onAdmitted(long nowNs) {
+        admittedNs = nowNs;
+    }
+
+    /** The part of the timeout that the request has spent waiting for the cluster, such as for a session. */
+    long spentNs(long nowNs) {
+        return Math.max(0, Math.min(nowNs - admittedNs, timeoutNs - remainingNs(nowNs)));
     }
 
     long startNs() {

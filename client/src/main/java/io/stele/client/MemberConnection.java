@@ -287,8 +287,9 @@ final class MemberConnection implements ServerHandler {
         long timeoutNs = client.context.requestTimeoutNs;
         long spentNs = 0;
         if (pending.handler instanceof Request call) {
-            timeoutNs = Math.max(0, call.toldTimeoutNs(nanoTime()));
-            spentNs = Math.max(0, call.deadline.timeoutNs() - timeoutNs);
+            long nowNs = nanoTime();
+            timeoutNs = Math.max(0, call.toldTimeoutNs(nowNs));
+            spentNs = timeoutNs == Long.MAX_VALUE ? 0 : call.deadline.spentNs(nowNs);
         }
         return parent == null
                 ? connection.send(request, offset, length, pending.correlationId, timeoutNs, spentNs)

@@ -73,7 +73,24 @@ final class CallTimeoutTest {
 
     /** Otherwise the member would take it for a hurried caller, and its miss for no reason to refuse others. */
     @Test
-    void shouldTellTheMemberHowLongACallHasWaitedInTheClient() throws InterruptedException {
+    void shouldTellTheMemberHowLongAWriteHasWaitedForItsSession() throws InterruptedException {
+        Duration timeout = Duration.ofMillis(16_384);
+        try (SteleClient client = SteleClient.connect(context)) {
+            server.isCutOff = true;
+            var put = client.kv().withTimeout(timeout).put("k", "v");
+            Thread.sleep(600);
+            server.isCutOff = false;
+
+            put.join();
+
+            assertEquals(timeout.toNanos(), server.callerTimeoutNs);
+            assertTrue(server.callerSpentNs >= Duration.ofMillis(300).toNanos(), "spent " + server.callerSpentNs);
+        }
+    }
+
+    /** Otherwise a job with low limits of its own would make the member refuse the callers that it serves in time. */
+    @Test
+    void shouldNotBlameTheMemberForAWaitAtTheClientsOwnLimit() throws InterruptedException {
         Duration timeout = Duration.ofMillis(16_384);
         try (SteleClient client = SteleClient.connect(context.inFlightMax(1))) {
             server.readSlowly();
@@ -84,8 +101,7 @@ final class CallTimeoutTest {
 
             calls.forEach(CompletableFuture::join);
 
-            assertEquals(timeout.toNanos(), server.callerTimeoutNs);
-            assertTrue(server.callerSpentNs >= Duration.ofMillis(300).toNanos(), "spent " + server.callerSpentNs);
+            assertTrue(server.callerTimeoutNs < timeout.toNanos(), "timeout " + server.callerTimeoutNs);
         }
     }
 

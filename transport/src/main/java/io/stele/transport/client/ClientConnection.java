@@ -107,6 +107,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     /** From the last SetTimeout. */
     private long callerTimeoutNs;
 
+    /**
+     * The wait in the client, but no more than the time left. Another member or the network may have caused that wait,
+     * and a request that had less than half of its timeout here says little about callers that have all of it.
+     */
     private long callerSpentNs;
 
     private final SocketWait socketWait = new SocketWait();
@@ -557,7 +561,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             goodbye(GoodbyeReason.MALFORMED, "SetTimeout is malformed");
         } else {
             callerTimeoutNs = TimeUnit.MILLISECONDS.toNanos(setting.timeoutMs());
-            callerSpentNs = TimeUnit.MILLISECONDS.toNanos(setting.spentMs());
+            callerSpentNs = Math.min(callerTimeoutNs, TimeUnit.MILLISECONDS.toNanos(setting.spentMs()));
             socketWait.onSetTimeout(TimeUnit.MILLISECONDS.toNanos(setting.intervalMs()), lastReadNs);
         }
     }

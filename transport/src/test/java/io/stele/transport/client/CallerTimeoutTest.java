@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * The node learns how much longer the caller of each request waits, and its whole timeout: never less than those, and
- * little more.
+ * little more. A wait in the client counts for half of the whole timeout at most.
  */
 @Timeout(60)
 class CallerTimeoutTest implements ServerHandler {
@@ -58,7 +58,9 @@ class CallerTimeoutTest implements ServerHandler {
 
             for (int i = 0; i < COUNT; i++) {
                 assertRoundedUp(sent.get(i).leftNs(), received.get(i).leftNs(), i);
-                assertRoundedUp(sent.get(i).wholeNs(), received.get(i).wholeNs(), i);
+                long wholeNs =
+                        Math.min(sent.get(i).wholeNs(), 2 * received.get(i).leftNs());
+                assertRoundedUp(wholeNs, received.get(i).wholeNs(), i);
             }
         }
     }
