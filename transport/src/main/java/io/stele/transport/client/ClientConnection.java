@@ -392,6 +392,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         clientFrameLengthMax = (int) Math.min(hello.frameLengthMax(), FrameDescriptor.FRAME_LENGTH_CEILING);
         int wireVersion = Math.min(hello.wireVersion(), ClientHelloDecoder.SCHEMA_VERSION);
         knowsBusy = wireVersion >= CallerTimeouts.SCHEMA_VERSION_MIN;
+        socketWait.onOpened(lastReadNs);
         hello.skipClientName();
         if (!useToken(Handshakes.token(hello))) {
             return true;

@@ -27,6 +27,11 @@ final class SocketWait {
     private long firstPausedNs;
     private long resumedNs;
 
+    /** The hello was read. The client counts its first interval from no later than that. */
+    void onOpened(long readNs) {
+        sentNs = readNs;
+    }
+
     void onPaused(long nowNs) {
         if (!isInSeries(nowNs)) {
             firstPausedNs = nowNs;

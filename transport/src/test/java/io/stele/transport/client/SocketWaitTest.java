@@ -56,6 +56,20 @@ class SocketWaitTest {
         assertEquals(0, wait.waitedNs(LAG_NS, SECONDS.toNanos(10)));
     }
 
+    @ParameterizedTest
+    @CsvSource({"-100", "0", "100"})
+    void shouldNotCountAPauseThatEndedBeforeTheFirstRequestWasSent(int openedHours) {
+        long openedNs = HOURS.toNanos(openedHours);
+        long resumedNs = openedNs + SECONDS.toNanos(3);
+        wait.onOpened(openedNs);
+        wait.onPaused(openedNs);
+        wait.onResumed(resumedNs);
+
+        wait.onSetTimeout(resumedNs - openedNs, resumedNs);
+
+        assertEquals(0, wait.waitedNs(0, resumedNs));
+    }
+
     /** The client's machine was suspended, or it states wrong intervals. */
     @Test
     void shouldCountNoTimeBeforeThePausesOfAClientWhoseClockHasStopped() {
