@@ -40,6 +40,9 @@ public final class RunningHost implements AutoCloseable {
     private List<String> differences = List.of();
     private boolean isPublished;
 
+    /** Null until the member has been ready. */
+    private Node recorded;
+
     /** Renews expired certificates before it returns. */
     public RunningHost(Host host) {
         if (!host.directory().isSetUp()) {
@@ -70,12 +73,17 @@ public final class RunningHost implements AutoCloseable {
         }
     }
 
-    private void record(Node node) throws IOException {
+    private synchronized void record(Node node) throws IOException {
         if (node.status().ready() && !node.isFenced()) {
-            host.directory().saveMembers(MemberLists.of(host.self(), node.others()));
+            recorded = node;
+            recordMembers();
             host.directory().saveLineage(FormerLineage.text(node.lineage()));
         }
         MemberStatus.of(node).save(host.directory());
+    }
+
+    private void recordMembers() throws IOException {
+        host.directory().saveMembers(MemberLists.of(host.self(), recorded.others()));
     }
 
     /** Once for each start, because an operator may update the member list before a move. */
@@ -95,10 +103,14 @@ public final class RunningHost implements AutoCloseable {
         differences = found;
     }
 
+    /** A recovery or a restore reads the member list, which may have changed since it was last recorded. */
     @Override
     public synchronized void close() {
         timer.shutdown();
         requests.shutdown();
+        if (recorded != null && !recorded.isFenced()) {
+            attempt("record the member list", this::recordMembers);
+        }
         CloseHelper.close(listener);
     }
 
