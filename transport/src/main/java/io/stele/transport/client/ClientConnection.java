@@ -720,7 +720,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     /**
      * The node has finished writes since the last sweep. A client whose ping waits in the socket would take the member
-     * for hung, and send all its requests again through another one. That is harmless if it has only one.
+     * for hung, and send all its requests again through another one. That repeats no work if this member has seen
+     * only the request that waits.
      */
     void reportBusy(long sweptNs) {
         if (state == State.OPEN

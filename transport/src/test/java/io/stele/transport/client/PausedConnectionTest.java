@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.Requests;
 import io.stele.transport.SendResult;
+import io.stele.transport.codec.BusyDecoder;
+import io.stele.transport.codec.ClientHelloDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.dial.Dialer;
@@ -19,11 +21,13 @@ import io.stele.transport.dial.ServerIdentity;
 import io.stele.transport.socket.CallerTimeouts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -97,16 +101,16 @@ class PausedConnectionTest {
 
     @Test
     void shouldTellTheNodeHowLongARequestHasWaitedInTheSocket() throws InterruptedException {
-        Client client = new Client();
-        link.holdBack(true);
         long beganNs = System.nanoTime();
-        answerWritesUntilBusy(client.send(2), 1);
+        Client client = clientWithUnansweredRequest();
+        link.holdBack(true);
+        answerWritesUntilBusy(client.send(1), 1);
         long sentNs = System.nanoTime();
         client.send(1);
         long uncertainNs = System.nanoTime() - beganNs + TIMEOUT_NS / CallerTimeouts.STEPS;
         Thread.sleep(uncertainNs / 1_000_000 + 110);
 
-        Received last = release(3).get(2);
+        Received last = release(2).get(1);
 
         assertTrue(last.spentNs() >= MILLISECONDS.toNanos(100), last.toString());
         assertTrue(last.spentNs() <= System.nanoTime() - sentNs, last.toString());
@@ -117,14 +121,16 @@ class PausedConnectionTest {
     void shouldNotSendBusyToAnOlderClientNorToOneThatCanMoveItsOnlyRequest() {
         SocketPeer older = new SocketPeer(link.ports()[0]);
         assertNotNull(older.handshake());
-        link.holdBack(true);
         older.send(put, 0, putLength);
+        release(1);
+        Client heavy = clientWithUnansweredRequest();
+        link.holdBack(true);
         older.send(put, 0, putLength);
         Client light = new Client().send(1);
 
-        answerWritesUntilBusy(new Client().send(2), 3);
+        answerWritesUntilBusy(heavy.send(1), 3);
 
-        for (Received request : release(5)) {
+        for (Received request : release(3)) {
             if (request.timeoutNs() == 0) {
                 assertEquals(SendResult.QUEUED, link.send(request.connectionId(), put, 0, putLength));
             }
@@ -138,20 +144,48 @@ class PausedConnectionTest {
     /** The client has to leave a member that hangs. */
     @Test
     void shouldNotSendBusyWhileNoWriteIsAnswered() throws InterruptedException {
+        Client client = clientWithUnansweredRequest();
         link.holdBack(true);
-        Client client = new Client().send(2);
+        client.send(1);
         Thread.sleep(600);
 
-        link.close(release(2).get(0).connectionId(), GoodbyeReason.IDLE.value(), "the end");
+        link.close(release(1).get(0).connectionId(), GoodbyeReason.IDLE.value(), "the end");
         link.flush();
 
         client.closed.join();
         assertEquals(0, client.busyCount.get());
     }
 
+    @Test
+    void shouldSendBusyIfTheMemberHasReadBeyondTheFirstRequest() {
+        SocketPeer peer = new SocketPeer(link.ports()[0]);
+        peer.write(SocketPeer.hello(1 << 20, ClientHelloDecoder.SCHEMA_VERSION));
+        assertNotNull(peer.receive());
+        link.holdBack(true);
+        byte[] frame = SocketPeer.framed(put, 0, putLength);
+        peer.write(ByteBuffer.allocate(2 * frame.length).put(frame).put(frame).array());
+
+        CompletableFuture<byte[]> first = CompletableFuture.supplyAsync(peer::receive);
+        answerWritesUntil(first::isDone);
+
+        assertEquals(BusyDecoder.TEMPLATE_ID, RequestFrame.templateId(new UnsafeBuffer(first.join()), 0));
+        peer.cut();
+    }
+
+    /** Two requests that are sent in a row may arrive apart, and a paused member sees only the first of them. */
+    private Client clientWithUnansweredRequest() {
+        Client client = new Client().send(1);
+        release(1);
+        return client;
+    }
+
     private void answerWritesUntilBusy(Client client, int count) {
+        answerWritesUntil(() -> client.busyCount.get() >= count);
+    }
+
+    private void answerWritesUntil(BooleanSupplier hasBusy) {
         long endNs = System.nanoTime() + SECONDS.toNanos(30);
-        while (client.busyCount.get() < count) {
+        while (!hasBusy.getAsBoolean()) {
             assertTrue(System.nanoTime() - endNs < 0, "the client gets no Busy");
             link.reportAnsweredWrites(++answeredCount);
             LockSupport.parkNanos(MILLISECONDS.toNanos(1));

@@ -32,10 +32,14 @@ final class SocketPeer implements ClientLinkContract.Peer {
     }
 
     static byte[] hello(int frameLengthMax) {
+        return hello(frameLengthMax, 1);
+    }
+
+    static byte[] hello(int frameLengthMax, int wireVersion) {
         ExpandableArrayBuffer message = new ExpandableArrayBuffer();
         var encoder = new io.stele.transport.codec.ClientHelloEncoder()
                 .wrapAndApplyHeader(message, 0, new io.stele.transport.codec.MessageHeaderEncoder());
-        encoder.wireVersion(1).frameLengthMax(frameLengthMax);
+        encoder.wireVersion(wireVersion).frameLengthMax(frameLengthMax);
         encoder.clientName("test").putCredentials(new byte[0], 0, 0);
         byte[] preface = {'S', 'T', 'E', 'L', 'E', 0, 1, '\n'};
         byte[] frame = framed(message, 0, encoder.limit());
