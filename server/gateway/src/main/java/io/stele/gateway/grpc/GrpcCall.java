@@ -143,7 +143,10 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         hasMetOverload = true;
         if (EarlyRefusals.isWrite(route.requestType()) || EarlyRefusals.beginsWritingTxn(route.requestType(), first)) {
             switch (refusals.admit(timeoutNs, timeoutNs())) {
-                case REFUSED -> abort(EarlyRefusals.REFUSAL, true);
+                case REFUSED -> {
+                    connection.readPause().onRefused();
+                    abort(EarlyRefusals.REFUSAL, true);
+                }
                 case COUNTED -> isAwaited = true;
                 case UNCONCERNED -> {}
             }

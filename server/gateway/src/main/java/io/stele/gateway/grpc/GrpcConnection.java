@@ -47,9 +47,11 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     private ChannelHandlerContext context;
     private PingAcks pingAcks;
+    private ReadPause readPause;
     private Future<?> keepaliveTimer;
     private boolean isFlushDue;
     private int unsentFrameCount;
+    private int pauseCount;
 
     /** While the first GOAWAY of a graceful shutdown is unconfirmed; else null. */
     private Future<?> shutdownTimer;
@@ -76,6 +78,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     public void handlerAdded(ChannelHandlerContext added) throws Exception {
         context = added;
         pingAcks = new PingAcks(added.executor(), this::acknowledgePing);
+        readPause = new ReadPause(added.executor().ticker().nanoTime());
         added.pipeline().addBefore(added.name(), null, batch);
         super.handlerAdded(added);
         resizeWindow(GrpcServer.FLOW_CONTROL_WINDOW);
@@ -95,6 +98,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     public void channelRead(ChannelHandlerContext ignored, Object message) throws Exception {
         if (message instanceof ByteBuf bytes) {
             uploads.onRead(bytes.readableBytes());
+            readPause.onRead(bytes.readableBytes());
         }
         super.channelRead(context, message);
     }
@@ -105,6 +109,11 @@ final class GrpcConnection extends Http2ConnectionHandler {
         keepalive.onRead(nowNs);
         streams.onReadComplete();
         resizeWindow(uploads.window(nowNs));
+        long pauseNs = readPause.endRound(context.executor().ticker().nanoTime());
+        if (pauseNs > 0) {
+            pauseReading();
+            context.executor().schedule(this::resumeReading, pauseNs, TimeUnit.NANOSECONDS);
+        }
         if (budgets.partial().isBusy()) {
             discardSomeReadBytes();
             flush(context); // Netty's handler would read more although auto-read is off
@@ -154,6 +163,22 @@ final class GrpcConnection extends Http2ConnectionHandler {
         return uploads;
     }
 
+    ReadPause readPause() {
+        return readPause;
+    }
+
+    /** Reads nothing until each pause has had its {@link #resumeReading}. */
+    void pauseReading() {
+        pauseCount++;
+        budgets.partial().busy();
+    }
+
+    void resumeReading() {
+        if (--pauseCount == 0) {
+            budgets.partial().idle();
+        }
+    }
+
     MessageDecoder messages() {
         return server.messages();
     }
@@ -191,8 +216,13 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     private void beforeData(ByteBuf bytes) {
         flushLater();
-        pingAcks.onData(bytes.readableBytes());
+        countData(bytes.readableBytes());
         unsentFrameCount++;
+    }
+
+    private void countData(int length) {
+        pingAcks.onData(length);
+        readPause.onWritten(length);
     }
 
     private void afterData() {
@@ -235,7 +265,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     /** Sends a whole unary response, for which {@link #canBatch} holds, and closes its stream. */
     void batch(Http2Stream stream, Object message, int messageLength) {
-        pingAcks.onData(MessageDecoder.PREFIX_LENGTH + messageLength);
+        countData(MessageDecoder.PREFIX_LENGTH + messageLength);
         try {
             batch.add(stream, message, messageLength);
         } catch (Http2Exception | RuntimeException | Error e) {

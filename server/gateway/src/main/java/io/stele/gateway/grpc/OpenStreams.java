@@ -106,6 +106,7 @@ final class OpenStreams extends Http2EventAdapter {
             return;
         }
         if (timeoutNs != GrpcHeaders.NO_TIMEOUT) {
+            connection.readPause().onCall(timeoutNs);
             checkDeadlinesLater();
         }
         entry.call = new GrpcCall<>(connection, stream, route, headers, timeoutNs);
@@ -247,13 +248,15 @@ final class OpenStreams extends Http2EventAdapter {
         if (++abandonedCount == 1) {
             connection.channel().eventLoop().schedule(this::forgetAbandoned, 1, TimeUnit.SECONDS);
         } else if (abandonedCount == ABANDONED_MAX) {
-            connection.budgets().partial().busy();
+            connection.pauseReading();
         }
     }
 
     private void forgetAbandoned() {
+        if (abandonedCount >= ABANDONED_MAX) {
+            connection.resumeReading();
+        }
         abandonedCount = 0;
-        connection.budgets().partial().idle();
     }
 
     /** The call of this stream, or null. */

@@ -3,6 +3,9 @@ package io.stele.gateway.grpc;
 import static io.stele.gateway.grpc.EmbeddedClient.framed;
 import static io.stele.gateway.grpc.EmbeddedClient.headers;
 import static java.util.concurrent.TimeUnit.HOURS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -94,6 +97,42 @@ class EarlyRefusalsTest {
         assertEquals(REFUSED, client.call(call("Txn"), framed(txn.build())).status());
 
         assertEquals(1, client.bufferCount - before);
+    }
+
+    @Test
+    void shouldStopReadingForAMomentAfterRefusalsInQuickSuccession() {
+        restrict(10, 0);
+        client.server.advanceTimeBy(1, SECONDS);
+        client.open(call("Put"));
+        assertTrue(client.server.config().isAutoRead());
+
+        client.server.advanceTimeBy(1, MILLISECONDS);
+        assertEquals(REFUSED, client.response(client.open(call("Put"))).status());
+        assertFalse(client.server.config().isAutoRead());
+
+        client.server.advanceTimeBy(ReadPause.PAUSE_NS_MAX, NANOSECONDS);
+        client.exchange();
+        assertTrue(client.server.config().isAutoRead());
+    }
+
+    @Test
+    void shouldNotEndThePauseForAbandonedCallsWithThatForRefusals() {
+        for (int i = 0; i < 2000; i++) {
+            client.reset(client.open(call("Range")));
+        }
+        restrict(10, 0);
+        for (int i = 0; i < 3; i++) {
+            client.open(call("Put"));
+            client.server.advanceTimeBy(1, MILLISECONDS);
+        }
+
+        client.server.advanceTimeBy(500, MILLISECONDS);
+        client.exchange();
+        assertFalse(client.server.config().isAutoRead());
+
+        client.server.advanceTimeBy(500, MILLISECONDS);
+        client.exchange();
+        assertTrue(client.server.config().isAutoRead());
     }
 
     @Test
