@@ -53,6 +53,9 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private int unsentFrameCount;
     private int pauseCount;
 
+    /** While a {@link ReadPause} lasts; else null. */
+    private Future<?> pauseTimer;
+
     /** While the first GOAWAY of a graceful shutdown is unconfirmed; else null. */
     private Future<?> shutdownTimer;
 
@@ -110,9 +113,9 @@ final class GrpcConnection extends Http2ConnectionHandler {
         streams.onReadComplete();
         resizeWindow(uploads.window(nowNs));
         long pauseNs = readPause.endRound(context.executor().ticker().nanoTime());
-        if (pauseNs > 0) {
+        if (pauseNs > 0 && pauseTimer == null) {
             pauseReading();
-            context.executor().schedule(this::resumeReading, pauseNs, TimeUnit.NANOSECONDS);
+            pauseTimer = context.executor().schedule(this::endPause, pauseNs, TimeUnit.NANOSECONDS);
         }
         if (budgets.partial().isBusy()) {
             discardSomeReadBytes();
@@ -120,6 +123,21 @@ final class GrpcConnection extends Http2ConnectionHandler {
         } else {
             super.channelReadComplete(context);
         }
+    }
+
+    /** A response that is still unsent afterwards may need a WINDOW_UPDATE, which a pause would leave unread. */
+    @Override
+    public void flush(ChannelHandlerContext ignored) {
+        super.flush(context);
+        if (unsentFrameCount > 0 && pauseTimer != null) {
+            pauseTimer.cancel(false);
+            endPause();
+        }
+    }
+
+    private void endPause() {
+        pauseTimer = null;
+        resumeReading();
     }
 
     @Override
@@ -216,13 +234,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     private void beforeData(ByteBuf bytes) {
         flushLater();
-        countData(bytes.readableBytes());
+        pingAcks.onData(bytes.readableBytes());
         unsentFrameCount++;
-    }
-
-    private void countData(int length) {
-        pingAcks.onData(length);
-        readPause.onWritten(length);
     }
 
     private void afterData() {
@@ -265,7 +278,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     /** Sends a whole unary response, for which {@link #canBatch} holds, and closes its stream. */
     void batch(Http2Stream stream, Object message, int messageLength) {
-        countData(MessageDecoder.PREFIX_LENGTH + messageLength);
+        pingAcks.onData(MessageDecoder.PREFIX_LENGTH + messageLength);
         try {
             batch.add(stream, message, messageLength);
         } catch (Http2Exception | RuntimeException | Error e) {

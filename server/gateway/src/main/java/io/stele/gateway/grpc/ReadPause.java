@@ -18,14 +18,13 @@ final class ReadPause {
     /** Well within the tolerance of an overload's deadlines, because no deadline counts the pause. */
     static final int TIMEOUT_FRACTION = 64;
 
-    /** What either side may send during a pause. The other one returns the smallest usual window after that much. */
+    /** What the client may send during a pause. The member returns its smallest window after that much. */
     static final int BYTES_MAX = Http2CodecUtil.DEFAULT_WINDOW_SIZE / 2;
 
-    /** The end of the last round of reads with a refusal. The next three fields describe the time since then. */
+    /** The end of the last round of reads with a refusal. The next two fields describe the time since then. */
     private long refusedNs;
 
     private long readBytes;
-    private long writtenBytes;
     private long timeoutNsMin = Long.MAX_VALUE;
 
     private long lastPauseNs;
@@ -37,10 +36,6 @@ final class ReadPause {
 
     void onRead(int length) {
         readBytes += length;
-    }
-
-    void onWritten(int length) {
-        writtenBytes += length;
     }
 
     /** A call with a deadline has begun. */
@@ -58,13 +53,12 @@ final class ReadPause {
             return 0;
         }
         long elapsedNs = nowNs - refusedNs;
-        double windowNs = (double) elapsedNs * BYTES_MAX / Math.max(1, Math.max(readBytes, writtenBytes));
+        double windowNs = (double) elapsedNs * BYTES_MAX / Math.max(1, readBytes);
         long pauseNs = Math.min((long) windowNs, Math.min(PAUSE_NS_MAX, timeoutNsMin / TIMEOUT_FRACTION));
         boolean wouldGather = elapsedNs - lastPauseNs < pauseNs;
         lastPauseNs = wouldGather ? pauseNs : 0;
         refusedNs = nowNs;
         readBytes = 0;
-        writtenBytes = 0;
         timeoutNsMin = Long.MAX_VALUE;
         hasRefused = false;
         return lastPauseNs;

@@ -116,6 +116,28 @@ class EarlyRefusalsTest {
     }
 
     @Test
+    void shouldKeepReadingWhileAResponseWaitsForTheClientsWindow() {
+        restrict(10, 0);
+        for (int i = 0; i < 2; i++) {
+            client.server.advanceTimeBy(1, MILLISECONDS);
+            client.open(call("Put"));
+        }
+        assertFalse(client.server.config().isAutoRead());
+
+        RangeRequest longRange = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFrom(new byte[Http2CodecUtil.DEFAULT_WINDOW_SIZE]))
+                .build();
+        assertFalse(client.call(call("Range"), framed(longRange)).hasEnded);
+        assertTrue(client.server.config().isAutoRead());
+
+        for (int i = 0; i < 5; i++) {
+            client.server.advanceTimeBy(1, MILLISECONDS);
+            assertEquals(REFUSED, client.response(client.open(call("Put"))).status());
+            assertTrue(client.server.config().isAutoRead());
+        }
+    }
+
+    @Test
     void shouldNotEndThePauseForAbandonedCallsWithThatForRefusals() {
         for (int i = 0; i < 2000; i++) {
             client.reset(client.open(call("Range")));
@@ -238,6 +260,12 @@ class EarlyRefusalsTest {
         return headers("/etcdserverpb.KV/" + method).set("grpc-timeout", "10H");
     }
 
+    private static RangeResponse withKeyOf(RangeRequest request) {
+        RangeResponse.Builder response = RangeResponse.newBuilder();
+        response.addKvsBuilder().setKey(request.getKey());
+        return response.build();
+    }
+
     private static MethodTable methods() {
         MethodTable table = new MethodTable(false, false);
         table.addAll(List.of(
@@ -245,8 +273,7 @@ class EarlyRefusalsTest {
                 Method.of(
                         KVGrpc.getDeleteRangeMethod(),
                         (request, answer) -> answer.reply(DeleteRangeResponse.getDefaultInstance())),
-                Method.of(
-                        KVGrpc.getRangeMethod(), (request, answer) -> answer.reply(RangeResponse.getDefaultInstance())),
+                Method.of(KVGrpc.getRangeMethod(), (request, answer) -> answer.reply(withKeyOf(request))),
                 Method.of(KVGrpc.getTxnMethod(), (request, answer) -> answer.reply(TxnResponse.getDefaultInstance()))));
         return table;
     }

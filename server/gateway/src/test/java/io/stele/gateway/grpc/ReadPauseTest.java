@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 class ReadPauseTest {
     private static final int CALL_COUNT = 2000;
 
-    /** Calls at a constant rate, of which the member refuses two in three. The response length is an average. */
-    private record Load(long gapNs, long timeoutNs, int requestLength, int responseLength) {}
+    /** Calls at a constant rate, of which the member refuses two in three. */
+    private record Load(long gapNs, long timeoutNs, int requestLength) {}
 
     private record Outcome(int roundCount, long pauseNsMax) {}
 
@@ -29,7 +29,6 @@ class ReadPauseTest {
             for (; call * load.gapNs() <= elapsedNs; call++) {
                 pause.onRead(load.requestLength());
                 pause.onCall(load.timeoutNs());
-                pause.onWritten(load.responseLength());
                 if (call % 3 != 0) {
                     pause.onRefused();
                 }
@@ -44,14 +43,14 @@ class ReadPauseTest {
 
     @Test
     void shouldReadTheCallsOfABusyConnectionTogether() {
-        Outcome outcome = run(new Load(MILLISECONDS.toNanos(1), SECONDS.toNanos(2), 2000, 700));
+        Outcome outcome = run(new Load(MILLISECONDS.toNanos(1), SECONDS.toNanos(2), 2000));
 
         assertTrue(outcome.roundCount() <= CALL_COUNT / 15, outcome.toString());
     }
 
     @Test
     void shouldNotPauseAConnectionWithRareRefusals() {
-        assertEquals(new Outcome(CALL_COUNT, 0), run(new Load(ReadPause.PAUSE_NS_MAX, SECONDS.toNanos(5), 100, 30)));
+        assertEquals(new Outcome(CALL_COUNT, 0), run(new Load(ReadPause.PAUSE_NS_MAX, SECONDS.toNanos(5), 100)));
     }
 
     @Test
@@ -68,19 +67,18 @@ class ReadPauseTest {
     }
 
     @Test
-    void shouldKeepEachPauseWithinTheTimeoutAndTheWindows() {
+    void shouldKeepEachPauseWithinTheTimeoutAndTheWindow() {
         Random random = new Random(116);
         for (int round = 0; round < 500; round++) {
             Load load = new Load(
                     MICROSECONDS.toNanos(10L << random.nextInt(13)),
                     MILLISECONDS.toNanos(10L << random.nextInt(13)),
-                    100 << random.nextInt(14),
                     100 << random.nextInt(14));
             long pauseNs = run(load).pauseNsMax();
 
             assertTrue(pauseNs <= ReadPause.PAUSE_NS_MAX, load.toString());
             assertTrue(pauseNs <= load.timeoutNs() / ReadPause.TIMEOUT_FRACTION, load.toString());
-            long length = pauseNs / load.gapNs() * Math.max(load.requestLength(), load.responseLength());
+            long length = pauseNs / load.gapNs() * load.requestLength();
             assertTrue(length <= 2 * ReadPause.BYTES_MAX, load + ": " + length + " bytes");
         }
     }
