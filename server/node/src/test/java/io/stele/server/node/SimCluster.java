@@ -412,7 +412,7 @@ public final class SimCluster implements AutoCloseable {
 
     int maxRequestBytes = 64 * 1024;
 
-    int electionTimeoutMs = 50;
+    public int electionTimeoutMs = 50;
 
     /** WAL retained for lagging followers. */
     long walRetainedBytes = 1024 * 1024;

@@ -106,6 +106,11 @@ final class Pace {
         return period.isOverloaded();
     }
 
+    /** The longest timeout that was missed in this overload; 0 without one. */
+    long missedTimeoutNs() {
+        return period.timeoutNs();
+    }
+
     /** Notes whether a request that has waited or is being served has run out of time. */
     void observe(Envelope request, long nowNs) {
         long timeoutNs = request.callerTimeoutNs();
@@ -217,9 +222,14 @@ final class Pace {
         return waitNs + quarters * marginNs / 4;
     }
 
-    /** A request may have to wait for the batch before its own, so the floor counts twice. */
+    /**
+     * A request may have to wait for the batch before its own, so the floor counts twice. It can include the queue on a
+     * link that also delays the heartbeats. So a third of the timeout always stays, which keeps the backlog within the
+     * three quarters of a trial.
+     */
     private long marginNs(long timeoutNs, long nowNs) {
+        long wholeNs = Math.min(timeoutNs, period.timeoutNs());
         long unavoidableNs = floorNs == Long.MAX_VALUE ? 0 : 2 * floorNs;
-        return period.isTrial(nowNs) ? 0 : Math.max(0, Math.min(timeoutNs, period.timeoutNs()) - unavoidableNs);
+        return period.isTrial(nowNs) ? 0 : Math.max(wholeNs / 3, wholeNs - unavoidableNs);
     }
 }

@@ -71,7 +71,7 @@ final class WriteWindow {
 
     /** The leader has answered a forwarded write. */
     void onForwardAnswered(Envelope write, boolean isOverloaded, long waitedNs, long nowNs) {
-        isLeaderBehind = isOverloaded || waitedNs > electionTimeoutNs;
+        isLeaderBehind = isOverloaded || waitedNs > longWaitNs();
         if (isOverloaded) {
             pace.onRefusedByLeader(write, nowNs);
         } else {
@@ -100,7 +100,7 @@ final class WriteWindow {
         }
         if (isLeader) {
             commitNs = latency.ofCommitNs(pending.commitLatencyNs());
-            boolean isSlow = raft.commitIndex() > raft.appliedIndex() || pending.oldestAgeNs(nowNs) > electionTimeoutNs;
+            boolean isSlow = raft.commitIndex() > raft.appliedIndex() || pending.oldestAgeNs(nowNs) > longWaitNs();
             pace.onCycle(hasWaiting || isSlow, raft.appliedIndex(), nowNs);
             recent.onCycle(raft.appliedIndex(), nowNs);
             surge.onCycle(raft.lastIndex() + waitingCount, unappliedCount() + waitingCount, nowNs);
@@ -111,6 +111,11 @@ final class WriteWindow {
         }
         long aheadCount = begunCount() + waitingCount;
         pace.shareWith(gate, aheadCount, ownCount(aheadCount, waitingForwardedCount), shareCostNs(), nowNs);
+    }
+
+    /** A longer wait shows a backlog. In an overload of hurried callers, none lasts for an election timeout. */
+    private long longWaitNs() {
+        return pace.isOverloaded() ? Math.min(electionTimeoutNs, pace.missedTimeoutNs() / 2) : electionTimeoutNs;
     }
 
     /** Two commit latencies, so that the window doubles where it limits the pace itself. False unless this leads. */

@@ -62,10 +62,11 @@ class OverloadTest {
         private final Map<Long, Long> freeNs = new HashMap<>();
         private long byteNs;
         private long distanceNs;
+        private boolean delaysHeartbeats;
 
         @Override
         public long delayNs(long from, long to, StreamKind streamKind, int length) {
-            if (byteNs == 0 || streamKind != StreamKind.BULK) {
+            if (byteNs == 0 || (streamKind != StreamKind.BULK && !delaysHeartbeats)) {
                 return distanceNs;
             }
             long sentNs = Math.max(cluster.nowNs, freeNs.getOrDefault(from, cluster.nowNs)) + length * byteNs;
@@ -288,6 +289,33 @@ class OverloadTest {
         long total = served.stream().mapToLong(Long::longValue).sum();
         assertTrue(total > 0.85 * CAPACITY * 4 * timeoutMs / 1000, "served " + served);
         assertTrue(served.stream().allMatch(count -> count > total / 6), "served " + served);
+    }
+
+    /** The heartbeats then measure the link's queue, which looks like a distance that no refusal could shorten. */
+    @ParameterizedTest
+    @CsvSource({
+        "true, 1.3, 200",
+        "false, 1.3, 200",
+        "true, 1.1, 150",
+        "true, 1.2, 250",
+        "false, 1.1, 250",
+        "true, 3, 200"
+    })
+    void shouldServeHurriedCallersOverANarrowPeerLinkThatAlsoDelaysHeartbeats(
+            boolean isAtLeader, double times, int timeoutMs) {
+        cluster.electionTimeoutMs = 250; // the default, which these callers' timeouts do not exceed
+        cluster.members.forEach(Member::restart);
+        leader = cluster.leader();
+        assertEquals("ok", leader.putNow("key", "first"));
+        Request put = Request.put("key", "v".repeat(1000));
+        links.byteNs = (long) (times * SECONDS.toNanos(1) / (2 * CAPACITY) / (2 * 1100));
+        links.delaysHeartbeats = true;
+        Load load = new Load(isAtLeader ? leader : cluster.follower(), MILLISECONDS.toNanos(timeoutMs), true);
+        load.asksGate = true;
+
+        double useful = load.offer(put, 2, 8, () -> {}) * times / 2;
+
+        assertTrue(useful > 0.85, "useful share " + useful);
     }
 
     /** A transaction that waits is validated once, and its envelope is then used for other requests. */
