@@ -4,7 +4,7 @@
 
   <groupId>io.stele</groupId>
   <artifactId>stele-parent</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0</version>
   <packaging>pom</packaging>
   <name>stele</name>
   <description>A distributed key-value store with etcd's data model, guarantees and API, on an off-heap engine</description>
@@ -370,11 +370,33 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
-      <!-- Error Prone sees only what is compiled, so classes from an earlier build must not count as up to date. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
+          <!-- The commands and scripts find a module's jar by a pattern, so only this version's may be there. -->
+          <execution>
+            <id>jars-of-other-versions</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>${project.artifactId}-*.jar</include>
+                  </includes>
+                  <excludes>
+                    <exclude>*-${project.version}*.jar</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+          <!-- Error Prone sees only what is compiled, so classes from an earlier build must not count as up to date. -->
           <execution>
             <id>recompile</id>
             <phase>${lint.phase}</phase>
