@@ -7,4 +7,6 @@
   <!-- Reports and tests name the type of a file system. -->
   <suppress id="mountTable" files="[\\/](perf|test)[\\/]"/>
   <suppress id="testProcess" files="[\\/](src[\\/]main|system-tests[\\/]data)[\\/]"/>
+  <!-- Only the packages that applications use need Javadoc on every public method. -->
+  <suppress checks="MissingJavadocMethod" files="^(?!.*/src/main/java/io/stele/(client|client/recipes|client/metrics|testkit|testkit/process|spring)/\w+\.java$)"/>
 </suppressions>
