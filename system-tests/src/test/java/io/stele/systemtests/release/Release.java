@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/** The releases whose API and data {@code system-tests/record-fixtures} has recorded. */
+/** The releases whose data {@code system-tests/record-fixtures} has recorded. */
 enum Release {
     V0_1_0("0.1.0", 1),
     V0_2_0("0.2.0", 2),
@@ -15,7 +15,8 @@ enum Release {
     V0_5_0("0.5.0", 3),
     V0_6_0("0.6.0", 4),
     V0_7_0("0.7.0", 5),
-    V0_8_0("0.8.0", 5);
+    V0_8_0("0.8.0", 5),
+    V0_9_0("0.9.0", 6);
 
     private final String version;
     private final int featureLevel;
