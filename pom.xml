@@ -486,6 +486,8 @@
           <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
           <!-- The default order depends on the file system. -->
           <runOrder>alphabetical</runOrder>
+          <!-- One line for each module, instead of two for each class. -->
+          <printSummary>false</printSummary>
           <enableAssertions>true</enableAssertions>
           <trimStackTrace>false</trimStackTrace>
           <!-- Less inlining saves the optimizing compiler two thirds of its CPU time. -->

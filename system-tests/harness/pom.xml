@@ -10,6 +10,14 @@
   </parent>
 
   <artifactId>stele-harness</artifactId>
-  <description>Starts the child processes of tests and benchmarks, and sizes the searches of each test tier</description>
+  <description>Starts the child processes of tests and benchmarks, sizes the searches of each test tier, and holds back the tests' logs</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>provided</scope>
+    </dependency>
+  </dependencies>
 
 </project>
