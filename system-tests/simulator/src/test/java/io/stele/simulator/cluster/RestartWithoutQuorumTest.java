@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Crashes all members soon after a random auth change and restarts them one at a time, so that none has a quorum. A
+ * Crashes all members soon after each kind of auth change and restarts them one at a time, so that none has a quorum. A
  * member that had applied or acknowledged the change must not serve a read that the change forbids. Its saved commit
  * index lets it deny that read without a leader.
  * {@code -Drestart.seeds=N} runs more.
@@ -69,7 +69,7 @@ class RestartWithoutQuorumTest {
         change(AuthChange.USER_ADD, "root", "");
         change(AuthChange.USER_GRANT, "root", "root");
         for (int round = 0; round < ROUNDS; round++) {
-            crashAfterChange();
+            crashAfterChange(round % 4);
             bootAll();
         }
         return true;
@@ -80,12 +80,11 @@ class RestartWithoutQuorumTest {
         admin.connect(world.members.get(random.nextInt(world.members.size())));
     }
 
-    private void crashAfterChange() {
+    private void crashAfterChange(int kind) {
         change(AuthChange.USER_ADD, USER, "");
         change(AuthChange.ROLE_ADD, ROLE, "");
         change(AuthChange.USER_GRANT, USER, ROLE);
         change(AuthChange.ROLE_GRANT, ROLE, "");
-        int kind = random.nextInt(4);
         change(kind == 0 ? AuthChange.DISABLE : AuthChange.ENABLE, "", "");
         pass(6 * SECOND_NS); // a checkpoint holds the old rules
         Call last = switch (kind) {

@@ -2,6 +2,7 @@ package io.stele.simulator.recipes;
 
 import static io.stele.simulator.recipes.Events.MS;
 import static io.stele.simulator.recipes.Events.SECOND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.Codec;
@@ -17,7 +18,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Clients append to one list and increment one counter while requests and replies are delayed and lost. About half of
@@ -30,9 +35,6 @@ final class UpdateSimulationTest {
     /** Deadlines are checked periodically, and the result takes a thread switch. */
     private static final long GRACE_NS = 100 * MS;
 
-    private int lostReplyCount;
-    private int conflictCount;
-
     @Test
     void shouldApplyEachUpdateAtMostOnceAndEndItInTime() {
         for (long seed = 1; seed <= Long.getLong("update.seeds", Tier.count(10, 40)); seed++) {
@@ -42,18 +44,50 @@ final class UpdateSimulationTest {
                 throw new AssertionError("seed " + seed + ": " + e, e);
             }
         }
-        assertTrue(lostReplyCount > 0, "no update without deduplication was applied and lost its reply");
-        assertTrue(conflictCount > 0, "no update met a conflict");
     }
 
-    private record Append(String item, SimProcess process, CompletableFuture<String> result) {}
+    @ParameterizedTest
+    @CsvSource({"STELE, APPLIED", "ETCD, UNKNOWN"})
+    void shouldNotRepeatAnUpdateWhoseReplyIsLost(Contract contract, Outcome expected) {
+        Run run = new Run(1);
+        SimProcess process = run.faultlessProcess("p", contract);
+        AtomicBoolean isLost = new AtomicBoolean();
+        process.losesReply = length -> run.store.keys.containsKey("list") && !isLost.getAndSet(true);
+        CompletableFuture<?> call = run.append(process.client.kv());
+        run.finish();
 
-    private final class Run {
+        assertTrue(isLost.get());
+        assertEquals(expected, outcome(call));
+        assertEquals("i0,", run.stored("list", ""));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldRepeatAnUpdateThatMeetsAConflict(Contract contract) {
+        Run run = new Run(1);
+        KvClient kv = run.faultlessProcess("p", contract).client.kv();
+        List<String> seen = new ArrayList<>();
+        CompletableFuture<String> call = kv.typed(Codec.STRING).update("list", "", list -> {
+            if (seen.isEmpty()) {
+                var unused = kv.put("list", "other,"); // is sent before the update's write
+            }
+            seen.add(list);
+            return list + "mine,";
+        });
+        run.finish();
+
+        assertEquals(List.of("", "other,"), seen);
+        assertEquals("other,mine,", call.getNow(null));
+        assertEquals("other,mine,", run.stored("list", ""));
+    }
+
+    private record Append(String item, CompletableFuture<String> result) {}
+
+    private static final class Run {
         private final Events events;
         private final Store store;
         private final List<Append> appends = new ArrayList<>();
         private final List<CompletableFuture<Long>> increments = new ArrayList<>();
-        private final Set<String> attempted = new HashSet<>();
 
         Run(long seed) {
             events = new Events(seed);
@@ -72,6 +106,14 @@ final class UpdateSimulationTest {
             if (events.oneIn(3)) {
                 events.after(events.random.nextLong(2 * SECOND), () -> store.failOver(events.duration(SECOND)));
             }
+            finish();
+        }
+
+        SimProcess faultlessProcess(String name, Contract contract) {
+            return new SimProcess(events, store, name, contract, Duration.ofSeconds(10));
+        }
+
+        void finish() {
             events.runUntil(() -> false, 30 * SECOND); // stalled requests arrive too
             checkList();
             checkCounter();
@@ -80,7 +122,7 @@ final class UpdateSimulationTest {
         private void update(SimProcess process) {
             long timeoutNs = MS + events.random.nextLong(events.oneIn(3) ? 100 * MS : 4 * SECOND);
             KvClient kv = process.client.kv().withTimeout(Duration.ofNanos(timeoutNs));
-            CompletableFuture<?> call = events.oneIn(2) ? append(process, kv) : increment(kv);
+            CompletableFuture<?> call = events.oneIn(2) ? append(kv) : increment(kv);
             if (events.oneIn(20)) {
                 process.after(events.duration(50 * MS), () -> call.cancel(false));
             }
@@ -90,13 +132,10 @@ final class UpdateSimulationTest {
                             call.isDone(), "timeout", () -> "an update outlasts its " + timeoutNs / MS + " ms"));
         }
 
-        private CompletableFuture<?> append(SimProcess process, KvClient kv) {
+        private CompletableFuture<?> append(KvClient kv) {
             String item = "i" + appends.size();
-            CompletableFuture<String> result = kv.typed(Codec.STRING).update("list", "", list -> {
-                conflictCount += attempted.add(item) ? 0 : 1;
-                return list + item + ",";
-            });
-            appends.add(new Append(item, process, result));
+            CompletableFuture<String> result = kv.typed(Codec.STRING).update("list", "", list -> list + item + ",");
+            appends.add(new Append(item, result));
             return result;
         }
 
@@ -116,8 +155,6 @@ final class UpdateSimulationTest {
                         append.item + " is " + outcome + " in " + list);
                 if (outcome == Outcome.APPLIED) {
                     assertTrue(count == 1 && list.startsWith(append.result.join()), append.item + " is lost");
-                } else if (!append.process.isExactlyOnce && !append.result.isCancelled()) {
-                    lostReplyCount += count;
                 }
             }
         }
