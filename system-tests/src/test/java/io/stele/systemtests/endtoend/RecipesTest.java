@@ -142,6 +142,22 @@ class RecipesTest {
         }
     }
 
+    @Test
+    void shouldFailWhenALockIsLostWhileItsCommandRuns(@TempDir Path directory) throws Exception {
+        String command = "echo begun; while [ -d " + directory + " ]; do sleep 0.1; done";
+        Process holder = lockProcess("lost", "--", "sh", "-c", command).start();
+        assertEquals("begun", holder.inputReader().readLine());
+        whole.lease()
+                .revoke(whole.kv()
+                        .get(Bytes.of("lost/"), GetOptions.DEFAULT.withPrefix())
+                        .join()
+                        .first()
+                        .lease())
+                .join();
+        Files.delete(directory);
+        assertEquals(1, holder.waitFor());
+    }
+
     /** A daemon that the command leaves behind holds its output open. */
     @Test
     void shouldReleaseALockWhenItsCommandExitsAndLeavesADaemon(@TempDir Path directory) throws Exception {

@@ -82,7 +82,7 @@ public final class LockCommands {
                     client,
                     new Mutex(session, Octets.toBytes(arguments.get(0))).lock().thenApply(Mutex.Held::key));
             return arguments.size() > 1
-                    ? runWhileHeld(session, release, key, arguments.subList(1, arguments.size()), invocation.console())
+                    ? runWhileHeld(invocation, session, release, key, arguments.subList(1, arguments.size()))
                     : hold(invocation, format, session, release, key, "session expired");
         } finally {
             release.cancel();
@@ -181,9 +181,9 @@ public final class LockCommands {
     }
 
     private static int runWhileHeld(
-            LeaseSession session, Release release, GetResult key, List<String> program, Console console) {
+            Invocation invocation, LeaseSession session, Release release, GetResult key, List<String> program) {
         try {
-            int exitCode = release.after(() -> run(key, program, console));
+            int exitCode = release.after(() -> run(invocation, key, program));
             if (exitCode != 0) {
                 throw new CliException(exitCode, "exit status " + exitCode);
             }
@@ -193,10 +193,18 @@ public final class LockCommands {
         }
     }
 
-    private static int run(GetResult key, List<String> program, Console console) {
+    private static int run(Invocation invocation, GetResult key, List<String> program) {
         Map<String, String> variables = Map.of(
                 "ETCD_LOCK_KEY", Octets.of(key.first().key()),
                 "ETCD_LOCK_REV", String.valueOf(key.header().revision()));
-        return ChildProgram.run(program, variables, console);
+        int exitCode = ChildProgram.run(program, variables, invocation.console());
+        if (exitCode == 0
+                && await(invocation.client().kv().get(key.first().key()))
+                        .pairs()
+                        .isEmpty()) {
+            throw new CliException(
+                    CliException.ERROR, "the lock was lost while the command ran, so another client may have held it");
+        }
+        return exitCode;
     }
 }
