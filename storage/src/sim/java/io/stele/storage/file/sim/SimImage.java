@@ -24,6 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class SimImage {
     private static final int SECTOR_LENGTH = SimDisk.SECTOR_LENGTH;
+    private static final int MARKER_LENGTH = 16;
 
     /** Fills the truncated part of a mapping, where a real access would kill the process. */
     private static final byte CUT = 0x5A;
@@ -183,11 +184,13 @@ final class SimImage {
         byte[] written = cache.writable();
         byte[] before = clean.writable();
         buffer.getBytes(offset, written, position, count);
-        // A write makes pages dirty even if it changes no byte; a store through a mapping that changes none is not
-        // seen.
-        // The marker varies by position, so that no later store, such as of a full bitmap, makes a sector look clean.
-        for (int i = position; i < position + count; i++) {
-            before[i] = (byte) (written[i] ^ (i | 1));
+        // A write makes each sector dirty even if it changes no byte, unlike a store through a mapping. The marker
+        // varies by position, so that no later store, such as of a full bitmap, makes a sector look clean.
+        int end = position + count;
+        for (int at = position; at < end; at += SECTOR_LENGTH - at % SECTOR_LENGTH) {
+            for (int i = at; i < Math.min(at + MARKER_LENGTH, end); i++) {
+                before[i] = (byte) (written[i] ^ (i | 1));
+            }
         }
         for (Mapping mapping : mappings) {
             int from = Math.max(position, mapping.position);
