@@ -490,8 +490,9 @@
           <printSummary>false</printSummary>
           <enableAssertions>true</enableAssertions>
           <trimStackTrace>false</trimStackTrace>
-          <!-- Less inlining saves the optimizing compiler two thirds of its CPU time. -->
-          <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerInUse} -XX:InlineSmallCode=800 -XX:FreqInlineSize=150 -XX:MaxInlineLevel=9 ${jvm.flags}</argLine>
+          <!-- Less inlining saves the optimizing compiler two thirds of its CPU time. A heap that has to grow
+               costs the tests with simulated disks a quarter of theirs, in full collections. -->
+          <argLine>-Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerInUse} -XX:InlineSmallCode=800 -XX:FreqInlineSize=150 -XX:MaxInlineLevel=9 ${jvm.flags}</argLine>
           <systemPropertyVariables>
             <!-- For io.stele.harness.Tier. -->
             <test.excludedTags>${test.excludedTags}</test.excludedTags>
