@@ -1,8 +1,8 @@
 package io.stele.gateway.fuzz;
 
+import io.stele.harness.ParserFuzz;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -27,7 +27,7 @@ class FuzzReplayTest {
         try (FuzzTarget target = Fuzzer.open(name, directory)) {
             List<byte[]> seeds = target.seeds();
             for (int i = 0; i < seeds.size() + MUTATIONS; i++) {
-                byte[] input = i < seeds.size() ? seeds.get(i) : mutate(seeds.get(i % seeds.size()), random);
+                byte[] input = i < seeds.size() ? seeds.get(i) : ParserFuzz.mutate(seeds.get(i % seeds.size()), random);
                 try {
                     target.accept(input);
                 } catch (IOException | RuntimeException | AssertionError e) {
@@ -36,18 +36,5 @@ class FuzzReplayTest {
                 }
             }
         }
-    }
-
-    private static byte[] mutate(byte[] seed, SplittableRandom random) {
-        byte[] input = Arrays.copyOf(seed, random.nextInt(4) == 0 ? 1 + random.nextInt(2 * seed.length) : seed.length);
-        for (int count = 1 + random.nextInt(3); count > 0; count--) {
-            int at = random.nextInt(input.length);
-            input[at] = switch (random.nextInt(3)) {
-                case 0 -> (byte) random.nextInt();
-                case 1 -> (byte) (input[at] ^ (1 << random.nextInt(Byte.SIZE)));
-                default -> input[random.nextInt(input.length)];
-            };
-        }
-        return input;
     }
 }
