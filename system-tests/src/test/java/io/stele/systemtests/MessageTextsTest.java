@@ -37,7 +37,6 @@ final class MessageTextsTest {
             Map.entry("TlsFailures.java", 1),
             Map.entry("ConfigReload.java", 1),
             Map.entry("ReportJson.java", 1),
-            Map.entry("Json.java", 1),
             // Checks that compare Stele's answers with etcd's, or read the logs of servers that they have started.
             Map.entry("ComparedResponse.java", 1),
             Map.entry("KnownDifferences.java", 5),

@@ -14,7 +14,6 @@ import io.stele.gateway.wire.WireMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * Converts messages to and from etcd's JSON: proto field names, 64-bit numbers as strings, bytes in base64, and no
@@ -26,11 +25,8 @@ final class Json {
 
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
-    private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
 
-    private static final Pattern EXCEPTION_NAME = Pattern.compile("^[\\w.$]+(Exception|Error): ");
-
-    /** The parser builds a tree of all values, unknown fields included. A message has a few for each element. */
+    /** Unknown fields count too. A message has a few values for each element. */
     private static final int VALUES_MAX = 2 * DecodedSize.ELEMENTS_MAX;
 
     /** The requests of a text, and the heap that they take. */
@@ -118,28 +114,13 @@ final class Json {
         }
         for (String one : texts) {
             Message.Builder builder = Prototypes.request(method).newBuilderForType();
-            parse(one, builder);
+            JsonFields.read(one, builder);
             requests.add((Q) builder.build());
         }
         if (isOne && requests.isEmpty()) {
             requests.add((Q) Prototypes.request(method));
         }
         return new Parsed<>(requests, DecodedSize.of(text.length(), values.count()));
-    }
-
-    /**
-     * Parses one value into the builder, or throws with a message for the client. Our own check runs first and uses
-     * etcd's texts: protobuf's parser accepts input that etcd refuses, and takes seconds for a million-digit number.
-     */
-    static void parse(String value, Message.Builder into) throws InvalidProtocolBufferException {
-        JsonFieldCheck.check(value, into.getDescriptorForType());
-        try {
-            PARSER.merge(value, into);
-        } catch (InvalidProtocolBufferException e) {
-            // Java's exception class name means nothing to the client.
-            String line = EXCEPTION_NAME.matcher(e.getMessage()).replaceFirst("");
-            throw new InvalidProtocolBufferException(line, e);
-        }
     }
 
     /** An error body in the format of etcd's JSON gateway. */

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Keeps the long values of one request away from protobuf's JSON parser, which would hold each on the heap about five
+ * Keeps the long values of one request away from {@link JsonFields}, which would hold each on the heap several
  * times. The parser sees a short placeholder instead: a random marker and the value's number.
  */
 final class LongValues {

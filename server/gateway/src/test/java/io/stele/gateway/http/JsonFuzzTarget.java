@@ -33,12 +33,16 @@ public final class JsonFuzzTarget implements FuzzTarget {
                 .toList();
     }
 
+    static Method<?, ?> methodOf(byte[] input) {
+        return METHODS.get(input.length == 0 ? 0 : Math.floorMod(input[0], METHODS.size()));
+    }
+
     @Override
     public void accept(byte[] input) {
         if (input.length == 0) {
             return;
         }
-        Method<?, ?> method = METHODS.get(Math.floorMod(input[0], METHODS.size()));
+        Method<?, ?> method = methodOf(input);
         try {
             Json.Parsed<?> parsed = Json.requests(method, Unpooled.wrappedBuffer(input, 1, input.length - 1));
             assertTrue(parsed.requests().size() <= input.length);

@@ -1,14 +1,37 @@
 package io.stele.gateway.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServiceDescriptor;
+import io.stele.gateway.call.Method;
+import io.stele.gateway.etcdserverpb.AuthGrpc;
+import io.stele.gateway.etcdserverpb.ClusterGrpc;
+import io.stele.gateway.etcdserverpb.KVGrpc;
+import io.stele.gateway.etcdserverpb.LeaseGrpc;
+import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.MemberRemoveRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.TxnRequest;
+import io.stele.gateway.etcdserverpb.WatchGrpc;
+import io.stele.gateway.stelepb.LabelIndexGrpc;
+import io.stele.gateway.v3electionpb.ElectionGrpc;
+import io.stele.gateway.v3lockpb.LockGrpc;
+import io.stele.harness.ParserFuzz;
+import io.stele.harness.Tier;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The expected error texts are those of etcd 3.7.1. */
 class JsonTest {
@@ -85,7 +108,7 @@ class JsonTest {
     private static String message(String body, Message type) {
         return assertThrows(
                         InvalidProtocolBufferException.class,
-                        () -> Json.parse(new JsonValues(body).nextValue(), type.newBuilderForType()))
+                        () -> JsonFields.read(new JsonValues(body).nextValue(), type.newBuilderForType()))
                 .getMessage();
     }
 
@@ -98,15 +121,92 @@ class JsonTest {
                 message(written + "\"count_only\":null,\"keys_only\":1}", RangeRequest.getDefaultInstance()));
     }
 
-    /** protobuf's parser would take 15 seconds for this number. */
+    /** Converting one of these numbers would take minutes. */
     @Test
-    void shouldRefuseAMillionDigitsQuickly() {
-        String digits = "9".repeat(1_000_000);
-        for (String number : new String[] {digits, '"' + digits + '"'}) {
-            assertEquals(
-                    "proto: (line 1:10): invalid value for int64 field limit: " + number.substring(0, 1000),
-                    message("{\"limit\":" + number + "}", RangeRequest.getDefaultInstance()));
+    @Timeout(60)
+    void shouldRefuseOrIgnoreAnEndlessNumberInEveryKindOfField() throws InvalidProtocolBufferException {
+        String digits = "9".repeat(4_000_000);
+        Message range = RangeRequest.getDefaultInstance();
+        for (String number : List.of(digits, "1e999999999", "1e-999999999", "1e99999999999")) {
+            for (String value : List.of(number, '"' + number + '"')) {
+                String shown = value.substring(0, Math.min(1000, value.length()));
+                assertEquals(
+                        "proto: (line 1:10): invalid value for int64 field limit: " + shown,
+                        message("{\"limit\":" + value + "}", range));
+                assertEquals(
+                        "proto: (line 1:12): invalid value for uint64 field ID: " + shown,
+                        message("{\"\\u0049D\":" + value + "}", MemberRemoveRequest.getDefaultInstance()));
+            }
+            assertTrue(message("{\"sort_order\":" + number + "}", range).contains("enum field sortOrder"));
+            assertEquals(range, read("{\"sort_order\":\"" + number + "\",\"unknown\":" + number + "}", range));
         }
+    }
+
+    @Test
+    void shouldReadEveryFieldOfEveryRequest() throws InvalidProtocolBufferException {
+        for (ServiceDescriptor service : List.of(
+                KVGrpc.getServiceDescriptor(),
+                WatchGrpc.getServiceDescriptor(),
+                LeaseGrpc.getServiceDescriptor(),
+                ClusterGrpc.getServiceDescriptor(),
+                MaintenanceGrpc.getServiceDescriptor(),
+                AuthGrpc.getServiceDescriptor(),
+                LockGrpc.getServiceDescriptor(),
+                ElectionGrpc.getServiceDescriptor(),
+                LabelIndexGrpc.getServiceDescriptor())) {
+            for (MethodDescriptor<?, ?> method : service.getMethods()) {
+                for (Message request : samples(Prototypes.request(new Method<>(method, null)), 0)) {
+                    assertEquals(request, read(Json.of(request), request));
+                }
+            }
+        }
+    }
+
+    /** One message for each field, and for each field of the messages in it. */
+    private static List<Message> samples(Message type, int depth) {
+        List<Message> samples = new ArrayList<>();
+        for (FieldDescriptor field : depth < 4 ? type.getDescriptorForType().getFields() : List.<FieldDescriptor>of()) {
+            List<?> values = switch (field.getJavaType()) {
+                case MESSAGE ->
+                    samples(type.toBuilder().newBuilderForField(field).build(), depth + 1);
+                case ENUM -> field.getEnumType().getValues();
+                case BOOLEAN -> List.of(true);
+                case STRING -> List.of("é\"\\\n<\uD83D\uDE00");
+                case BYTE_STRING -> List.of(ByteString.fromHex("fbff"));
+                default -> List.of(Long.MIN_VALUE, -1L, Long.MAX_VALUE);
+            };
+            for (Object value : values) {
+                samples.add(type.toBuilder()
+                        .setField(field, field.isRepeated() ? List.of(value, value) : value)
+                        .build());
+            }
+        }
+        return samples;
+    }
+
+    private static Message read(String text, Message type) throws InvalidProtocolBufferException {
+        Message.Builder builder = type.newBuilderForType();
+        JsonFields.read(text, builder);
+        return builder.build();
+    }
+
+    /** A short request that is accepted must also mean what it does to protobuf's own parser. */
+    @Test
+    @Timeout(120)
+    void shouldReadOrRefuseAnyInputAtLinearCost() throws Exception {
+        new ParserFuzz(InvalidProtocolBufferException.class, input -> {
+                    Method<?, ?> method = JsonFuzzTarget.methodOf(input);
+                    String text = new String(input, UTF_8).substring(Math.min(1, input.length));
+                    List<?> requests = Json.requests(method, text).requests();
+                    JsonValues values = new JsonValues(text);
+                    for (int i = 0; input.length < 1000 && i < requests.size() && values.hasNext(); i++) {
+                        Message.Builder expected = Prototypes.request(method).newBuilderForType();
+                        assertDoesNotThrow(() ->
+                                JsonFormat.parser().ignoringUnknownFields().merge(values.nextValue(), expected));
+                        assertEquals(expected.build(), requests.get(i));
+                    }
+                })
+                .check(new JsonFuzzTarget().seeds(), Tier.count(256 << 10, 2 << 20));
     }
 
     @Test

@@ -31,7 +31,7 @@ class LongValuesTest {
                 json.replace('+', '-').replace('/', '_').replace("=", ""))) {
             LongValues values = new LongValues();
             TxnRequest.Builder parsed = TxnRequest.newBuilder();
-            Json.parse(values.takeOut(Unpooled.copiedBuffer(spelling, UTF_8), REST_LENGTH_MAX), parsed);
+            JsonFields.read(values.takeOut(Unpooled.copiedBuffer(spelling, UTF_8), REST_LENGTH_MAX), parsed);
             assertEquals(txn, values.putBack(parsed.build()));
         }
     }
