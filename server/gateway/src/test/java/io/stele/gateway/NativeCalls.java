@@ -48,7 +48,14 @@ final class NativeCalls implements AutoCloseable {
         return exchange(request);
     }
 
-    private Status exchange(byte[] frame) throws IOException {
+    /** The text with which the member ends the connection in response to a request. */
+    String goodbye(byte[] request) throws IOException {
+        return new GoodbyeDecoder()
+                .wrapAndApplyHeader(send(request), 0, new MessageHeaderDecoder())
+                .text();
+    }
+
+    private UnsafeBuffer send(byte[] frame) throws IOException {
         socket.getOutputStream()
                 .write(ByteBuffer.allocate(Integer.BYTES + frame.length)
                         .order(LITTLE_ENDIAN)
@@ -56,7 +63,11 @@ final class NativeCalls implements AutoCloseable {
                         .put(frame)
                         .array());
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        UnsafeBuffer reply = new UnsafeBuffer(in.readNBytes(Integer.reverseBytes(in.readInt())));
+        return new UnsafeBuffer(in.readNBytes(Integer.reverseBytes(in.readInt())));
+    }
+
+    private Status exchange(byte[] frame) throws IOException {
+        UnsafeBuffer reply = send(frame);
         assertNotEquals(GoodbyeDecoder.TEMPLATE_ID, RequestFrame.templateId(reply, 0));
         if (RequestFrame.templateId(reply, 0) != ErrorReplyDecoder.TEMPLATE_ID) {
             return Status.OK;

@@ -16,6 +16,8 @@ public final class RequestFrame {
     /** The deepest nesting of transactions, counting the outermost. */
     public static final int TXN_DEPTH_MAX = 8;
 
+    private static final int TOO_DEEP = -2;
+
     private RequestFrame() {}
 
     public static boolean isValid(DirectBuffer buffer, int offset, int length) {
@@ -51,6 +53,16 @@ public final class RequestFrame {
         return end == limit ? null : GoodbyeReason.MALFORMED;
     }
 
+    /** What to tell the client about a frame that has a {@link #refusal}. */
+    public static String refusalText(DirectBuffer buffer, int offset, int length) {
+        boolean isTooDeep = MessageSequence.measure(buffer, offset, offset + length) >= 0
+                && templateId(buffer, offset) == TxnRequestDecoder.TEMPLATE_ID
+                && txnEnd(buffer, offset, offset + length, 1) == TOO_DEEP;
+        return isTooDeep
+                ? "the request is over the limit " + Limit.TXN_NESTING.label() + ": " + Limit.TXN_NESTING.description()
+                : "a frame of " + length + " bytes is not a valid request";
+    }
+
     /** Whether the request gets a reply. A cancellation does not. */
     public static boolean isAnswered(DirectBuffer buffer, int offset) {
         return MessageTable.kind(templateId(buffer, offset)) != MessageTable.Kind.ONE_WAY;
@@ -68,10 +80,10 @@ public final class RequestFrame {
                 : 0;
     }
 
-    /** The end of the transaction that starts at {@code offset}, or -1. TXN_DEPTH_MAX bounds the recursion. */
+    /** The end of the transaction that starts at {@code offset}, or negative. TXN_DEPTH_MAX bounds the recursion. */
     private static int txnEnd(DirectBuffer buffer, int offset, int limit, int depth) {
         if (depth > TXN_DEPTH_MAX) {
-            return -1;
+            return TOO_DEEP;
         }
         int bodyOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int position = offset + MessageSequence.measure(buffer, offset, limit);
@@ -91,7 +103,7 @@ public final class RequestFrame {
                     ? txnEnd(buffer, position, limit, depth + 1)
                     : position + length;
             if (position < 0) {
-                return -1;
+                return position;
             }
         }
         return position;

@@ -436,7 +436,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         GoodbyeReason refusal = RequestFrame.refusal(view, 0, length);
         boolean hasContext = refusal != null;
         if (hasContext && !TracedFrame.isValid(view, length)) {
-            goodbye(refusal, "a frame of " + length + " bytes is not a valid request");
+            goodbye(refusal, RequestFrame.refusalText(view, 0, length));
             return true;
         }
         if (RequestFrame.templateId(view, 0) == PingRequestDecoder.TEMPLATE_ID) {

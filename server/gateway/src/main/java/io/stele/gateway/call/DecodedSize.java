@@ -17,6 +17,9 @@ public final class DecodedSize {
     /** Messages and list elements of one request: more than a transaction has at the highest --max-txn-ops. */
     public static final int ELEMENTS_MAX = 128 * 1024;
 
+    /** The count of a message that is nested deeper than protobuf's parser allows. */
+    public static final int TOO_DEEP = Integer.MAX_VALUE;
+
     private static final int ELEMENT_BYTES = 96;
     /** Protobuf's own limit. */
     private static final int DEPTH_MAX = 100;
@@ -34,7 +37,7 @@ public final class DecodedSize {
 
     private static int count(CodedInputStream input, Descriptor type, int depth, int before) throws IOException {
         if (depth > DEPTH_MAX) {
-            throw new InvalidProtocolBufferException("messages are nested too deeply");
+            return TOO_DEEP;
         }
         int count = before;
         for (int tag = input.readTag(); tag != 0 && count <= ELEMENTS_MAX; tag = input.readTag()) {

@@ -93,22 +93,36 @@ final class MessageDecoder {
         ByteBuf body = bytes.skipBytes(PREFIX_LENGTH).readSlice((int) length);
         ByteBuffer plain = flag == 0 ? body.nioBuffer() : ByteBuffer.wrap(decompress(body));
         try {
-            int elementCount = plain.remaining() <= UNCOUNTED_LENGTH_MAX
-                    ? 0
-                    : DecodedSize.countElements(CodedInputStream.newInstance(plain), route.descriptor());
-            if (elementCount > DecodedSize.ELEMENTS_MAX) {
-                limits.onReached(Limit.REQUEST_ELEMENTS);
-                throw DecodedSize.refusal(route.descriptor()).asException();
-            }
+            int elementCount = plain.remaining() <= UNCOUNTED_LENGTH_MAX ? 0 : countElements(plain, route);
             boolean isAliased =
                     isBorrowed && plain.remaining() > UNCOUNTED_LENGTH_MAX && elementCount <= ALIASED_ELEMENTS_MAX;
             CodedInputStream input = isAliased ? aliasing(plain) : CodedInputStream.newInstance(plain);
-            Object message = route.parser().parseFrom(input);
+            Object message = parse(input, plain, route);
             input.checkLastTagWas(0);
             traffic.onReceived(input.getTotalBytesRead());
             return new Decoded(message, DecodedSize.of(input.getTotalBytesRead(), elementCount));
         } catch (IOException e) {
             throw UNREADABLE.withCause(e).asException();
+        }
+    }
+
+    /** Throws if the message exceeds a limit. Only transactions can be nested. */
+    private int countElements(ByteBuffer plain, Routes.Route<?, ?> route) throws IOException, StatusException {
+        int count = DecodedSize.countElements(CodedInputStream.newInstance(plain), route.descriptor());
+        if (count > DecodedSize.ELEMENTS_MAX) {
+            limits.onReached(count == DecodedSize.TOO_DEEP ? Limit.TXN_NESTING : Limit.REQUEST_ELEMENTS);
+            throw DecodedSize.refusal(route.descriptor()).asException();
+        }
+        return count;
+    }
+
+    private Object parse(CodedInputStream input, ByteBuffer plain, Routes.Route<?, ?> route)
+            throws IOException, StatusException {
+        try {
+            return route.parser().parseFrom(input);
+        } catch (IOException e) {
+            countElements(plain, route); // a message that was too short to be counted can still be nested too deeply
+            throw e;
         }
     }
 

@@ -27,6 +27,9 @@ final class KeysException extends Exception {
         if (Statuses.isAuthFailure(status)) {
             return new KeysException(KeysError.UNAUTHORIZED, "Insufficient credentials", 0);
         }
+        if (status.getCode() == Status.Code.INVALID_ARGUMENT) { // such as a value over --max-request-bytes
+            return new KeysException(KeysError.INVALID_FORM, text, 0);
+        }
         boolean isElection = ErrorTexts.etcdError(text) == ApiError.NO_LEADER
                 || ErrorTexts.etcdError(text) == ApiError.LEADER_CHANGED;
         return new KeysException(isElection ? KeysError.LEADER_ELECTION : KeysError.RAFT_INTERNAL, text, 0);

@@ -1,6 +1,9 @@
 package io.stele.gateway.v2;
 
 import io.netty.handler.codec.http.HttpMethod;
+import io.stele.transport.Limit;
+import io.stele.transport.LimitLog;
+import io.stele.transport.PrintableText;
 
 /**
  * A parsed request to {@code /v2/keys}, validated in the same order as in etcd.
@@ -26,9 +29,18 @@ record KeysRequest(
     /** Each path segment takes one compare and one read, which must fit the default --max-txn-ops. */
     static final int DEPTH_MAX = 60;
 
-    static KeysRequest parse(HttpMethod method, KeyPath path, Form form) throws KeysException {
+    /** The node's limit. It is checked here because a request repeats its path for each of the path's segments. */
+    private static final int KEY_LENGTH_MAX = 32_000;
+
+    static KeysRequest parse(HttpMethod method, KeyPath path, Form form, LimitLog limits) throws KeysException {
         if (path.depth() > DEPTH_MAX) {
-            throw new KeysException(KeysError.INVALID_FORM, "more than " + DEPTH_MAX + " names in " + path, 0);
+            String cause = "more than " + DEPTH_MAX + " names in " + PrintableText.of(path.toString());
+            throw new KeysException(KeysError.INVALID_FORM, cause, 0);
+        }
+        if (path.end().size() > KEY_LENGTH_MAX) {
+            limits.onReached(Limit.KEY_LENGTH);
+            String cause = "the key is too large for the limit " + Limit.KEY_LENGTH.label() + " of 32,000 bytes";
+            throw new KeysException(KeysError.INVALID_FORM, cause, 0);
         }
         if (path.toString().indexOf('\0') >= 0) {
             throw new KeysException(KeysError.INVALID_FORM, "a zero byte in a name", 0);
