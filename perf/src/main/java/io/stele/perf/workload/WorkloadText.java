@@ -2,6 +2,8 @@ package io.stele.perf.workload;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.server.config.BoundedYaml;
+import io.stele.transport.PrintableText;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -10,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -25,6 +26,8 @@ import org.yaml.snakeyaml.reader.ReaderException;
 /** The YAML of a workload, as settings that know their lines. A nested name is joined with a dot. */
 final class WorkloadText {
     private static final String THRESHOLDS = "thresholds";
+    private static final int VALUES_MAX = 10_000;
+    private static final int VALUE_LENGTH_MAX = 1000;
 
     private final String source;
     private final List<String> names;
@@ -38,7 +41,7 @@ final class WorkloadText {
         this.names = names;
         String text = decode(bytes);
         try {
-            Node root = new Yaml().compose(new StringReader(text));
+            Node root = BoundedYaml.composer(new StringReader(text), VALUES_MAX).getSingleNode();
             if (root != null) {
                 readSection("", root);
             }
@@ -46,14 +49,14 @@ final class WorkloadText {
             String context = e.getContextMark() == null
                     ? ""
                     : " (" + e.getContext() + " in line " + (e.getContextMark().getLine() + 1) + ")";
-            throw new IllegalArgumentException(place(e.getProblemMark()) + ": " + e.getProblem() + context, e);
+            throw new IllegalArgumentException(place(e.getProblemMark()) + ": " + PrintableText.of(e.getProblem()) + context, e);
         } catch (ReaderException e) {
             long line = text.substring(0, text.indexOf(e.getCodePoint()) + 1)
                     .lines()
                     .count();
             throw new IllegalArgumentException(source + ", line " + line + ": " + e.getMessage(), e);
         } catch (YAMLException e) {
-            throw new IllegalArgumentException(source + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(source + ": " + PrintableText.of(e.getMessage()), e);
         }
     }
 
@@ -70,7 +73,7 @@ final class WorkloadText {
         boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xFE) == 0xFE;
         return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : UTF_8)
                 .replace('\u00A0', ' ')
-                .replaceAll("(?m)\\h+$", "");
+                .replaceAll("(?m)(?<!\\h)\\h++$", "");
     }
 
     private void readSection(String section, Node node) {
@@ -124,6 +127,9 @@ final class WorkloadText {
 
     private Setting scalar(String name, Node node) {
         if (node instanceof ScalarNode scalar) {
+            if (scalar.getValue().length() > VALUE_LENGTH_MAX) {
+                throw mistake(node, name + " is longer than " + VALUE_LENGTH_MAX + " characters");
+            }
             return new Setting(place(node.getStartMark()) + ": " + name, scalar.getValue());
         }
         throw mistake(

@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.ParserFuzz;
+import io.stele.harness.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -145,5 +149,27 @@ class WorkloadFileTest {
                 .get(0);
         assertEquals(new Threshold(read.text(), read.kind(), lane, percentile, bound, false), read);
         assertEquals(read, Threshold.parse(read.text(), List.of("get")), "merge reads it from the report");
+    }
+
+    @Test
+    @Timeout(120)
+    void shouldReadOrRefuseAnyInputAtLinearCost() throws Exception {
+        ParserFuzz fuzz = new ParserFuzz(IllegalArgumentException.class, input -> {
+            try {
+                parse(input);
+            } catch (IllegalArgumentException e) {
+                assertTrue(e.getMessage().startsWith("w.yaml"), e::toString);
+                throw e;
+            }
+        });
+        List<byte[]> valid = new ArrayList<>(ParserFuzz.utf8(
+                "operations: {get: 75 %}\nrate: 1.5k/s\nduration: 1 min 30s\nvalues: {size: 2 KiB}\n"
+                        + "thresholds: {get: &a [p(95)<20], all: *a, errors: [rate<0.01]}"));
+        valid.add(WorkloadFile.example("fleet"));
+        valid.add(WorkloadFile.example("kubernetes-nodes"));
+        fuzz.check(valid, Tier.count(128 << 10, 1 << 20));
+        for (String shape : List.of("name:%sx", "operations: {get: 1}\nduration: 1%s1", "#%sx")) {
+            fuzz.checkGrowth(length -> shape.replace("%s", " ".repeat(length)).getBytes(UTF_8), 1 << 20);
+        }
     }
 }

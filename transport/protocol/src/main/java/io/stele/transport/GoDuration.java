@@ -6,6 +6,9 @@ import java.util.function.UnaryOperator;
 
 /** Durations as the flags of etcd and etcdctl write them: {@code 300ms}, {@code 1.5h}, {@code 2h45m}. */
 public final class GoDuration {
+    /** Far more than any duration needs. Parsing a longer number takes quadratic time. */
+    private static final int LENGTH_MAX = 256;
+
     private GoDuration() {}
 
     /** Nanoseconds; negative if the text is malformed, negative or longer than 292 years. */
@@ -24,6 +27,9 @@ public final class GoDuration {
 
     /** Throws IllegalArgumentException with Go's error text, in which {@code quote} presents the input. */
     public static long parseSignedNs(String text, UnaryOperator<String> quote) {
+        if (text.length() > LENGTH_MAX) {
+            throw new IllegalArgumentException("time: invalid duration: longer than " + LENGTH_MAX + " characters");
+        }
         boolean isNegative = text.startsWith("-");
         String rest = isNegative || text.startsWith("+") ? text.substring(1) : text;
         if (rest.equals("0")) {

@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.transport.PrintableText;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,7 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -61,6 +61,9 @@ final class ConfigFile {
             Set.of("log-format", "log-outputs", "enable-log-rotation", "log-rotation-config-json");
 
     private static final int LENGTH_MAX = 3 * 1024 * 1024;
+    /** There are about 200 flags. */
+    private static final int VALUES_MAX = 10_000;
+
     private static final int NO_BREAK_SPACE = 0xA0;
 
     private static final String DISCOVERY_SECTION = "discovery-config";
@@ -81,10 +84,11 @@ final class ConfigFile {
     private static final Pattern SECURITY_KEY =
             Pattern.compile("security|cert|key-file|ca-file|crl|tls|cipher|allowed|auth-token$|whitelist|cors|audit");
 
+    private static final CommandLine.Model.CommandSpec KNOWN =
+            CommandLine.Model.CommandSpec.forAnnotatedObject(new ServerOptions());
+
     private final String path;
     private final List<String> warnings = new ArrayList<>();
-    private final CommandLine.Model.CommandSpec known =
-            CommandLine.Model.CommandSpec.forAnnotatedObject(new ServerOptions());
     private final Map<String, Setting> settings = new HashMap<>();
     /** By key; within a section, by {@code section.key}. */
     private final Map<String, Integer> lines = new HashMap<>();
@@ -121,8 +125,8 @@ final class ConfigFile {
 
     /** As in etcd, the first document counts. Null if there is none. */
     static Node root(String text) {
-        Iterator<Node> documents = new Yaml().composeAll(new StringReader(text)).iterator();
-        return documents.hasNext() ? documents.next() : null;
+        Composer documents = BoundedYaml.composer(new StringReader(text), VALUES_MAX);
+        return documents.checkNode() ? documents.getNode() : null;
     }
 
     /** The flag that a key sets. {@code section} is empty at the top level. Null for a section of another kind. */
@@ -144,9 +148,9 @@ final class ConfigFile {
                     : " (" + e.getContext() + " from line "
                             + (e.getContextMark().getLine() + 1) + ")";
             throw new ConfigException(path + ", line " + (e.getProblemMark().getLine() + 1) + ": invalid YAML: "
-                    + e.getProblem() + start + noBreakSpace(e.getProblemMark()));
+                    + PrintableText.of(e.getProblem()) + start + noBreakSpace(e.getProblemMark()));
         } catch (YAMLException e) {
-            throw new ConfigException("--config-file: cannot read '" + path + "': " + e.getMessage());
+            throw new ConfigException("--config-file: cannot read '" + path + "': " + PrintableText.of(e.getMessage()));
         }
         return file;
     }
@@ -200,7 +204,7 @@ final class ConfigFile {
             if (entry.getKeyNode() instanceof ScalarNode key) {
                 lines.put(
                         section + lowerCase(key.getValue()), key.getStartMark().getLine() + 1);
-                if (section.isEmpty()) {
+                if (section.isEmpty() && SECTIONS.containsKey(lowerCase(key.getValue()))) {
                     noteLines(lowerCase(key.getValue()) + ".", entry.getValueNode());
                 }
             }
@@ -243,7 +247,7 @@ final class ConfigFile {
 
     private void put(String key, String flag, Object value) {
         String name = EtcdFlags.today(flag);
-        OptionSpec option = known.findOption("--" + name);
+        OptionSpec option = KNOWN.findOption("--" + name);
         boolean isKnown = option != null || EtcdFlags.isKnown(name) || LOG.contains(name);
         if (!isKnown) {
             onUnknown(key, value);
@@ -262,7 +266,7 @@ final class ConfigFile {
         String section = key.substring(0, key.indexOf('.') + 1);
         String name = key.substring(section.length());
         List<String> candidates = section.endsWith(TLS_SECTION + ".") ? TLS_KEYS : topLevelKeys();
-        String problem = placeOfKey(key) + ": unknown key '" + key.replaceAll("\\p{Cntrl}", "?") + "'";
+        String problem = placeOfKey(key) + ": unknown key '" + PrintableText.of(key) + "'";
         String meant = Spelling.nearest(name, candidates, Math.min(2, name.length() / 4));
         boolean isSet = value != null && !value.equals("") && !value.equals(false);
         if (meant != null && isSet && SECURITY_KEY.matcher(meant).find() && !lines.containsKey(section + meant)) {
@@ -279,7 +283,7 @@ final class ConfigFile {
     private List<String> topLevelKeys() {
         List<String> keys = new ArrayList<>(SECTIONS.keySet());
         keys.addAll(LOG);
-        known.options().forEach(option -> keys.add(option.longestName().substring(2)));
+        KNOWN.options().forEach(option -> keys.add(option.longestName().substring(2)));
         return keys;
     }
 
@@ -303,7 +307,7 @@ final class ConfigFile {
     }
 
     /** Turns parsed nodes, which know their lines, into strings, numbers, lists and maps. */
-    private static final class Values extends SafeConstructor {
+    private final class Values extends SafeConstructor {
         Values() {
             super(new LoaderOptions());
             yamlConstructors.put(Tag.TIMESTAMP, new ConstructYamlStr()); // a token such as 2026-01-31
@@ -311,6 +315,17 @@ final class ConfigFile {
 
         Object of(Node root) {
             return constructDocument(root);
+        }
+
+        /** SnakeYAML does not check that a value fits its tag, as in {@code !!int x}. */
+        @Override
+        protected Object constructObject(Node node) {
+            try {
+                return super.constructObject(node);
+            } catch (IllegalArgumentException | ClassCastException | IndexOutOfBoundsException e) {
+                throw new ConfigException(path + ", line " + (node.getStartMark().getLine() + 1)
+                        + ": invalid YAML: the value is not a valid " + PrintableText.of(node.getTag().getValue()));
+            }
         }
     }
 }

@@ -17,6 +17,7 @@ final class Spelling {
         }
         String dashed = name.replace('_', '-');
         return candidates.stream()
+                .filter(candidate -> Math.abs(dashed.length() - candidate.length()) <= editsMax)
                 .filter(candidate -> edits(dashed, candidate) <= editsMax)
                 .min(Comparator.comparingInt((String candidate) -> edits(dashed, candidate))
                         .thenComparing(Comparator.naturalOrder()))

@@ -1,6 +1,7 @@
 package io.stele.server.config;
 
 import io.netty.util.NetUtil;
+import io.stele.transport.PrintableText;
 import java.io.IOException;
 import java.io.Reader;
 import java.net.Inet6Address;
@@ -8,11 +9,10 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -29,6 +29,9 @@ import org.yaml.snakeyaml.reader.UnicodeReader;
  */
 public record UserLimits(Limit fallback, Map<String, Limit> users, Map<String, Limit> addresses) {
     public static final UserLimits NONE = new UserLimits(Limit.NONE, Map.of(), Map.of());
+
+    /** Enough for 30,000 users with three limits each. */
+    private static final int VALUES_MAX = 250_000;
 
     /** The limits of one client on one member. */
     public record Limit(long requestsPerSecond, long readBytesPerSecond, long watches) {
@@ -51,8 +54,8 @@ public record UserLimits(Limit fallback, Map<String, Limit> users, Map<String, L
     /** Throws {@link ConfigException} with one line that says what is wrong, and where. */
     public static UserLimits read(Path file) {
         try (Reader reader = new UnicodeReader(Files.newInputStream(file))) {
-            Map<String, Node> sections =
-                    entries(new Yaml(new LoaderOptions()).compose(reader), List.of("default", "users", "addresses"));
+            Node root = BoundedYaml.composer(reader, VALUES_MAX).getSingleNode();
+            Map<String, Node> sections = entries(root, List.of("default", "users", "addresses"));
             Limit fallback = limit(sections.get("default"), Limit.NONE);
             Map<String, Limit> users = new HashMap<>();
             entries(sections.get("users"), null)
@@ -60,13 +63,14 @@ public record UserLimits(Limit fallback, Map<String, Limit> users, Map<String, L
             Map<String, Limit> addresses = new HashMap<>();
             entries(sections.get("addresses"), null)
                     .forEach((name, node) -> addresses.put(host(name, node), limit(node, fallback)));
-            return new UserLimits(fallback, Map.copyOf(users), Map.copyOf(addresses));
+            // Map.copyOf takes quadratic time for names whose hash codes collide.
+            return new UserLimits(fallback, Collections.unmodifiableMap(users), Collections.unmodifiableMap(addresses));
         } catch (IOException e) {
             throw new ConfigException("--user-limits-file: cannot read " + file + ": "
                     + (e instanceof NoSuchFileException ? "no such file" : e));
         } catch (YAMLException e) {
             throw new ConfigException(
-                    "--user-limits-file " + file + ": " + e.getMessage().replaceAll("\\s+", " "));
+                    "--user-limits-file " + file + ": " + PrintableText.of(e.getMessage().replaceAll("\\s+", " ")));
         }
     }
 

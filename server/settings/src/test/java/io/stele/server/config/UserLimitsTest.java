@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.ParserFuzz;
+import io.stele.harness.Tier;
 import io.stele.server.config.UserLimits.Limit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class UserLimitsTest {
@@ -58,5 +61,17 @@ class UserLimitsTest {
                             .getMessage();
                     assertTrue(message.contains(expected) && !message.contains("\n"), message);
                 });
+    }
+
+    @Test
+    @Timeout(120)
+    void shouldReadOrRefuseAnyInputAtLinearCost() throws Exception {
+        new ParserFuzz(ConfigException.class, input -> UserLimits.read(Files.write(directory.resolve("fuzzed"), input)))
+                .check(ParserFuzz.utf8("""
+                        default: &a {requests-per-second: 5}
+                        users:
+                          k: *a
+                        addresses: {"0:0::1": {watches: 0}, 10.0.0.1: {read-bytes-per-second: unlimited}}
+                        """), Tier.count(128 << 10, 1 << 20));
     }
 }
