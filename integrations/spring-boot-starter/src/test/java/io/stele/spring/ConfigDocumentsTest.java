@@ -2,6 +2,7 @@ package io.stele.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.Bytes;
 import io.stele.client.KeyValue;
@@ -54,6 +55,20 @@ final class ConfigDocumentsTest {
             byte[] value = yaml.getBytes(StandardCharsets.ISO_8859_1);
             assertThrows(IllegalArgumentException.class, () -> parse(value, ConfigLayout.Format.YAML), yaml);
         }
+        Map.of(
+                        "? " + "a".repeat(50_000) + "\n: [" + "x,".repeat(50_000) + "]",
+                        "its names expand",
+                        "a: !!int " + "1".repeat(50_000),
+                        "an integer is longer",
+                        "? [a]\n: b",
+                        "a list or map as a name")
+                .forEach((yaml, cause) -> {
+                    byte[] value = yaml.getBytes(StandardCharsets.UTF_8);
+                    String message = assertThrows(
+                                    IllegalArgumentException.class, () -> parse(value, ConfigLayout.Format.YAML))
+                            .getMessage();
+                    assertTrue(message.contains(cause), message);
+                });
         byte[] nested = "shop:\n  size: 1".getBytes(StandardCharsets.UTF_8);
         assertThrows(IllegalArgumentException.class, () -> parse(nested, ConfigLayout.Format.PROPERTIES));
     }
