@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,6 +18,49 @@ import java.util.List;
 record Der(int tag, byte[] content) {
     private static final int LONG_LENGTH = 0x80;
     private static final int LENGTH_BYTES_MAX = 3;
+    /** Two bytes make an element, which takes twenty times as much heap. */
+    private static final int CHILDREN_MAX = 65_536;
+
+    private static final int CONSTRUCTED = 0x20;
+    private static final int BIT_STRING = 0x03;
+    private static final int OCTET_STRING = 0x04;
+    /** DER has none, but the random bytes of a key or a signature can look like a few. */
+    private static final int INDEFINITE_LENGTHS_MAX = 64;
+    /** Such as the key in a PKCS#8 envelope, and the public key in that. */
+    private static final int STRING_DEPTH_MAX = 3;
+
+    /**
+     * Precedes each of the JDK's parsers. They also take BER's elements of indefinite length, in quadratic time and by
+     * recursion: one MiB of those takes minutes, or overflows the stack.
+     */
+    static void checkLengths(byte[] encoded) throws CertificateParsingException {
+        if (countIndefinite(encoded, 0, encoded.length, 0) > INDEFINITE_LENGTHS_MAX) {
+            throw new CertificateParsingException("not DER: it has many elements of indefinite length");
+        }
+    }
+
+    /** Also looks into strings, which hold the extensions and keys. */
+    private static int countIndefinite(byte[] bytes, int from, int to, int depth) {
+        int count = 0;
+        int at = from;
+        while (at + 2 <= to) {
+            int tag = bytes[at++] & 0xFF;
+            int first = bytes[at++] & 0xFF;
+            long length = first < LONG_LENGTH ? first : 0;
+            for (int i = LONG_LENGTH; i < first && at < to; i++) {
+                length = Math.min(to, (length << Byte.SIZE) | (bytes[at++] & 0xFF));
+            }
+            count += first == LONG_LENGTH ? 1 : 0;
+            if ((tag & CONSTRUCTED) == 0) {
+                int end = (int) Math.min(to, at + length);
+                if ((tag == BIT_STRING || tag == OCTET_STRING) && depth < STRING_DEPTH_MAX) {
+                    count += countIndefinite(bytes, tag == BIT_STRING ? at + 1 : at, end, depth + 1);
+                }
+                at = end;
+            }
+        }
+        return count;
+    }
 
     /** The elements of an extension whose value is a sequence; none if the certificate lacks it. */
     static List<Der> sequence(X509Certificate certificate, String oid) {
@@ -34,7 +78,7 @@ record Der(int tag, byte[] content) {
         List<Der> children = new ArrayList<>();
         int at = 0;
         while (at < content.length) {
-            require(at + 2 <= content.length);
+            require(at + 2 <= content.length && children.size() < CHILDREN_MAX);
             int childTag = content[at++] & 0xFF;
             int length = content[at++] & 0xFF;
             if (length >= LONG_LENGTH) {

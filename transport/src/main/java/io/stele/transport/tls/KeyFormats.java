@@ -37,6 +37,7 @@ final class KeyFormats {
     private KeyFormats() {}
 
     static PrivateKey privateKey(byte[] der) throws GeneralSecurityException {
+        Der.checkLengths(der);
         ByteBuffer fields = take(ByteBuffer.wrap(der), SEQUENCE);
         take(fields, INTEGER);
         byte[] pkcs8 = switch (nextTag(fields)) {
@@ -49,6 +50,7 @@ final class KeyFormats {
     }
 
     static PublicKey publicKey(byte[] der) throws GeneralSecurityException {
+        Der.checkLengths(der);
         boolean isPkcs1 = nextTag(take(ByteBuffer.wrap(der), SEQUENCE)) == INTEGER;
         byte[] x509 = isPkcs1 ? encode(SEQUENCE, RSA, encode(BIT_STRING, new byte[1], der)) : der;
         return decode(factory -> factory.generatePublic(new X509EncodedKeySpec(x509)));

@@ -94,6 +94,7 @@ final class LenientCertificate extends X509Certificate {
 
     /** Parses any certificate in DER. One that has another fault than its names fails as it does in the JDK. */
     static X509Certificate parse(byte[] encoded, CertificateFactory jdk) throws CertificateException {
+        Der.checkLengths(encoded);
         try {
             return (X509Certificate) jdk.generateCertificate(new ByteArrayInputStream(encoded));
         } catch (CertificateException refusal) {

@@ -56,6 +56,8 @@ public final class NamelessCertificates extends Provider {
                 return jdk.generateCertificate(in);
             }
             array.mark(0);
+            Der.checkLengths(array.readAllBytes());
+            array.reset();
             try {
                 return jdk.generateCertificate(array);
             } catch (CertificateException e) {

@@ -22,6 +22,7 @@ final class RevocationList {
 
     /** A list that has another fault than an empty issuer fails as it does in the JDK. */
     static RevocationList parse(byte[] encoded) throws GeneralSecurityException {
+        Der.checkLengths(encoded);
         try {
             return new RevocationList(encoded, true);
         } catch (CRLException refusal) {

@@ -1,11 +1,15 @@
 package io.stele.transport.tls;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.ParserFuzz;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,10 +23,12 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PemTest {
     @TempDir
@@ -111,5 +117,47 @@ class PemTest {
             assertTrue(RevocationList.anyRevokes(
                     Pem.revocationLists(list), Pem.certificates(leaf.certFile()).get(0)));
         }
+    }
+
+    @Test
+    @Timeout(120)
+    void shouldReadOrRefuseAnyTextAtLinearCost() throws Exception {
+        CertificateFiles leaf = CertificateAuthority.create(directory, "ca").issue("leaf");
+        new ParserFuzz(TlsException.class, input -> {
+                    Path file = Files.write(directory.resolve("fuzzed"), input);
+                    assertFalse(Pem.certificates(file).isEmpty());
+                    assertNotNull(Pem.privateKey(file));
+                })
+                .check(ParserFuzz.utf8(Files.readString(leaf.certFile()) + Files.readString(leaf.keyFile())), 256 << 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CERTIFICATE", "PRIVATE KEY", "PUBLIC KEY", "X509 CRL"})
+    @Timeout(120)
+    void shouldReadOrRefuseAnyBlockAtLinearCost(String type) throws Exception {
+        CertificateAuthority ca = CertificateAuthority.create(directory, "ca");
+        CertificateFiles leaf = ca.issue("leaf");
+        byte[] valid = switch (type) {
+            case "CERTIFICATE" -> Pem.certificates(leaf.certFile()).get(0).getEncoded();
+            case "PRIVATE KEY" -> Pem.privateKey(leaf.keyFile()).getEncoded();
+            case "PUBLIC KEY" -> Pem.publicKey(leaf.certFile()).getEncoded();
+            default -> Base64.getMimeDecoder().decode(Files.readString(ca.revoke(leaf)).replaceAll("-----.*-----", ""));
+        };
+        new ParserFuzz(TlsException.class, der -> read(type, der)).check(List.of(valid), 64 << 10);
+        byte[] indefinite = ("0\200".repeat(10_000) + "\0".repeat(20_000)).getBytes(ISO_8859_1);
+        for (byte[] der : List.of(indefinite, new Der(0x30, new Der(0x04, indefinite).encoded()).encoded())) {
+            assertRefused("indefinite length", () -> read(type, der));
+        }
+    }
+
+    private void read(String type, byte[] der) throws IOException {
+        Path file = Files.writeString(directory.resolve("fuzzed"), Pem.text(type, der));
+        assertNotNull(
+                switch (type) {
+                    case "CERTIFICATE" -> Pem.certificates(file);
+                    case "PRIVATE KEY" -> Pem.privateKey(file);
+                    case "PUBLIC KEY" -> Pem.publicKey(file);
+                    default -> Pem.revocationLists(file);
+                });
     }
 }
