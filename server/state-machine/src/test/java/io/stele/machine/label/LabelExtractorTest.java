@@ -11,6 +11,7 @@ import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import io.stele.harness.ParserFuzz;
 import io.stele.transport.codec.LabelFormat;
 import java.io.IOException;
 import java.io.StringReader;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What these tests expect is the storage format: a change needs a new feature level. */
 class LabelExtractorTest {
@@ -41,6 +43,19 @@ class LabelExtractorTest {
         assertEquals("{a=1}", json("/01", "{'01':{'a':'1'}}"));
         assertEquals("{}", json("/01", "[0,{'a':'1'}]"));
         assertEquals("{é€=😀\uFFFD/\n}", json("/l", "{'\\u006c':{'\\u00e9\\u20AC':'\\ud83d\\ude00\\ud83d\\/\\n'}}"));
+    }
+
+    @Test
+    @Timeout(120)
+    void shouldScanAnyInputAtLinearCost() throws Exception {
+        byte[] json = "{'x':[1.5e3,{'y':[null]}],'metadata':{'labels':{'b':'\\u00e9\\n','a':'1','n':{}}}}"
+                .replace('\'', '"')
+                .getBytes(UTF_8);
+        new ParserFuzz(null, input -> {
+                    boolean isParsed = extractor.extract(KUBERNETES, new UnsafeBuffer(input), 0, input.length, labels);
+                    assertTrue(isParsed || labels.count() == 0);
+                })
+                .check(List.of(json, pod("").toByteArray()), 2 << 20);
     }
 
     @Test

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.ParserFuzz;
 import io.stele.transport.codec.LabelFormat;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class SelectorTest {
     private final Labels labels = new Labels();
@@ -20,6 +22,15 @@ class SelectorTest {
                 .getBytes(UTF_8);
         LabelSource source = new LabelSource(LabelFormat.JSON, new byte[0]);
         assertTrue(new LabelExtractor().extract(source, new UnsafeBuffer(json), 0, json.length, labels));
+    }
+
+    @Test
+    @Timeout(120)
+    void shouldReadOrRefuseAnyInputAtLinearCost() throws Exception {
+        new ParserFuzz(InvalidSelectorException.class, input -> {
+                    var unused = Selector.parse(new UnsafeBuffer(input), 0, input.length).matches(labels);
+                })
+                .check(ParserFuzz.utf8("app=web,tier in (a, b),!canary", "example.com/Team!=x.y_z,n>9"), Selector.LENGTH_MAX);
     }
 
     @Test
