@@ -52,8 +52,8 @@ final class YamlCheck {
         } else if (node instanceof MappingNode mapping) {
             for (NodeTuple entry : mapping.getValue()) {
                 if (!(entry.getKeyNode() instanceof ScalarNode key)) {
-                    throw new IllegalArgumentException(
-                            "line " + (entry.getKeyNode().getStartMark().getLine() + 1) + " has a list or map as a name");
+                    throw new IllegalArgumentException("line "
+                            + (entry.getKeyNode().getStartMark().getLine() + 1) + " has a list or map as a name");
                 }
                 walk(key, 0, depth + 1);
                 walk(entry.getValueNode(), nameLength + key.getValue().length(), depth + 1);

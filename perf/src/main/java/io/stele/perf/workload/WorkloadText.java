@@ -49,7 +49,8 @@ final class WorkloadText {
             String context = e.getContextMark() == null
                     ? ""
                     : " (" + e.getContext() + " in line " + (e.getContextMark().getLine() + 1) + ")";
-            throw new IllegalArgumentException(place(e.getProblemMark()) + ": " + PrintableText.of(e.getProblem()) + context, e);
+            throw new IllegalArgumentException(
+                    place(e.getProblemMark()) + ": " + PrintableText.of(e.getProblem()) + context, e);
         } catch (ReaderException e) {
             long line = text.substring(0, text.indexOf(e.getCodePoint()) + 1)
                     .lines()

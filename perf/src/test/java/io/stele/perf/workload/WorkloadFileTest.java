@@ -162,8 +162,8 @@ class WorkloadFileTest {
                 throw e;
             }
         });
-        List<byte[]> valid = new ArrayList<>(ParserFuzz.utf8(
-                "operations: {get: 75 %}\nrate: 1.5k/s\nduration: 1 min 30s\nvalues: {size: 2 KiB}\n"
+        List<byte[]> valid = new ArrayList<>(
+                ParserFuzz.utf8("operations: {get: 75 %}\nrate: 1.5k/s\nduration: 1 min 30s\nvalues: {size: 2 KiB}\n"
                         + "thresholds: {get: &a [p(95)<20], all: *a, errors: [rate<0.01]}"));
         valid.add(WorkloadFile.example("fleet"));
         valid.add(WorkloadFile.example("kubernetes-nodes"));

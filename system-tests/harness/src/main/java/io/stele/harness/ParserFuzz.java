@@ -111,7 +111,8 @@ public final class ParserFuzz {
         String opener = random.nextBoolean() ? token(random) : part(text, first, random);
         String closer = random.nextBoolean() ? "" : part(text, second, random);
         return length -> {
-            int count = (length - text.length()) / (opener + closer).replace("$", "0000000").length();
+            int count = (length - text.length())
+                    / (opener + closer).replace("$", "0000000").length();
             StringBuilder input = new StringBuilder(length).append(text, 0, first);
             if (opener.contains("$")) {
                 for (int i = 0; i < count; i++) {

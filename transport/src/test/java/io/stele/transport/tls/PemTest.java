@@ -128,7 +128,9 @@ class PemTest {
                     assertFalse(Pem.certificates(file).isEmpty());
                     assertNotNull(Pem.privateKey(file));
                 })
-                .check(ParserFuzz.utf8(Files.readString(leaf.certFile()) + Files.readString(leaf.keyFile())), 256 << 10);
+                .check(
+                        ParserFuzz.utf8(Files.readString(leaf.certFile()) + Files.readString(leaf.keyFile())),
+                        256 << 10);
     }
 
     @ParameterizedTest
@@ -141,7 +143,8 @@ class PemTest {
             case "CERTIFICATE" -> Pem.certificates(leaf.certFile()).get(0).getEncoded();
             case "PRIVATE KEY" -> Pem.privateKey(leaf.keyFile()).getEncoded();
             case "PUBLIC KEY" -> Pem.publicKey(leaf.certFile()).getEncoded();
-            default -> Base64.getMimeDecoder().decode(Files.readString(ca.revoke(leaf)).replaceAll("-----.*-----", ""));
+            default ->
+                Base64.getMimeDecoder().decode(Files.readString(ca.revoke(leaf)).replaceAll("-----.*-----", ""));
         };
         new ParserFuzz(TlsException.class, der -> read(type, der)).check(List.of(valid), 64 << 10);
         byte[] indefinite = ("0\200".repeat(10_000) + "\0".repeat(20_000)).getBytes(ISO_8859_1);

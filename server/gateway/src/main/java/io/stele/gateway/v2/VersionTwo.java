@@ -71,7 +71,8 @@ public final class VersionTwo implements HttpSite {
                             HttpMethod.HEAD, HttpMethod.GET, HttpMethod.PUT, HttpMethod.POST, HttpMethod.DELETE));
         }
         try {
-            KeysRequest request = KeysRequest.parse(method, KeyPath.parse(path), form(call), calls.get().limits());
+            KeysRequest request = KeysRequest.parse(
+                    method, KeyPath.parse(path), form(call), calls.get().limits());
             return afterLogin(call, sink, caller -> new KeysCall(request, sink, stats, calls.get(), caller, version));
         } catch (KeysException e) {
             return begin(sink, () -> sink.fail(e, clusterId()));

@@ -32,8 +32,8 @@ class MessageDecoderTest {
                 "compare{key:'a' version:1} success{request_txn{failure{request_put{key:'a' lease:7}}}} failure{}",
                 TxnRequest.class);
         new ParserFuzz(StatusException.class, input -> {
-                    ByteBuf frame =
-                            Unpooled.wrappedBuffer(new byte[MessageDecoder.PREFIX_LENGTH + input.length]).clear();
+                    ByteBuf frame = Unpooled.wrappedBuffer(new byte[MessageDecoder.PREFIX_LENGTH + input.length])
+                            .clear();
                     frame.writeByte(0).writeInt(input.length).writeBytes(input);
                     assertNotNull(decoder.next(frame, route, false, true));
                 })

@@ -323,8 +323,9 @@ final class ConfigFile {
             try {
                 return super.constructObject(node);
             } catch (IllegalArgumentException | ClassCastException | IndexOutOfBoundsException e) {
-                throw new ConfigException(path + ", line " + (node.getStartMark().getLine() + 1)
-                        + ": invalid YAML: the value is not a valid " + PrintableText.of(node.getTag().getValue()));
+                throw new ConfigException(path + ", line "
+                        + (node.getStartMark().getLine() + 1) + ": invalid YAML: the value is not a valid "
+                        + PrintableText.of(node.getTag().getValue()));
             }
         }
     }

@@ -69,8 +69,8 @@ public record UserLimits(Limit fallback, Map<String, Limit> users, Map<String, L
             throw new ConfigException("--user-limits-file: cannot read " + file + ": "
                     + (e instanceof NoSuchFileException ? "no such file" : e));
         } catch (YAMLException e) {
-            throw new ConfigException(
-                    "--user-limits-file " + file + ": " + PrintableText.of(e.getMessage().replaceAll("\\s+", " ")));
+            throw new ConfigException("--user-limits-file " + file + ": "
+                    + PrintableText.of(e.getMessage().replaceAll("\\s+", " ")));
         }
     }
 

@@ -28,9 +28,12 @@ class SelectorTest {
     @Timeout(120)
     void shouldReadOrRefuseAnyInputAtLinearCost() throws Exception {
         new ParserFuzz(InvalidSelectorException.class, input -> {
-                    var unused = Selector.parse(new UnsafeBuffer(input), 0, input.length).matches(labels);
+                    var unused = Selector.parse(new UnsafeBuffer(input), 0, input.length)
+                            .matches(labels);
                 })
-                .check(ParserFuzz.utf8("app=web,tier in (a, b),!canary", "example.com/Team!=x.y_z,n>9"), Selector.LENGTH_MAX);
+                .check(
+                        ParserFuzz.utf8("app=web,tier in (a, b),!canary", "example.com/Team!=x.y_z,n>9"),
+                        Selector.LENGTH_MAX);
     }
 
     @Test
