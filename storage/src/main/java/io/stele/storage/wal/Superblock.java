@@ -206,6 +206,19 @@ public final class Superblock implements AutoCloseable {
         noted = next;
     }
 
+    /** Whether the member has not caught up with its cluster since its log was empty or damaged. */
+    public boolean isCatchingUp() {
+        return (content.flags & SuperblockContent.FLAG_CATCHING_UP) != 0;
+    }
+
+    /** Stages {@link #isCatchingUp} for the next save. */
+    public void noteCatchingUp(boolean isCatchingUp) {
+        SuperblockContent next = noted.next();
+        next.flags &= ~SuperblockContent.FLAG_CATCHING_UP;
+        next.flags |= isCatchingUp ? SuperblockContent.FLAG_CATCHING_UP : 0;
+        noted = next;
+    }
+
     /** The highest feature level of anything that may be in this data directory. */
     public int featureLevel() {
         return content.featureLevel;

@@ -22,6 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  +-------+--------+------+------+-- - --+--------+
  *  flags   1: the member is fenced and its state must be replaced
  *          2: that state is readable, and differs from the majority's
+ *          4: the member has not caught up since its log was empty or damaged; releases up to 0.9.0 ignore it
  *          bits 8 to 63: the ID of the cluster's origin
  *  inc.    incarnation number; jumps to the voting range after the first incarnation handshake
  *  peers   the highest incarnation number seen from each peer, and its boot ID
@@ -46,6 +47,7 @@ final class SuperblockContent {
     static final int PEERS_MAX = 31;
     static final long FLAG_STATE_LOST = 1;
     static final long FLAG_DIVERGED = 2;
+    static final long FLAG_CATCHING_UP = 4;
 
     private static final int VERSION_OF_LEVEL_1 = 2;
     private static final int VERSION = 3;

@@ -132,7 +132,7 @@ final class DurableCommitTest {
         assertEquals("ok", cluster.follower().putNow("a", "1"));
         for (Member member : cluster.members) {
             assertTrue(member.node.isPublished());
-            assertEquals(SavedCommit.INITIAL, member.node.superblock().commit());
+            assertEquals(1, member.node.superblock().commit().logIndex(), "where the member caught up");
         }
     }
 
@@ -224,12 +224,12 @@ final class DurableCommitTest {
             assertTrue(member.node.raft().hasVoteFloor());
             runUntil(() -> member.node.raft().lastIndex() > before.logIndex());
             run(steps);
-            isRepaired = enforces(member) && member.node.superblock().voteFloorTerm() == 0;
+            isRepaired = enforces(member) && member.node.superblock().voteFloorTerm() == 0 && !member.node.superblock().isCatchingUp();
 
             cutPower(steps);
             member.start();
             cluster.rounds(100);
-            String expected = isRepaired ? DENIED : ApiError.NO_LEADER.text();
+            String expected = isRepaired ? DENIED : ApiError.UNHEALTHY.text();
             assertTrue(List.of(DENIED, expected).contains(member.getNow("a", true)), "after " + steps + " steps");
         }
     }

@@ -133,7 +133,7 @@ final class ClusterClient implements ConnectedClient {
     Call send(LongFunction<Call> maker) {
         Call call = maker.apply(world.nextCorrelationId());
         call.invokedNs = world.time.nanoTime();
-        world.answers.onInvoked(call, member.applied());
+        world.answers.onInvoked(call, member.oldestServedIndex());
         if (call.mayWrite()) {
             world.situations.onWrite(member);
         }

@@ -236,6 +236,7 @@ final class ClusterWorld {
                     member + " has the state of entry " + member.applied() + ", the last one applied was "
                             + prefix.lastIndex());
         }
+        member.noteCatchUpIndex();
         situations.onOpened(member);
         member.rot.onOpened();
         raft.onOpened(member.tracked);
@@ -299,6 +300,7 @@ final class ClusterWorld {
     void onMoved(SimMember member, long from, long to) {
         raft.onMoved(member.tracked);
         onApplied(member, from, to);
+        member.noteCatchUpIndex();
         member.rot.noteDetection();
         checkNoFalseCorruption(member);
         removals.check(member, members, to != from);

@@ -65,6 +65,8 @@ final class SimMember {
     /** Null if all pages stay cached. */
     private MemberPageCache pageCache;
 
+    private boolean hasKnownLeader;
+    private long catchUpIndex;
     private int startsToFail;
     private long slowCycleNs;
     private long slowUntilNs;
@@ -115,6 +117,19 @@ final class SimMember {
 
     int bootNumber() {
         return tracked.bootNumber();
+    }
+
+    /** The oldest state from which it may answer a request that arrives now. */
+    long oldestServedIndex() {
+        return Math.max(applied(), catchUpIndex);
+    }
+
+    /** A member with an empty log must catch up with all that was applied before it first heard of a leader. */
+    void noteCatchUpIndex() {
+        hasKnownLeader |= node().raft().leaderId() != 0;
+        if (!hasKnownLeader && node().log().lastIndex() == 0) {
+            catchUpIndex = world.prefix.lastIndex();
+        }
     }
 
     long applied() {

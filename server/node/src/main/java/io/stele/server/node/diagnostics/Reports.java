@@ -174,6 +174,9 @@ public final class Reports {
             errors.add("stele: " + quorum.problem());
         }
         encoder.problem(problem).problemLine(problem == MemberProblem.NONE ? 0 : errors.size());
+        if (!log.durableCommit().hasCaughtUp()) {
+            errors.add("stele: this member has not caught up with its cluster yet, and serves no clients");
+        }
         boolean isOutage = quorum.problem() != null || quorum.surveyFinding() != null || state.lostReason() != null;
         if (isOutage && !raft.isLed() && !raft.isLeader()) {
             errors.add("stele: " + survivor.describe());

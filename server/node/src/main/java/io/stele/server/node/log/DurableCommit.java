@@ -11,6 +11,8 @@ import io.stele.storage.wal.Wal;
  * Makes the commit index durable before a change of membership or access is applied. A restarted member applies its log
  * up to that index by itself, so it needs no leader to return to the last such change that a client has seen.
  *
+ * <p>The index at which a new member has caught up is saved too, so that no restart takes it back to an earlier state.
+ *
  * <p>An expiry of tokens starts a save too, but does not wait for it: there can be one each second, no client gets a
  * reply to it, and all writes would wait behind it.
  */
@@ -25,6 +27,7 @@ public final class DurableCommit {
     private SavedCommit staged;
 
     private long awaitedIndex;
+    private boolean isCatchingUp;
 
     DurableCommit(MemberMetadata metadata, Wal wal, long appliedIndex, SyncAgent sync, Wakeable spaceAgent) {
         this.metadata = metadata;
@@ -73,6 +76,30 @@ public final class DurableCommit {
             sync.requestSave();
         }
         return false;
+    }
+
+    /**
+     * For a member whose log is empty or damaged. The mark is saved with its first term, and so before any entry, or
+     * at the latest with the end of its vote floor.
+     */
+    void beginCatchUp() {
+        metadata.stageCatchingUp(true);
+        isCatchingUp = true;
+    }
+
+    /** False from {@link #beginCatchUp} until {@link #onCaughtUp} is durable, also across restarts. */
+    public boolean hasCaughtUp() {
+        return !isCatchingUp && !metadata.isCatchingUp();
+    }
+
+    /** The member has applied all that a read index showed to be committed, up to this entry. */
+    public void onCaughtUp(long logIndex, long term) {
+        if (logIndex > staged.logIndex()) {
+            stage(new SavedCommit(logIndex, term, authFloor.isReachedBy(logIndex, term)));
+        }
+        isCatchingUp = false;
+        metadata.stageCatchingUp(false);
+        sync.requestSave();
     }
 
     /** Call before the vote floor is cleared: the member may have enforced any entry that the repair brought back. */

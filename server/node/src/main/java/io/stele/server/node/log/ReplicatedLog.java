@@ -88,6 +88,9 @@ public final class ReplicatedLog {
         fsyncMark = sync.durable();
         durableCommit = new DurableCommit(metadata, wal, appliedIndex, sync, segmentRecycler);
         authFloor = durableCommit.authFloor();
+        if (metadata.hasVoteFloor() || (wal.lastIndex() == 0 && !raft.membership().isSoleVoter(raft.memberId()))) {
+            durableCommit.beginCatchUp();
+        }
         if (metadata.hasVoteFloor()) {
             authFloor.moveTo(Math.max(metadata.voteFloorIndex(), wal.lastIndex()), metadata.voteFloorTerm());
         }

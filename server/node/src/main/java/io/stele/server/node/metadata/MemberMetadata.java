@@ -95,6 +95,15 @@ public final class MemberMetadata implements AutoCloseable {
         superblock.noteCommit(commit);
     }
 
+    /** Whether the member has not caught up with its cluster since its log was empty or damaged. */
+    public boolean isCatchingUp() {
+        return superblock.isCatchingUp();
+    }
+
+    public void stageCatchingUp(boolean isCatchingUp) {
+        superblock.noteCatchingUp(isCatchingUp);
+    }
+
     /** The vote floor is the last entry that the member may have acknowledged before it lost part of its log. */
     public boolean hasVoteFloor() {
         return superblock.voteFloorTerm() != 0;

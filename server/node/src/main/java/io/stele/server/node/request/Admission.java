@@ -23,9 +23,11 @@ final class Admission {
     private final int requestBytesMax;
     private final Responder responder;
     private final ReplicaLag replica;
+    private final CatchUp catchUp;
     private final Router router = new Router();
 
-    Admission(RaftStatus raft, StateView state, int requestBytesMax, Responder responder, ReplicaLag replica) {
+    Admission(RaftStatus raft, StateView state, int requestBytesMax, Responder responder, ReplicaLag replica, CatchUp catchUp) {
+        this.catchUp = catchUp;
         this.replica = replica;
         this.requestBytesMax = requestBytesMax;
         this.responder = responder;
@@ -68,7 +70,7 @@ final class Admission {
         if (!state.serves() && !isServedDespiteCorruption(request)) {
             return state.isFencedOrLost() ? ApiError.UNHEALTHY : ApiError.CORRUPT;
         }
-        if (state.areFilesLost() && !isServedWithoutFiles(request)) {
+        if (catchUp.bars(request) || (state.areFilesLost() && !isServedWithoutFiles(request))) {
             return ApiError.UNHEALTHY;
         }
         if (request.origin() == Origin.INTERNAL || servesAsFollower()) {

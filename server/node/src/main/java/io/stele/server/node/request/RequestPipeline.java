@@ -61,6 +61,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     private final Responder responder;
     private final ReplicaLag replica;
+    private final CatchUp catchUp;
     private final Admission admission;
 
     private final AccessControl access;
@@ -124,7 +125,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 time.source(),
                 diagnostics.requestObserver(connections));
         replica = new ReplicaLag(config, raft, state, new ReadBarrier(responder, this::submit), time.source());
-        admission = new Admission(raft, state, config.server().maxRequestBytes(), responder, replica);
+        catchUp = new CatchUp(log, state, responder, this::submit, config.heartbeatNs(), time.nanoTime());
+        admission = new Admission(raft, state, config.server().maxRequestBytes(), responder, replica, catchUp);
 
         access = new AccessControl(config, clients::onAuthenticated, log, state, responder, time, this::submit);
         fairShare = new FairShare(connections, responder, access::limits, this::resume, time.nanoTime());
@@ -206,6 +208,9 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private void submit(Envelope request) {
         assert request.isOpen() : "a request was submitted after its reply";
         assert request.availableLength() == request.length() : "only the head of a submitted request is left";
+        if (catchUp.holds(request, time.nanoTime())) {
+            return;
+        }
         try {
             ApiError refusal = admission.refusal(request);
             if (refusal != null) {
@@ -382,7 +387,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Resubmits waiting requests, and requests one read index for this cycle's linearizable reads. */
     public int dispatch(long nowNs) {
-        int workCount = 0;
+        int workCount = catchUp.doWork(nowNs);
         if (!raft.isLeader() || raft.isTransferring()) {
             workCount += held.removeForwarded(sendBack) + heldChanges.removeForwarded(sendBack);
         }
@@ -523,6 +528,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 || reads.waitingCount() > 0
                 || watches.hub().watchCount() > 0
                 || ioThreads.hasReadLately(time.nanoTime());
+    }
+
+    /** See {@link CatchUp}. */
+    public boolean hasCaughtUp() {
+        return catchUp.isDone();
     }
 
     /** See {@link ReplicaLag}. */

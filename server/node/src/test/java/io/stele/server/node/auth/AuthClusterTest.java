@@ -236,8 +236,7 @@ class AuthClusterTest {
         Member learner = cluster.join("m4", leader.idOf("m4"));
         SimClient early = send(learner, Caller.ANONYMOUS, blank(RequestType.DIAGNOSTICS), watch("", "\0"));
         assertEquals(ApiError.UNHEALTHY, AuthRequests.error(cluster.next(early)), "the new member has no state yet");
-        assertNull(AuthRequests.error(cluster.next(early)));
-        assertEquals(ApiError.USER_NAME_EMPTY.text(), cancelReason(early), "before any event");
+        assertEquals(ApiError.UNHEALTHY, AuthRequests.error(cluster.next(early)));
         cluster.until(
                 "the new member has published its name",
                 () -> leader.machine().members().member(learner.id()).name().equals("m4"));

@@ -321,6 +321,7 @@ final class ForwardedRequestsTest {
         BackPressure backPressure = new BackPressure();
         try (SimCluster cluster = new SimCluster(3, backPressure)) {
             Member follower = cluster.follower();
+            cluster.untilReady(follower);
             backPressure.isJammed = true;
             String value = "v".repeat(50_000);
             int count = HeldRequests.BYTES_MAX / value.length() + 1;

@@ -36,8 +36,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  *       applied index when it replied.
  *   <li>A keep-alive shows the lease of such a state. The revision in its header is that of the leader's state, which
  *       includes every write that had been acknowledged when it was sent.
- *   <li>A serializable read shows a state of its member. With the flag {@code committed}, that state includes the
- *       commit index of the probe before it.
+ *   <li>A serializable read shows a state of its member, which includes every entry that had been applied before
+ *       that member first heard of a leader. With the flag {@code committed}, that state includes the commit index of
+ *       the probe before it.
  *   <li>Every entry is a request that a client sent, and no request becomes two entries. An acknowledged write is an
  *       entry, and a write that was reported to have no effect is not.
  * </ul>
@@ -96,7 +97,7 @@ public final class ClusterReplyCheck {
                 .anyMatch(moment -> !model.isIndexed(key, end, moment));
     }
 
-    /** A client sends a request to a member with this applied index. */
+    /** A client sends a request to a member that must serve no state before this index. */
     public void onInvoked(Call call, long memberApplied) {
         call.invokedAtIndex = prefix.lastIndex();
         call.invokedAtRevision = model.revision();
