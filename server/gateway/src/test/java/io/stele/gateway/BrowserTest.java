@@ -40,10 +40,10 @@ class BrowserTest {
     }
 
     @Test
-    void shouldSendCorsHeadersOnlyForAllowedOrigins() throws IOException {
+    void shouldServeOnlyAllowedOrigins() throws IOException {
         assertTrue(ask("stele.example:2379", FRIEND).contains("access-control-allow-origin: " + FRIEND));
         String otherOrigin = ask("stele.example", "https://stranger.example");
-        assertTrue(otherOrigin.startsWith("HTTP/1.1 200") && !otherOrigin.contains("access-control"), otherOrigin);
+        assertTrue(otherOrigin.startsWith("HTTP/1.1 403") && !otherOrigin.contains("access-control"), otherOrigin);
     }
 
     /** An incomplete WebSocket upgrade gets a response, even when pipelined behind another request. */

@@ -174,16 +174,11 @@ class HttpGatewayTest {
     }
 
     @Test
-    void shouldAllowCrossOriginRequests() throws Exception {
+    void shouldSendNoCorsHeadersByDefault() throws Exception {
         HttpResponse<String> answer = node.send(TestNode.request(node.port(), "OPTIONS", "/v3/kv/range", ""));
         assertEquals(200, answer.statusCode());
         assertEquals("", answer.body());
-        assertEquals(
-                "*", answer.headers().firstValue("Access-Control-Allow-Origin").orElse(""));
-        assertTrue(node.get("/version")
-                .headers()
-                .firstValue("Access-Control-Allow-Methods")
-                .isPresent());
+        assertEquals(List.of(), answer.headers().allValues("Access-Control-Allow-Origin"));
     }
 
     @Test

@@ -347,7 +347,8 @@ class VersionTwoTest {
 
         try (Socket socket = node.connect()) {
             socket.getOutputStream()
-                    .write("GET /v2/keys/left?wait=true HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+                    .write("GET /v2/keys/left?wait=true HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                            .getBytes(StandardCharsets.UTF_8));
             BufferedReader in =
                     new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
             assertEquals("HTTP/1.1 200 OK", in.readLine());

@@ -7,14 +7,15 @@ import java.util.List;
  * both headers.
  *
  * @param origins the origins that may send cross-origin requests; {@code *} for all
- * @param hosts the accepted Host headers, against DNS rebinding; {@code *} for all
+ * @param hosts the accepted Host headers, against DNS rebinding; {@code *} for all. If it is empty, only browsers that
+ *     use a foreign name for a loopback address are refused.
  * @param servesJson whether the v3 API is served as JSON
  */
 public record HttpAccess(List<String> origins, List<String> hosts, boolean servesJson) {
     private static final String ALL = "*";
 
-    /** As in etcd, all origins and hosts are allowed. */
-    public static final HttpAccess DEFAULT = new HttpAccess(List.of(ALL), List.of(ALL), true);
+    /** Unlike in etcd, the pages of other sites have no access. */
+    public static final HttpAccess DEFAULT = new HttpAccess(List.of(), List.of(), true);
 
     public HttpAccess {
         origins = List.copyOf(origins);
@@ -23,13 +24,13 @@ public record HttpAccess(List<String> origins, List<String> hosts, boolean serve
 
     /** The Access-Control-Allow-Origin value for this origin, which may be null; null if it is not allowed. */
     public String allowedOrigin(String origin) {
-        if (origins.isEmpty() || origins.contains(ALL)) {
+        if (origins.contains(ALL)) {
             return ALL;
         }
         return origin != null && origins.contains(origin) ? origin : null;
     }
 
-    /** Whether this Host header is accepted. */
+    /** Whether the list of hosts is empty, or accepts this Host header. */
     public boolean knowsHost(String host) {
         return hosts.isEmpty() || hosts.contains(ALL) || hosts.contains(host);
     }

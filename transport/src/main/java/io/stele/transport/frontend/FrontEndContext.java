@@ -20,6 +20,7 @@ import java.util.function.Supplier;
  * @param settings the operator's settings
  * @param log writes one line to the server's log
  * @param certificates the TLS certificates that are in use now
+ * @param advertisedUrls the client URLs that the member advertises
  */
 public record FrontEndContext(
         LocalLink link,
@@ -31,7 +32,35 @@ public record FrontEndContext(
         int electionTimeoutMs,
         FaceSettings settings,
         Consumer<String> log,
-        Supplier<List<CertificateExpiry>> certificates) {
+        Supplier<List<CertificateExpiry>> certificates,
+        List<String> advertisedUrls) {
+
+    /** For a node that advertises no URL. */
+    @SuppressWarnings("checkstyle:ParameterNumber")
+    public FrontEndContext(
+            LocalLink link,
+            long clusterId,
+            long memberId,
+            String memberName,
+            String serverVersion,
+            int requestBytesMax,
+            int electionTimeoutMs,
+            FaceSettings settings,
+            Consumer<String> log,
+            Supplier<List<CertificateExpiry>> certificates) {
+        this(
+                link,
+                clusterId,
+                memberId,
+                memberName,
+                serverVersion,
+                requestBytesMax,
+                electionTimeoutMs,
+                settings,
+                log,
+                certificates,
+                List.of());
+    }
 
     /** For a node without TLS. */
     @SuppressWarnings("checkstyle:ParameterNumber")

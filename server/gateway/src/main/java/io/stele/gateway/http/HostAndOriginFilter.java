@@ -11,48 +11,61 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.stele.transport.JsonString;
 import io.stele.transport.client.ChannelCaller;
 import io.stele.transport.client.HttpAccess;
+import java.net.InetSocketAddress;
 
 /**
- * Applies {@code --host-whitelist} and {@code --cors}: refuses unknown Host headers, against DNS rebinding, and adds
- * CORS headers to the responses for allowed origins.
+ * Refuses the requests of other sites' pages by the {@link BrowserRules}, and hosts that {@code --host-whitelist}
+ * lacks. Adds CORS headers to the responses for the origins of {@code --cors}.
  */
 final class HostAndOriginFilter extends ChannelOutboundHandlerAdapter {
-    private static final HttpResponseStatus MISDIRECTED = HttpResponseStatus.MISDIRECTED_REQUEST;
+    private static final String FOREIGN_ORIGIN =
+            "stele: refused a request from the page of another site; to allow that site, add its origin to --cors\n";
 
     private final HttpAccess access;
+    private final BrowserRules browsers;
+
+    /** As in etcd, {@code --host-whitelist} does not restrict the monitors that use such a listener. */
+    private final boolean isMetricsListener;
+
     /** The Access-Control-Allow-Origin value for the last admitted request, or null. */
     private String allowedOrigin;
 
-    HostAndOriginFilter(HttpAccess access) {
+    HostAndOriginFilter(HttpAccess access, BrowserRules browsers, boolean isMetricsListener) {
         this.access = access;
+        this.browsers = browsers;
+        this.isMetricsListener = isMetricsListener;
     }
 
-    /** Returns false, after sending the error response, if the request's host is not allowed. */
-    boolean admits(Channel channel, HttpRequest request, boolean keepAlive) {
-        String host = host(request.headers().get(HttpHeaderNames.HOST, ""));
+    /** Returns false, after sending the error response, if the request's host or origin is not allowed. */
+    boolean admits(Channel channel, HttpRequest request, String path, boolean keepAlive) {
+        allowedOrigin = null;
+        String host = BrowserRules.host(request.headers().get(HttpHeaderNames.HOST, ""));
         // Over TLS the client has checked the host name against the certificate, which rules out DNS rebinding.
-        if (!ChannelCaller.isTls(channel) && !access.knowsHost(host)) {
-            allowedOrigin = null;
-            HttpReplies.send(channel, keepAlive, MISDIRECTED, HttpReplies.TEXT, unknownHostText(host));
+        if (!ChannelCaller.isTls(channel) && !admitsHost(channel, request, path, host)) {
+            HttpReplies.send(
+                    channel,
+                    keepAlive,
+                    HttpResponseStatus.MISDIRECTED_REQUEST,
+                    HttpReplies.TEXT,
+                    unknownHostText(host));
+            return false;
+        }
+        // CORS would only hide the response, and only outside WebSockets: the request itself would still run.
+        if (browsers.isFromForeignPage(request)) {
+            HttpReplies.send(channel, keepAlive, HttpResponseStatus.FORBIDDEN, HttpReplies.TEXT, FOREIGN_ORIGIN);
             return false;
         }
         allowedOrigin = access.allowedOrigin(request.headers().get(HttpHeaderNames.ORIGIN));
         return true;
     }
 
-    /** Whether the request's origin may open a WebSocket. Browsers do not enforce CORS there, so the server must. */
-    boolean allowsWebSocket(HttpRequest request) {
-        return allowedOrigin != null || !request.headers().contains(HttpHeaderNames.ORIGIN);
-    }
-
-    /** Strips the port from a Host header. A malformed header is returned unchanged. */
-    private static String host(String header) {
-        int colon = header.lastIndexOf(':');
-        if (header.startsWith("[")) {
-            int end = header.indexOf(']');
-            return end > 0 && colon == end + 1 ? header.substring(1, end) : header;
+    private boolean admitsHost(Channel channel, HttpRequest request, String path, String host) {
+        if (!access.hosts().isEmpty() && (access.knowsHost(host) || !isMetricsListener)) {
+            return access.knowsHost(host);
         }
-        return colon >= 0 && header.indexOf(':') == colon ? header.substring(0, colon) : header;
+        boolean isLoopback = channel.localAddress() instanceof InetSocketAddress local
+                && local.getAddress().isLoopbackAddress();
+        return !isLoopback || !browsers.mayBeRebound(request, path);
     }
 
     private static String unknownHostText(String host) {

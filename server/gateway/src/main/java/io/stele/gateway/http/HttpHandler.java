@@ -148,7 +148,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             HttpReplies.send(channel, false, HttpResponseStatus.BAD_REQUEST, HttpReplies.TEXT, "400 Bad Request");
             return;
         }
-        if (!onlyMetrics && !originFilter.admits(channel, request, keepAlive)) {
+        if (!originFilter.admits(channel, request, path, keepAlive)) {
             return;
         }
         if (request.method().equals(HttpMethod.OPTIONS)) {
@@ -270,10 +270,6 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     /** Upgrades the connection to a WebSocket, which carries this one call. */
     private <Q, R> void upgradeToWebSocket(Channel channel, Method<Q, R> method, FullHttpRequest request) {
-        if (!originFilter.allowsWebSocket(request)) {
-            HttpReplies.send(channel, false, HttpResponseStatus.FORBIDDEN, HttpReplies.TEXT, "Forbidden\n");
-            return;
-        }
         HttpHeaders headers = request.headers();
         if (!headers.contains(HttpHeaderNames.SEC_WEBSOCKET_KEY)) {
             HttpReplies.send(channel, false, HttpResponseStatus.BAD_REQUEST, HttpReplies.TEXT, "Bad Request\n");

@@ -35,6 +35,7 @@ public final class HttpServer {
     private final Supplier<NodeCalls> calls;
     private final JsonRoutes routes;
     private final HttpAccess access;
+    private final BrowserRules browsers;
     private final PageRoutes pages;
     private final List<HttpSite> sites;
     private final int bodyLengthMax;
@@ -45,6 +46,7 @@ public final class HttpServer {
         this.calls = calls;
         sites = List.copyOf(more);
         access = context.settings().http();
+        browsers = new BrowserRules(access, context.advertisedUrls());
         routes = new JsonRoutes(access.servesJson());
         pages = new PageRoutes(calls, context, methods);
         // Base64 takes four bytes for every three, and field names and quotes add to that.
@@ -99,7 +101,7 @@ public final class HttpServer {
 
     private void addHandlers(
             Channel channel, PartialRequests bodies, HttpHandler.Budgets budgets, boolean onlyMetrics) {
-        HostAndOriginFilter originFilter = new HostAndOriginFilter(access);
+        HostAndOriginFilter originFilter = new HostAndOriginFilter(access, browsers, onlyMetrics);
         channel.pipeline()
                 .addLast(new OversizedBodies(bodyLengthMax, methods.limits()))
                 .addLast(new GatedBodies(budgets.held(), calls.get()))

@@ -386,7 +386,11 @@ public final class NodeAgent implements Agent {
     private void publishStatus(long nowNs) {
         long appliedIndex = state.machine().appliedIndex();
         boolean led = raft.isLed() && state.lostReason() == null;
-        boolean ready = led && state.serves() && pipeline.hasCaughtUp() && raft.commitIndex() > 0 && appliedIndex >= raft.commitIndex();
+        boolean ready = led
+                && state.serves()
+                && pipeline.hasCaughtUp()
+                && raft.commitIndex() > 0
+                && appliedIndex >= raft.commitIndex();
         status = new NodeStatus(
                 ready,
                 state.machine().revision(),

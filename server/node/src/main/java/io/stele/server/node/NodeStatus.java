@@ -3,7 +3,7 @@ package io.stele.server.node;
 /**
  * A node's status as of some duty cycle, for other threads.
  *
- * @param ready whether it serves: it has caught up, knows a leader and has applied everything that it knows to be committed
+ * @param ready whether it serves: it has caught up, knows a leader and has applied all that it knows to be committed
  * @param revision newest revision of its key space
  * @param appliedIndex last log entry applied
  * @param led whether it leads or knows the leader

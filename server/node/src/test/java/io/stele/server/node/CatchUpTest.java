@@ -103,7 +103,7 @@ final class CatchUpTest {
 
         late.start();
         assertEquals(UNHEALTHY, late.getNow("k", true));
-        long target = 1 + random.nextInt(EARLIER_PUTS / 2);
+        int target = 1 + random.nextInt(EARLIER_PUTS / 2);
         cluster.until("a part is applied", () -> late.machine().keyCount() >= target);
         assertTrue(late.machine().keyCount() < EARLIER_PUTS, "seed " + seed);
         late.stop();
@@ -151,8 +151,7 @@ final class CatchUpTest {
         late.start();
         assertFalse(late.machine().auth().isEnabled());
 
-        DirectBuffer range = AuthRequests.of(
-                new Request.Range("a", "z", 0, 0, 0, 0, 0, 0, 0, 0, false, false, true));
+        DirectBuffer range = AuthRequests.of(new Request.Range("a", "z", 0, 0, 0, 0, 0, 0, 0, 0, false, false, true));
         for (DirectBuffer request :
                 List.of(range, watch("", "\0"), blank(RequestType.SNAPSHOT), blank(RequestType.DIAGNOSTICS))) {
             assertEquals(ApiError.UNHEALTHY, ask(late, Caller.ANONYMOUS, request));

@@ -224,7 +224,9 @@ final class DurableCommitTest {
             assertTrue(member.node.raft().hasVoteFloor());
             runUntil(() -> member.node.raft().lastIndex() > before.logIndex());
             run(steps);
-            isRepaired = enforces(member) && member.node.superblock().voteFloorTerm() == 0 && !member.node.superblock().isCatchingUp();
+            isRepaired = enforces(member)
+                    && member.node.superblock().voteFloorTerm() == 0
+                    && !member.node.superblock().isCatchingUp();
 
             cutPower(steps);
             member.start();

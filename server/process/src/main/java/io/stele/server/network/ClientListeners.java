@@ -111,7 +111,10 @@ public final class ClientListeners implements AutoCloseable {
                     config.electionTimeoutMs(),
                     config.frontEnds().settings(),
                     LOG::info,
-                    tls::expiries));
+                    tls::expiries,
+                    config.advertiseClientUrls().stream()
+                            .map(ListenUrl::toString)
+                            .toList()));
         }
     }
 

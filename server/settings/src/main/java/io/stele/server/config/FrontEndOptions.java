@@ -97,17 +97,17 @@ final class FrontEndOptions {
 
     @Option(
             names = "--cors",
-            defaultValue = "*",
+            defaultValue = "",
             paramLabel = "ORIGINS",
-            description = "Origins that browsers may send cross-origin requests from (default: ${DEFAULT-VALUE}).")
+            description = "Origins that browsers may send cross-origin requests from, or * (default: none).")
     private String cors;
 
     @Option(
             names = "--host-whitelist",
-            defaultValue = "*",
+            defaultValue = "",
             paramLabel = "HOSTS",
-            description = "Host headers accepted over plaintext HTTP, against DNS rebinding (default:"
-                    + " ${DEFAULT-VALUE}).")
+            description = "Host headers accepted over plaintext HTTP, against DNS rebinding, or * (default: all,"
+                    + " except foreign names by which a browser reaches a loopback address).")
     private String hostWhitelist;
 
     @Option(

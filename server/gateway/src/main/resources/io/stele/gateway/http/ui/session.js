@@ -28,7 +28,9 @@ export const withTimeout = (...signals) => AbortSignal.any([...signals, AbortSig
 
 /** Returns a successful response, and throws for any other. */
 export async function request(path, options) {
-  const response = await fetch(path, {cache: 'no-store', ...options});
+  // No other site can send this header, so the member recognizes its page behind any proxy.
+  const headers = {...options?.headers, 'Stele-Page': '1'};
+  const response = await fetch(path, {cache: 'no-store', ...options, headers});
   if (response.ok) return response;
   if (!response.headers.get('content-type')?.includes('json')) throw new Error(`HTTP status ${response.status}`);
   const body = await response.json();

@@ -88,7 +88,8 @@ public final class ReplicatedLog {
         fsyncMark = sync.durable();
         durableCommit = new DurableCommit(metadata, wal, appliedIndex, sync, segmentRecycler);
         authFloor = durableCommit.authFloor();
-        if (metadata.hasVoteFloor() || (wal.lastIndex() == 0 && !raft.membership().isSoleVoter(raft.memberId()))) {
+        if (metadata.hasVoteFloor()
+                || (wal.lastIndex() == 0 && !raft.membership().isSoleVoter(raft.memberId()))) {
             durableCommit.beginCatchUp();
         }
         if (metadata.hasVoteFloor()) {

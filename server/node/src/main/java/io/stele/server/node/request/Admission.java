@@ -26,7 +26,13 @@ final class Admission {
     private final CatchUp catchUp;
     private final Router router = new Router();
 
-    Admission(RaftStatus raft, StateView state, int requestBytesMax, Responder responder, ReplicaLag replica, CatchUp catchUp) {
+    Admission(
+            RaftStatus raft,
+            StateView state,
+            int requestBytesMax,
+            Responder responder,
+            ReplicaLag replica,
+            CatchUp catchUp) {
         this.catchUp = catchUp;
         this.replica = replica;
         this.requestBytesMax = requestBytesMax;
