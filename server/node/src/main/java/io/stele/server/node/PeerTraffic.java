@@ -17,7 +17,6 @@ import io.stele.server.node.member.IncarnationHandshake;
 import io.stele.server.node.member.OriginCheck;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.member.ProvisionalPeers;
-import io.stele.server.node.member.RollbackDetectedException;
 import io.stele.server.node.peer.MessageReader;
 import io.stele.server.node.request.RequestPipeline;
 import io.stele.server.node.snapshot.SnapshotReceiver;
@@ -253,17 +252,8 @@ final class PeerTraffic implements PeerHandler {
             }
             case REFUSE_PEER -> origins.onContradiction(from, message.term(), nowNs);
             case NOTIFY_REMOVED -> notifyRemovedMember(message, nowNs);
-            case SET_ASIDE -> stopToSetAside(from);
             case DROP -> {}
         }
-    }
-
-    /** No part of a running node can return to an earlier index or revision, so the next start does that. */
-    private void stopToSetAside(long peerId) {
-        log.markForked();
-        throw new RollbackDetectedException("this member has served alone on an old disk, while its cluster has gone on"
-                + " with member " + peers.describe(peerId) + ". Start it again: it then sets its data aside, with any"
-                + " writes that it has taken meanwhile, and gets the cluster's data");
     }
 
     private void step(Message message, int entryLimit, long nowNs) {

@@ -11,13 +11,14 @@ import io.stele.server.config.MemberRules;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.lineage.LineageQuery;
 import io.stele.server.node.lineage.MemberTimeline;
-import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.RollbackDetectedException;
 import io.stele.server.node.state.SetAsideStates;
+import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.FaultPlan;
 import io.stele.storage.file.sim.SimCrash;
 import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.wal.Superblock;
 import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
@@ -45,7 +46,7 @@ final class OldMemberListTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldRepairASoleVoterThatHasServedOnAnOldImage(boolean isEncrypted) {
+    void shouldRepairASoleVoterOnAnOldImageOnlyOnCommand(boolean isEncrypted) {
         begin(1, isEncrypted);
         SimDisk image = m1.host.image();
         add("m2");
@@ -53,7 +54,8 @@ final class OldMemberListTest {
         revertAndServeAlone(image);
 
         cutOffId = 0;
-        assertThrows(RollbackDetectedException.class, () -> cluster.rounds(QUERIED_ROUNDS));
+        assertWaitsWithItsData();
+        setAside();
         m1.killAndStart();
 
         assertRepaired();
@@ -70,7 +72,8 @@ final class OldMemberListTest {
         revertAndServeAlone(image);
 
         cutOffId = 0;
-        assertThrows(RollbackDetectedException.class, () -> cluster.rounds(QUERIED_ROUNDS));
+        assertWaitsWithItsData();
+        setAside();
         m1.killAndStart();
 
         assertRepaired();
@@ -88,7 +91,8 @@ final class OldMemberListTest {
         revertAndServeAlone(image);
 
         cutOffId = 0;
-        assertThrows(RollbackDetectedException.class, () -> cluster.rounds(QUERIED_ROUNDS));
+        assertWaitsWithItsData();
+        setAside();
         m1.killAndStart();
 
         assertRepaired();
@@ -107,7 +111,8 @@ final class OldMemberListTest {
         revertAndServeAlone(image);
 
         cutOffId = 0;
-        assertThrows(RollbackDetectedException.class, () -> cluster.rounds(QUERIED_ROUNDS));
+        assertWaitsWithItsData();
+        setAside();
         m1.killAndStart();
 
         assertRepaired();
@@ -121,7 +126,8 @@ final class OldMemberListTest {
         add("m3");
         revertAndServeAlone(image);
         cutOffId = 0;
-        assertThrows(RollbackDetectedException.class, () -> cluster.rounds(QUERIED_ROUNDS));
+        cluster.until("the rollback is found", () -> m1.node.raft().hasVoteFloor());
+        setAside();
         m1.kill();
         SimDisk marked = m1.host.image();
 
@@ -157,14 +163,13 @@ final class OldMemberListTest {
         m1.killAndStart();
         cluster.rounds(QUERIED_ROUNDS);
         assertFalse(m1.node.raft().isLeader() || m2.node.raft().isLeader());
-        assertFalse(m1.disk.names().contains(SetAsideStates.FIRST_DIVERGED), "no leader could repair it");
-        var refused = m1.node.nodeAgent().continuation().request(1000);
-        cluster.until("an outcome", refused::isDone);
-        assertFalse(refused.join().isContinued());
+        assertWaitsWithItsData();
+        assertTrue(refusalOf(m2).contains("needs the vote of m1"));
 
-        var granted = m2.node.nodeAgent().continuation().request(1000);
-        assertThrows(RollbackDetectedException.class, () -> cluster.rounds(QUERIED_ROUNDS));
+        setAside();
         m1.killAndStart();
+        cluster.rounds(QUERIED_ROUNDS);
+        var granted = m2.node.nodeAgent().continuation().request(1000);
         cluster.until("an outcome", granted::isDone);
         assertTrue(granted.join().isContinued(), granted.join().text());
         assertRepaired();
@@ -180,17 +185,92 @@ final class OldMemberListTest {
         cluster.until("the rollback is found", () -> m1.node.raft().hasVoteFloor());
         m2.kill();
         cluster.rounds(2 * QUERIED_ROUNDS);
-        var refused = m1.node.nodeAgent().continuation().request(1000);
-        cluster.until("an outcome", refused::isDone);
-        assertTrue(
-                refused.join().text().contains("run 'stele recover' on the host of m1"),
-                refused.join().text());
+        assertTrue(refusalOf(m1).contains("run 'stele recover' here"));
 
-        cluster.forcesNew = true;
-        m1.restart();
-        cluster.forcesNew = false;
+        recover();
         m2.start();
         cluster.until("the later member is lost", m2.node::isLost);
+        assertEquals("old", m1.getNow("k", false));
+    }
+
+    /**
+     * To the node, the original of a clone is an image that has gone on by itself. The clone's members keep asking. A
+     * learner lets the original's number pass the one that they remember.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepAndRecoverTheOriginalOfACloneThatHasGrown(boolean hasHigherNumber) {
+        begin(1, false);
+        Member learner = addLearner("learner");
+        learner.stop();
+        SimDisk original = m1.host.image();
+        remove(learner);
+        List<Member> staging = List.of(add("m2"), add("m3"));
+        for (int i = 0; i < 3; i++) {
+            m1.restart();
+            cluster.untilReady(m1);
+        }
+        assertEquals("ok", cluster.leader().putNow("k", "staging"));
+        long clonesNumber = m1.host.readDurable(Superblock::incarnation);
+        staging.forEach(Member::stop);
+        m1.kill();
+        m1.host.restore(original);
+        m1.start();
+        learner.start();
+        while (hasHigherNumber && m1.host.readDurable(Superblock::incarnation) <= clonesNumber + 1) {
+            m1.restart();
+            cluster.rounds(1000);
+        }
+        cluster.untilReady(m1);
+        assertEquals("ok", m1.putNow("stray", STRAY));
+        assertEquals(hasHigherNumber, m1.host.readDurable(Superblock::incarnation) > clonesNumber);
+
+        staging.forEach(Member::start);
+        assertWaitsWithItsData();
+        assertTrue(staging.stream().anyMatch(Member::isLeader));
+        String text = refusalOf(m1);
+        assertTrue(text.contains("learner") && text.contains(Long.toHexString(staging.get(0).id())), text);
+
+        recover();
+        cluster.rounds(QUERIED_ROUNDS);
+        assertEquals(STRAY, m1.getNow("stray", false));
+        assertEquals("old", m1.getNow("k", false));
+    }
+
+    /** Release 0.9.0 left this file without the operator's word. */
+    @Test
+    void shouldKeepItsDataBesideTheMarkOfAnAutomaticRepair() {
+        stopInDoubt();
+        m1.kill();
+        try (FileStore files = m1.disk.mount()) {
+            files.create("forked", 0).close();
+        }
+        m1.start();
+        assertWaitsWithItsData();
+        assertFalse(m1.disk.names().contains("forked"));
+    }
+
+    @Test
+    void shouldFollowARecoveryThatComesAfterTheOtherCommand() {
+        stopInDoubt();
+        setAside();
+        m1.kill();
+        cluster.forcesNew = true;
+        m1.start();
+        cluster.forcesNew = false;
+        m1.restart();
+        cluster.untilReady(m1);
+        assertEquals(STRAY, m1.getNow("stray", false));
+    }
+
+    @Test
+    void shouldNotSetAsideTheDataOfAMemberThatServes() {
+        begin(1, false);
+        var refused = m1.node.nodeAgent().continuation().requestSetAside();
+        cluster.until("an outcome", refused::isDone);
+        assertFalse(refused.join().isContinued());
+        m1.restart();
+        cluster.untilReady(m1);
         assertEquals("old", m1.getNow("k", false));
     }
 
@@ -367,6 +447,55 @@ final class OldMemberListTest {
         }
     }
 
+    private void stopInDoubt() {
+        begin(1, false);
+        SimDisk image = m1.host.image();
+        add("m2");
+        add("m3");
+        revertAndServeAlone(image);
+        cutOffId = 0;
+        cluster.until("the rollback is found", () -> m1.node.raft().hasVoteFloor());
+    }
+
+    /** Also after a restart, at which no other member reaches it. */
+    private void assertWaitsWithItsData() {
+        cluster.until("the rollback is found", () -> m1.node.raft().hasVoteFloor());
+        long lastIndex = m1.node.raft().lastIndex();
+        cluster.rounds(QUERIED_ROUNDS);
+        cutOffId = m1Id;
+        m1.killAndStart();
+        assertNotEquals(STRAY, m1.getNow("stray", true));
+        assertFalse(m1.isLeader());
+        cutOffId = 0;
+        cluster.rounds(QUERIED_ROUNDS);
+
+        assertEquals(lastIndex, m1.node.raft().lastIndex());
+        assertFalse(m1.node.isFenced() || m1.node.status().ready());
+        assertTrue(m1.disk.names().stream().noneMatch(name -> name.startsWith("set-aside")));
+        String text = refusalOf(m1);
+        assertTrue(text.contains("'stele continue --set-aside'") && text.contains("'stele recover --lost "), text);
+    }
+
+    /** The answer to {@code stele continue}, which repeats what the member logs. */
+    private String refusalOf(Member member) {
+        var refused = member.node.nodeAgent().continuation().request(1000);
+        cluster.until("an outcome", refused::isDone);
+        assertFalse(refused.join().isContinued());
+        return refused.join().text();
+    }
+
+    private void setAside() {
+        var accepted = m1.node.nodeAgent().continuation().requestSetAside();
+        assertThrows(RollbackDetectedException.class, () -> cluster.rounds(3 * QUERIED_ROUNDS));
+        assertTrue(accepted.join().isContinued());
+    }
+
+    private void recover() {
+        cluster.forcesNew = true;
+        m1.restart();
+        cluster.forcesNew = false;
+    }
+
     /** Returns whether the start was cut off at that change of the disk. */
     private boolean startUntilStep(int step) {
         int[] remaining = {step};
@@ -397,6 +526,6 @@ final class OldMemberListTest {
         }
         assertEquals("ok", m1.putNow("k", "later"));
         assertTrue(hasStrayWrite());
-        assertFalse(m1.disk.names().contains(ReplicatedLog.FORKED));
+        assertFalse(m1.disk.names().contains("set-aside-request"));
     }
 }

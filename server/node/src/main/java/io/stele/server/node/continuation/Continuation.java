@@ -2,9 +2,12 @@ package io.stele.server.node.continuation;
 
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateMachine;
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.IncarnationHandshake;
 import io.stele.server.node.member.PeerRegistry;
+import io.stele.server.node.member.RollbackDetectedException;
+import io.stele.server.node.state.SetAsideStates;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.server.node.survivor.ContinueRule;
@@ -17,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
 import org.agrona.ExpandableArrayBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +38,10 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>The command is not stored. Before the entry is durable, an interruption leaves the cluster waiting as it was.
+ *
+ * <p>A {@linkplain ReplicatedLog#isForked forked} member cannot lead, and no leader can repair it. The operator may
+ * tell it to continue from the others instead. No part of a running node can return to an earlier index or revision, so
+ * the member exits, and its next start sets its data aside.
  */
 public final class Continuation {
     /** Leaves room for thousands of such jumps. */
@@ -47,7 +55,7 @@ public final class Continuation {
     /** The answer to a command. */
     public record Outcome(boolean isContinued, String text) {}
 
-    private record Command(long revisionBump, CompletableFuture<Outcome> outcome) {}
+    private record Command(boolean setsAside, long revisionBump, CompletableFuture<Outcome> outcome) {}
 
     private enum Step {
         IDLE,
@@ -55,7 +63,9 @@ public final class Continuation {
         OBSERVE,
         CHECK,
         CLAIM,
-        AWAIT_COMMIT
+        AWAIT_COMMIT,
+        /** Leaves the command time to fetch its answer. */
+        EXIT
     }
 
     private final NodeConfig config;
@@ -103,10 +113,18 @@ public final class Continuation {
 
     /** The operator gives up the writes that this member lacks; any thread. */
     public CompletableFuture<Outcome> request(long revisionBump) {
-        Command wanted = new Command(revisionBump, new CompletableFuture<>());
-        if (revisionBump < 1 || revisionBump > REVISION_BUMP_MAX) {
-            wanted.outcome().complete(refusal("the revision must jump by 1 to " + REVISION_BUMP_MAX));
-        } else if (!command.compareAndSet(null, wanted)) {
+        return revisionBump < 1 || revisionBump > REVISION_BUMP_MAX
+                ? CompletableFuture.completedFuture(refusal("the revision must jump by 1 to " + REVISION_BUMP_MAX))
+                : submit(new Command(false, revisionBump, new CompletableFuture<>()));
+    }
+
+    /** The operator says that this sole voter's disk is an old image; any thread. */
+    public CompletableFuture<Outcome> requestSetAside() {
+        return submit(new Command(true, 0, new CompletableFuture<>()));
+    }
+
+    private CompletableFuture<Outcome> submit(Command wanted) {
+        if (!command.compareAndSet(null, wanted)) {
             wanted.outcome().complete(refusal("an earlier command is still at work"));
         }
         return wanted.outcome();
@@ -129,11 +147,15 @@ public final class Continuation {
             case CHECK -> check(isLate, nowNs);
             case CLAIM -> claim(isLate, nowNs);
             case AWAIT_COMMIT -> awaitCommit(isLate, nowNs);
+            case EXIT -> exit(isLate);
         }
     }
 
     private void observe(boolean isLate, long nowNs) {
-        if (command.get() != null) {
+        Command waiting = command.get();
+        if (waiting != null && waiting.setsAside()) {
+            setAside(nowNs);
+        } else if (waiting != null) {
             survey.begin(LogSurvey.NO_CLAIM);
             enter(Step.CHECK, nowNs);
         } else if (survey.hasLeader()) {
@@ -148,17 +170,47 @@ public final class Continuation {
     }
 
     private void publish(ContinueRule rule) {
-        String text = rule.finding() == ContinueRule.Finding.HAS_LEADER
-                ? null
-                : rule.explain(peers::describe, peers::nameOrId);
-        if (rule.awaitsLostWrites() && !Objects.equals(text, finding)) {
+        boolean isWaiting = log.isForked() || rule.awaitsLostWrites();
+        String text = isWaiting || rule.finding() != ContinueRule.Finding.HAS_LEADER ? explain(rule) : null;
+        if (isWaiting && !Objects.equals(text, finding)) {
             LOG.error("no leader, because {}", text);
             firstWait.complete(null);
         } else if (rule.remedy() != null && !Objects.equals(text, finding)) {
             LOG.warn("no leader: {}", text);
         }
         finding = text;
-        findings.accept(text, rule.awaitsLostWrites());
+        findings.accept(text, isWaiting);
+    }
+
+    private String explain(ContinueRule rule) {
+        if (!log.isForked()) {
+            return rule.explain(peers::describe, peers::nameOrId);
+        }
+        LongStream listedIds = peers.others().stream().mapToLong(MemberRecord::memberId);
+        return ContinueRule.explainFork(
+                LongStream.concat(listedIds, peers.unlistedIds()).mapToObj(peers::nameOrId));
+    }
+
+    private void setAside(long nowNs) {
+        if (!log.isForked()) {
+            finish(new Outcome(false, "refusing to set the data aside: /health does not ask for that"), nowNs);
+            return;
+        }
+        log.markForked();
+        finish(
+                new Outcome(
+                        true,
+                        "accepted: the member exits in a few seconds. Its next start keeps its data as '"
+                                + SetAsideStates.FIRST_DIVERGED + "', and gets the other members' data"),
+                nowNs);
+        enter(Step.EXIT, nowNs);
+    }
+
+    private static void exit(boolean isDue) {
+        if (isDue) {
+            throw new RollbackDetectedException(
+                    "stopping for 'stele continue --set-aside'; start this member again, if no service does that");
+        }
     }
 
     private void check(boolean isLate, long nowNs) {
@@ -174,7 +226,7 @@ public final class Continuation {
         if (rule.permits(config.memberId())) {
             return true;
         }
-        finish(refusal(rule.explain(peers::describe, peers::nameOrId)), nowNs);
+        finish(refusal(explain(rule)), nowNs);
         return false;
     }
 

@@ -40,8 +40,11 @@ public interface LocalMember {
     /** 0 without a vote floor. */
     long voteFloorTerm();
 
-    /** Whether the member is a sole voter that was rolled back, and so has committed entries that its cluster lacks. */
-    boolean isForked();
+    /**
+     * Whether the member is a sole voter that may have committed entries by itself, so that any other leader has gone
+     * on from another disk. A follower that only replays a time in which it was alone is not.
+     */
+    boolean commitsAlone();
 
     /** Whether the member runs at an address that the member list does not have, as a copy of it would. */
     boolean isUnlisted();

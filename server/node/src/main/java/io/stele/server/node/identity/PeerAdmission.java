@@ -23,9 +23,7 @@ public final class PeerAdmission {
         /** Exchange only handshakes with the sender for the rest of its term, and alert the operator. */
         REFUSE_PEER,
         /** Tell the sender that its removal is committed. */
-        NOTIFY_REMOVED,
-        /** Set the whole log and state aside, and start again without them. */
-        SET_ASIDE
+        NOTIFY_REMOVED
     }
 
     enum Rule {
@@ -35,8 +33,6 @@ public final class PeerAdmission {
         FOREIGN_LEADER(Verdict.DROP),
         /** The member may be on an old disk, and may lead a term that has another leader. */
         UNANSWERED(Verdict.DROP),
-        /** Raft never replaces committed entries, so the leader cannot repair this log. */
-        FORKED_LOG(Verdict.SET_ASIDE),
         /** The peers could not tell that the member has forgotten this vote. */
         UNRECORDED_VOTE(Verdict.DROP),
         /** The member may be a copy, whose original completes another quorum. */
@@ -44,6 +40,8 @@ public final class PeerAdmission {
         /** A removed member campaigns until it learns of its removal. */
         REMOVED_CANDIDATE(Verdict.NOTIFY_REMOVED),
         REMOVED_PEER(Verdict.DROP),
+        /** The sender may have grown from a clone of this member, and would replace the only copy of its writes. */
+        SOLE_VOTER(Verdict.DROP),
         /** The leader sends the entries again. */
         NO_SPACE(Verdict.DROP),
         /** The leader's origin may have changed since the handshake that this member has. */
@@ -91,12 +89,11 @@ public final class PeerAdmission {
                 case FOREIGN_PEER -> !relation.isAdmitted() || (acknowledges && !isSame);
                 case FOREIGN_LEADER -> !isProvisional && !isSame && (isFromLeader || asksForVote);
                 case UNANSWERED -> !self.isAnswered();
-                case FORKED_LOG ->
-                    self.isForked() && Incarnation.showsLeader(message, self.term(), self.voteFloorTerm());
                 case UNRECORDED_VOTE -> asksForVote && !self.isAcknowledged();
                 case POSSIBLE_COPY -> !self.isAcknowledged() && self.isUnlisted();
                 case REMOVED_CANDIDATE -> asksForVote && self.hasLeft(message.from());
                 case REMOVED_PEER -> self.hasLeft(message.from());
+                case SOLE_VOTER -> (isFromLeader || asksForVote) && self.commitsAlone();
                 case NO_SPACE -> message.entryCount() > 0 && !hasSpace;
                 case OUTDATED_HANDSHAKE -> joins && isOutdated(peer, message);
                 case NEW_ORIGIN -> joins && isNew(self, peer);
@@ -115,7 +112,7 @@ public final class PeerAdmission {
     /** Whether the peer's state may replace this member's. A state can hold writes, so it needs a settled origin. */
     public static boolean admitsSnapshot(LocalMember self, PeerOrigin peer) {
         return self.isAnswered()
-                && !self.isForked()
+                && !self.commitsAlone()
                 && !self.origin().isProvisional()
                 && Relation.of(self.origin(), peer) == Relation.SAME;
     }

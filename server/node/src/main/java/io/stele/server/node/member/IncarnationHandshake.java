@@ -131,8 +131,9 @@ public final class IncarnationHandshake {
     public int doWork(long nowNs) {
         if (isOutdated() && raft.isLeader()) {
             LOG.error(
-                    "member {} belongs to this cluster, but this data directory is from before it was added; this"
-                            + " member stops leading. Follow 'A host was reverted to an old image' in docs/recovery.md",
+                    "member {} belongs to this cluster, but this data directory has never added it; this member stops"
+                            + " leading. Either this disk is an old image, or that member has joined a clone of this"
+                            + " host. Follow 'A host was reverted to an old image' in docs/recovery.md",
                     peers.describe(peers.unlistedIds().min().orElseThrow()));
             log.forgetLeader();
         }
@@ -274,15 +275,16 @@ public final class IncarnationHandshake {
             peers.forgetAnswers();
             return;
         }
-        // A peer's own question may have left before it heard from this process, and then withholds the number.
-        boolean isAnswer = handshake.asks() == 0;
-        if (isAnswer && number == 0 && wasAddedWithoutThisVoter(memberId)) {
+        if (wasAddedWithoutThisVoter(memberId)) {
             LOG.error(
                     "rollback detected: member {} was added to this cluster, although this data directory has this"
-                            + " member as its only voter. This member stays out of elections until it has caught up",
-                    peers.describe(memberId));
+                            + " member as its only voter. {}",
+                    peers.describe(memberId),
+                    rollbackConsequence());
             onRollback(memberId, metadata.incarnation(), handshake.term(), nowNs);
         }
+        // A peer's own question may have left before it heard from this process, and then withholds the number.
+        boolean isAnswer = handshake.asks() == 0;
         if (isAnswer || peers.hasAcknowledged(memberId)) {
             peers.onAnswer();
         }
@@ -314,8 +316,8 @@ public final class IncarnationHandshake {
     }
 
     /**
-     * A peer that was added while this member was down remembers no number of it. But a sole voter has appended every
-     * addition itself, so one that its log lacks shows a rollback too.
+     * A sole voter has appended every addition itself, so one that its log lacks was made on another disk. The peer's
+     * number need not show that: the peer may never have met this member, or only a clone with a lower number.
      */
     private boolean wasAddedWithoutThisVoter(long memberId) {
         return raft.membership().isSoleVoter(raft.memberId())
@@ -335,9 +337,16 @@ public final class IncarnationHandshake {
                 peers.describe(memberId),
                 knownIncarnation,
                 metadata.incarnation(),
-                mayBeReplica()
-                        ? "This read replica catches up once it has reached a majority of the voters"
-                        : "This member stays out of elections until it has caught up");
+                rollbackConsequence());
+    }
+
+    private String rollbackConsequence() {
+        if (self.commitsAlone()) {
+            return "That member may also have joined a clone, so this one stops serving and keeps its data";
+        }
+        return mayBeReplica()
+                ? "This read replica catches up once it has reached a majority of the voters"
+                : "This member stays out of elections until it has caught up";
     }
 
     private void onRollback(long memberId, long usedIncarnation, long peerTerm, long nowNs) {

@@ -2,7 +2,7 @@ package io.stele.server.node.member;
 
 /**
  * A rollback that the running process cannot repair: the process itself is older than its peers remember, as in a
- * restored VM, or it has committed entries alone on an old disk. A restart recovers.
+ * restored VM, or the operator has confirmed that a sole voter's disk is old. A restart recovers.
  */
 public final class RollbackDetectedException extends IllegalStateException {
     private static final long serialVersionUID = 1L;

@@ -102,8 +102,12 @@ final class RunningMember implements LocalMember {
     }
 
     @Override
-    public boolean isForked() {
-        return log.isForked();
+    public boolean commitsAlone() {
+        return log.isForked()
+                || (raft.membership().isSoleVoter(raft.memberId())
+                        && (raft.isLeader() || raft.leaderId() == 0)
+                        && !raft.isMembershipChangePending()
+                        && !hasLostEntries());
     }
 
     @Override

@@ -5,8 +5,10 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Decides whether vote floors leave a cluster without a leader, from which member an operator may continue it, and
@@ -26,7 +28,10 @@ public record ContinueRule(
         NOT_BLOCKED,
         /** A member that does not answer may have the missing writes. */
         SILENT,
-        /** Only a learner or a fenced member has the newest log, or all logs count as empty. */
+        /**
+         * Only a learner or a fenced member has the newest log, all logs count as empty, or an election needs the vote
+         * of a sole voter that counts as rolled back.
+         */
         NEWEST_CANNOT_LEAD,
         /** No member can prove that it has all acknowledged writes. */
         BLOCKED
@@ -69,7 +74,8 @@ public record ContinueRule(
         if (!isComplete()) {
             return Finding.SILENT;
         }
-        return newest().mayLead() ? Finding.BLOCKED : Finding.NEWEST_CANNOT_LEAD;
+        return newest().mayLead() && hasQuorum(voter -> !voter.isForked())
+                ? Finding.BLOCKED : Finding.NEWEST_CANNOT_LEAD;
     }
 
     public MemberReport newest() {
@@ -168,7 +174,7 @@ public record ContinueRule(
                                 : "no voter with an intact state can win an election; " + newest;
             case SILENT -> cause + silence;
             case NEWEST_CANNOT_LEAD ->
-                cause + newest + (newest().isForked() ? "" : ", but is a learner or has a damaged state");
+                cause + newest + explainObstacle(names);
             case BLOCKED ->
                 cause
                         + newest
@@ -179,13 +185,36 @@ public record ContinueRule(
         };
     }
 
+    private String explainObstacle(LongFunction<String> names) {
+        if (newest().mayLead()) {
+            return ", but needs the vote of "
+                    + join(reports.stream().filter(MemberReport::isForked).mapToLong(MemberReport::memberId), names)
+                    + ", whose log asks for a command first";
+        }
+        return newest().isForked() ? "" : ", but is a learner or has a damaged state";
+    }
+
+    /**
+     * What a sole voter that counts as rolled back says instead, whatever the others report.
+     *
+     * @param others all members that it lists or hears, as {@code --lost} takes them
+     */
+    public static String explainFork(Stream<String> others) {
+        return "writes may be missing: this member is the only voter on its disk, but its cluster has gone on from"
+                + " another disk, so it keeps its data and serves no requests. If this disk is an old image, run"
+                + " 'stele continue --set-aside' here, which keeps this data in a file and takes the others'. If the"
+                + " others grew from a clone of this host, run 'stele recover" + lostFlag(others) + "' here, which"
+                + " serves this data again (if you start the member with flags, restart it with"
+                + " --force-new-cluster instead)";
+    }
+
+    private static String lostFlag(Stream<String> members) {
+        String list = members.sorted().collect(Collectors.joining(","));
+        return list.isEmpty() ? "" : " --lost " + list;
+    }
+
     private String explain(Remedy remedy, LongFunction<String> names, LongFunction<String> arguments) {
-        String lost = remedy.lostIds().isEmpty()
-                ? ""
-                : remedy.lostIds().stream()
-                        .map(arguments::apply)
-                        .sorted()
-                        .collect(Collectors.joining(",", " --lost ", ""));
+        String lost = lostFlag(remedy.lostIds().stream().map(arguments::apply));
         String host = "' on the host of " + names.apply(remedy.memberId());
         String otherwise = "bring back the missing members and their current disks, or give up their writes: run";
         return switch (remedy.command()) {
@@ -205,16 +234,18 @@ public record ContinueRule(
     }
 
     private boolean isElectable(MemberReport candidate) {
-        return candidate.mayLead()
-                && !candidate.hasLostEntries()
-                && hasMajority(candidate, membership.voters())
-                && (!membership.isJoint() || hasMajority(candidate, membership.outgoingVoters()));
+        return candidate.mayLead() && !candidate.hasLostEntries() && hasQuorum(voter -> voter.wouldVoteFor(candidate));
     }
 
-    private boolean hasMajority(MemberReport candidate, long[] voters) {
+    private boolean hasQuorum(Predicate<MemberReport> votes) {
+        return hasMajority(votes, membership.voters())
+                && (!membership.isJoint() || hasMajority(votes, membership.outgoingVoters()));
+    }
+
+    private boolean hasMajority(Predicate<MemberReport> votes, long[] voters) {
         long voteCount = Arrays.stream(voters)
                 .filter(id ->
-                        reports.stream().anyMatch(voter -> voter.memberId() == id && voter.wouldVoteFor(candidate)))
+                        reports.stream().anyMatch(voter -> voter.memberId() == id && votes.test(voter)))
                 .count();
         return voteCount > voters.length / 2;
     }

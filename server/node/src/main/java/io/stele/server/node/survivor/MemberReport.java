@@ -38,7 +38,7 @@ public record MemberReport(
         return !floor.equals(LogEnd.EMPTY);
     }
 
-    /** Whether it is a sole voter on an old disk: it has data, but its log counts as empty. */
+    /** Whether it is a sole voter that counts as rolled back: it has data, but its log counts as empty. */
     boolean isForked() {
         return mayRecover && log.equals(LogEnd.EMPTY);
     }
@@ -49,6 +49,6 @@ public record MemberReport(
     }
 
     boolean wouldVoteFor(MemberReport candidate) {
-        return !log.isNewerThan(candidate.log) && !floor.isNewerThan(candidate.log);
+        return !isForked() && !log.isNewerThan(candidate.log) && !floor.isNewerThan(candidate.log);
     }
 }

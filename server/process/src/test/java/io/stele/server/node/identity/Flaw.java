@@ -25,8 +25,7 @@ enum Flaw {
     REPLICA_BELIEVES_ONE_LIST("Abstain after a rollback", Scenario.PROMOTED_REPLICA),
     IGNORES_UNLISTED_MEMBERS("Hear the members that the list lacks", Scenario.GROWTH),
     COUNTS_ONLY_LISTED_WITNESSES("Hear the members that the list lacks", Scenario.REPLACEMENT),
-    KEEPS_FORKED_LOG("Set aside what a sole voter has committed on an old disk", Scenario.GROWTH, Rule.FORKED_LOG),
-    FORKED_LOG_COUNTS_AS_NEWEST("Set aside what a sole voter has committed on an old disk", Scenario.GROWTH),
+    SOLE_VOTER_FOLLOWS("Hear the members that the list lacks", Scenario.GROWTH, Rule.SOLE_VOTER),
     HEARS_FOREIGN_PEER("Take nothing from another timeline", Scenario.LATE_MESSAGES, Rule.FOREIGN_PEER),
     FOLLOWS_FOREIGN_LEADER(
             "Take nothing from another timeline", Scenario.BOOTSTRAPS_FROM_A_BACKUP, Rule.FOREIGN_LEADER),
@@ -45,6 +44,7 @@ enum Flaw {
     FOLLOWS_CONTRADICTING_LOG(
             "Refuse a leader that contradicts a committed entry", Scenario.BROKEN_ASSUMPTIONS, Rule.CONTRADICTING_LOG),
     RECOVERY_COMPARES_COMMIT_INDEXES("Compare survivors by the ends of their logs", Scenario.RECOVERIES),
+    FORKED_LOG_COUNTS_AS_NEWEST("Compare survivors by the ends of their logs", Scenario.GROWTH),
     RECOVERY_EXPECTS_AN_ELECTION("Compare survivors by the ends of their logs", Scenario.GROWTH),
     CONTINUES_FROM_ANY_MEMBER("Continue only by a unanimous election", Scenario.LOST_DISKS),
     CONTINUE_IGNORES_A_RUNNING_REPLICA("Continue only by a unanimous election", Scenario.REPLICA_OF_TWO),
@@ -77,7 +77,7 @@ enum Flaw {
 
     /** Whether it is the check of progress that notices the removal. */
     boolean blocksProgress() {
-        return this == COUNTS_ONLY_LISTED_WITNESSES || this == KEEPS_FORKED_LOG;
+        return this == COUNTS_ONLY_LISTED_WITNESSES;
     }
 
     /** Whether it is the check of the operator's commands that notices the removal. */

@@ -216,9 +216,14 @@ final class Host implements LocalMember {
         return disk.floorTerm;
     }
 
-    @Override
-    public boolean isForked() {
+    /** Whether it is a sole voter that counts as rolled back, and so waits for the operator. */
+    boolean isForked() {
         return disk.floorIndex == WalSalvage.UNKNOWN && isSoleVoter();
+    }
+
+    @Override
+    public boolean commitsAlone() {
+        return isForked() || (isSoleVoter() && !isChangePending() && !hasLostEntries());
     }
 
     @Override

@@ -217,6 +217,7 @@ final class Replication {
                 entry -> message.addEntry(entry.term(), entry.isWrite() ? WRITE : Entry.NOOP, NO_PAYLOAD, 0, 0));
         Verdict verdict = deliver(world, leader, follower, report);
         if (isStep(verdict) && leader.term() >= follower.term()) {
+            world.require(!follower.isStray, Property.SOLE_VOTER_KEEPS_ITS_DATA);
             world.takePart(follower, leader.origin());
             int matched = verdict == Verdict.STEP ? last : previous;
             accept(world, leader, follower, entries.subList(0, matched - previous));
@@ -288,24 +289,12 @@ final class Replication {
             handshakes.rise(to, false, Incarnation.showsLeader(message, to.term(), to.disk.floorTerm));
         }
         Verdict verdict = admission.decide(to, report, message, true);
-        if (verdict == Verdict.SET_ASIDE) {
-            setAside(world, to);
-        }
         if (verdict != Verdict.ADOPT_ORIGIN) {
             return verdict;
         }
         handshakes.leaveFor(to, report.origin());
         to.stagedOrigin = report.origin();
         return deliver(world, from, to, report);
-    }
-
-    /** As {@code StorageRecovery} does, after the process has ended. */
-    private void setAside(World world, Host host) {
-        host.disk.keep(0);
-        host.disk.checkpoint = 0;
-        host.disk.initial = Members.NONE;
-        host.isStray = false;
-        handshakes.start(world, host);
     }
 
     private static boolean isStep(Verdict verdict) {

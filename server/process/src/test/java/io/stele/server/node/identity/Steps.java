@@ -177,6 +177,7 @@ final class Steps {
                 "A elects itself",
                 (world, a, b) -> a.isSoleVoter() && !a.leads && (a.forgot != 0 || mayCampaign(world, a, a)),
                 (world, a, b) -> raft.campaign(world, a, List.of()));
+        add(null, "A is told to set its data aside", (world, a, b) -> a.isForked(), (world, a, b) -> setAside(world, a));
         add(
                 null,
                 "A asks all but B for their votes",
@@ -191,6 +192,15 @@ final class Steps {
                 raft.replicate(world, a, b, a.reportTo(b));
             }
         });
+    }
+
+    /** {@code stele continue --set-aside}, and the start that follows it. */
+    void setAside(World world, Host host) {
+        host.disk.keep(0);
+        host.disk.checkpoint = 0;
+        host.disk.initial = Members.NONE;
+        host.isStray = false;
+        handshakes.start(world, host);
     }
 
     /** These steps change nothing unless they break a property. */

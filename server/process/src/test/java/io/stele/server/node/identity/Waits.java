@@ -92,6 +92,16 @@ final class Waits {
 
     private void followMessage(World world, Host reader, List<Host> hosts) {
         ContinueRule rule = survey(world, reader, hosts);
+        if (reader.isForked()) { // the check of progress follows its other command
+            List<String> others = rule.memberIds()
+                    .filter(id -> id != reader.id + 1L)
+                    .mapToObj(id -> reader.members().membership().contains(id) ? name(id) : Long.toHexString(id))
+                    .toList();
+            world.require(
+                    accepts(world, RecoveryRequest.Kind.RECOVER, others, reader, hosts), Property.NAMED_COMMAND_WORKS);
+            checkRecoveryFrom(world, reader, hosts);
+            return;
+        }
         boolean lacksOnlyReplicas =
                 Arrays.stream(world.hosts).allMatch(host -> hosts.contains(host) || world.scenario.isReplica(host));
         world.require(
