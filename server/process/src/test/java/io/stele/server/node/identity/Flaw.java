@@ -33,8 +33,7 @@ enum Flaw {
             "Take nothing from another timeline", Scenario.BOOTSTRAPS_FROM_A_BACKUP, Rule.FOREIGN_COMMIT_INDEX),
     TRUSTS_OUTDATED_HANDSHAKE(
             "Wait for a current handshake of a provisional leader", Scenario.LATE_MESSAGES, Rule.OUTDATED_HANDSHAKE),
-    SENDS_BEFORE_AN_ANSWER("Exchange no Raft message before the first answer", Scenario.PROMOTION),
-    RECEIVES_BEFORE_AN_ANSWER("Exchange no Raft message before the first answer", Scenario.PROMOTION, Rule.UNANSWERED),
+    TALKS_BEFORE_AN_ANSWER("Exchange no Raft message before the first answer", Scenario.PROMOTION, Rule.UNANSWERED),
     VOTES_UNRECORDED("Vote only when a quorum would notice a rollback", Scenario.LATE_MESSAGES, Rule.UNRECORDED_VOTE),
     COPY_TAKES_PART("Rule out the original before serving at a new address", Scenario.LOST_DISKS, Rule.POSSIBLE_COPY),
     COPY_GROWS("Rule out the original before serving at a new address", Scenario.GROWING_COPY),

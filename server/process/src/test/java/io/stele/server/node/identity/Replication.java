@@ -184,6 +184,13 @@ final class Replication {
         }
     }
 
+    /** Whether the follower would let the leader replace its state, at once or after an election in a later term. */
+    boolean reachesState(World world, Host leader, Host follower) {
+        begin(MessageType.HEARTBEAT, leader, follower, leader.term());
+        return isStep(deliver(world, leader, follower, leader.reportTo(follower)))
+                || PeerAdmission.admitsSnapshot(follower, leader.reportTo(follower));
+    }
+
     /** Entry 1 of term 1 is the same in every timeline. */
     private static void append(World world, Host leader, boolean isWrite) {
         int index = leader.disk.log.size() + 1;
@@ -217,7 +224,6 @@ final class Replication {
                 entry -> message.addEntry(entry.term(), entry.isWrite() ? WRITE : Entry.NOOP, NO_PAYLOAD, 0, 0));
         Verdict verdict = deliver(world, leader, follower, report);
         if (isStep(verdict) && leader.term() >= follower.term()) {
-            world.require(!follower.isStray, Property.SOLE_VOTER_KEEPS_ITS_DATA);
             world.takePart(follower, leader.origin());
             int matched = verdict == Verdict.STEP ? last : previous;
             accept(world, leader, follower, entries.subList(0, matched - previous));
@@ -276,7 +282,7 @@ final class Replication {
     }
 
     private Verdict deliver(World world, Host from, Host to, PeerOrigin report) {
-        if (!handshakes.areLinked(world, from, to) || (!from.isAnswered && flaw != Flaw.SENDS_BEFORE_AN_ANSWER)) {
+        if (!handshakes.areLinked(world, from, to) || (!from.isAnswered && flaw != Flaw.TALKS_BEFORE_AN_ANSWER)) {
             return Verdict.DROP;
         }
         Relation outward = Relation.of(from.origin(), to.reportTo(from));

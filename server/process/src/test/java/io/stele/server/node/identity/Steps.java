@@ -214,6 +214,12 @@ final class Steps {
                 removals::askAfterStrayRemoval);
         add(
                 null,
+                "A offers a snapshot to B, which has served alone",
+                (world, a, b) -> leads(world, a, b) && b.isStray,
+                (world, a, b) ->
+                        world.require(!raft.reachesState(world, a, b), Property.SOLE_VOTER_KEEPS_ITS_DATA));
+        add(
+                null,
                 "A looks for the copy at its listed URL",
                 (world, a, b) -> a.id != 0 && world.isRunning(a) && Copies.listsOriginal(world, a),
                 (world, a, b) -> Copies.findOriginal(world, a, handshakes));

@@ -13,6 +13,7 @@ import io.stele.server.node.survivor.Survivor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.agrona.collections.LongHashSet;
 
 /**
@@ -93,10 +94,16 @@ final class Waits {
     private void followMessage(World world, Host reader, List<Host> hosts) {
         ContinueRule rule = survey(world, reader, hosts);
         if (reader.isForked()) { // the check of progress follows its other command
-            List<String> others = rule.memberIds()
+            Stream<String> printed = rule.memberIds()
                     .filter(id -> id != reader.id + 1L)
-                    .mapToObj(id -> reader.members().membership().contains(id) ? name(id) : Long.toHexString(id))
-                    .toList();
+                    .mapToObj(id -> reader.members().membership().contains(id) ? name(id) : Long.toHexString(id));
+            // Only the command sees the lists of the member's learners, and its refusal names their other members.
+            Stream<String> askedFor = hosts.stream()
+                    .filter(reader::lists)
+                    .flatMap(learner -> Arrays.stream(world.hosts).filter(learner.members()::contains))
+                    .filter(each -> !reader.lists(each))
+                    .map(each -> name(each.id + 1L));
+            List<String> others = Stream.concat(printed, askedFor).toList();
             world.require(
                     accepts(world, RecoveryRequest.Kind.RECOVER, others, reader, hosts), Property.NAMED_COMMAND_WORKS);
             checkRecoveryFrom(world, reader, hosts);
