@@ -15,7 +15,7 @@ image:
 replicas: 3
 
 # 0 to 16 further pods that serve clients but never vote, behind the Service NAME-replica: see docs/replicas.md.
-# Change it like `replicas`. With TLS, both certificates must also be valid for
+# They get nothing of `backup`. Change it like `replicas`. With TLS, both certificates must also be valid for
 # *.NAME-replica-headless.NAMESPACE.svc.cluster.local.
 readReplicas: 0
 
@@ -122,6 +122,11 @@ priorityClassName: ""
 # Evictions take one member at a time. A single member gets no budget, which could only block them.
 podDisruptionBudget:
   enabled: true
+
+# Closes the peer port, which gives full access unless it has TLS, to all but the release's own pods. The other TCP ports
+# stay open to all. true, false, or auto: true, unless Helm finds that a policy of yours already selects the pods.
+networkPolicy:
+  enabled: auto
 
 # Needs the Prometheus operator. The job label is NAME-headless, which deploy/alerts.yaml matches if it contains "stele".
 serviceMonitor:

@@ -14,9 +14,17 @@
 {{- end -}}
 {{- end }}
 
-{{/* A member's pod with its own label and address. No quorum needs it, so it stops without waiting. */}}
+{{/*
+A member's pod with its own label and address. No quorum needs it, so it stops without waiting. The voters write the
+backup, so it gets neither that nor its key and credentials.
+*/}}
 {{- define "stele.replicaPod" -}}
-{{- $pod := include "stele.memberPod" .
+{{- $args := list -}}
+{{- range .Values.extraArgs -}}
+{{- if not (regexMatch "^--backup-[^=]*=" .) }}{{ $args = append $args . }}{{ end -}}
+{{- end -}}
+{{- $values := merge (dict "backup" (dict "s3" dict) "extraArgs" $args) (omit .Values "backup" "extraArgs") -}}
+{{- $pod := include "stele.memberPod" (dict "Values" $values "Release" .Release "Chart" .Chart "Template" .Template)
   | replace "app.kubernetes.io/component: member" "app.kubernetes.io/component: replica"
   | replace (printf "$(POD_NAME).%s" (include "stele.domain" .)) (printf "$(POD_NAME).%s" (include "stele.replicaDomain" .))
   | fromYaml -}}
