@@ -65,7 +65,7 @@ public final class CertificateSigner {
 
     /** For an issuer whose own certificate this class makes. */
     public CertificateSigner(String commonName, KeyPair keys) {
-        issuer = subject(Use.AUTHORITY, commonName);
+        issuer = subject("", commonName);
         this.keys = keys;
         keyId = null;
     }
@@ -94,13 +94,26 @@ public final class CertificateSigner {
     /** An empty common name is left out of the subject. */
     public X509Certificate sign(
             Use use, String commonName, List<String> hosts, PublicKey key, Instant now, Instant notAfter) {
+        String unit = use == Use.BROWSER ? Certificates.BROWSER_UNIT : "";
+        return sign(use, subject(unit, commonName), hosts, key, now, notAfter);
+    }
+
+    /** A member's certificate from which {@link Certificates#keylessMemberId} reads this ID. */
+    public X509Certificate signKeyless(
+            long memberId, String commonName, List<String> hosts, PublicKey key, Instant now, Instant notAfter) {
+        X500Name subject = subject(Certificates.KEYLESS_UNIT + Long.toHexString(memberId), commonName);
+        return sign(Use.SERVER_AND_CLIENT, subject, hosts, key, now, notAfter);
+    }
+
+    private X509Certificate sign(
+            Use use, X500Name subject, List<String> hosts, PublicKey key, Instant now, Instant notAfter) {
         boolean isCa = use == Use.AUTHORITY;
         X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                 issuer,
                 new BigInteger(SERIAL_BITS, new SecureRandom()),
                 Date.from(Collections.min(List.of(now, notAfter)).minus(CLOCK_SKEW)),
                 Date.from(notAfter),
-                subject(use, commonName),
+                subject,
                 key);
         try {
             JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
@@ -129,7 +142,7 @@ public final class CertificateSigner {
             }
             return new JcaX509CertificateConverter().getCertificate(builder.build(signer()));
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-            throw new TlsException("cannot sign a certificate for '" + commonName + "': " + e, e);
+            throw new TlsException("cannot sign a certificate for '" + subject + "': " + e, e);
         }
     }
 
@@ -152,10 +165,10 @@ public final class CertificateSigner {
         return new JcaContentSignerBuilder(algorithm).build(keys.getPrivate());
     }
 
-    private static X500Name subject(Use use, String commonName) {
+    private static X500Name subject(String unit, String commonName) {
         X500NameBuilder builder = new X500NameBuilder().addRDN(BCStyle.O, "stele");
-        if (use == Use.BROWSER) {
-            builder.addRDN(BCStyle.OU, Certificates.BROWSER_UNIT);
+        if (!unit.isEmpty()) {
+            builder.addRDN(BCStyle.OU, unit);
         }
         return commonName.isEmpty()
                 ? builder.build()

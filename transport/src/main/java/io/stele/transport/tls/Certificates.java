@@ -26,6 +26,9 @@ public final class Certificates {
     /** The organizational unit (OU) of a certificate that signs its user in to the key browser. */
     static final String BROWSER_UNIT = "stele-browser";
 
+    /** The OU of a member whose host lacks the CA's key. The member's ID follows, in hexadecimal. */
+    static final String KEYLESS_UNIT = "stele-keyless-";
+
     private Certificates() {}
 
     public static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
@@ -51,6 +54,14 @@ public final class Certificates {
 
     public static boolean isForBrowser(X509Certificate certificate) {
         return lastInSubject(certificate, "OU").equals(BROWSER_UNIT);
+    }
+
+    /** The member's ID, if this is the certificate of a member whose host lacks the CA's key; otherwise 0. */
+    public static long keylessMemberId(X509Certificate certificate) {
+        String unit = lastInSubject(certificate, "OU");
+        return unit.matches(KEYLESS_UNIT + "[0-9a-f]{1,16}")
+                ? Long.parseUnsignedLong(unit.substring(KEYLESS_UNIT.length()), 16)
+                : 0;
     }
 
     private static String lastInSubject(X509Certificate certificate, String type) {

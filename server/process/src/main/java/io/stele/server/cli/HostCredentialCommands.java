@@ -7,6 +7,7 @@ import io.stele.server.host.Contexts;
 import io.stele.server.host.FileAccess;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostChange;
+import io.stele.server.host.JoinRole;
 import io.stele.server.host.KeptFiles;
 import io.stele.server.host.LocalAdmin;
 import io.stele.server.host.Logins;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands that issue join tokens and client certificates, on any member's host. */
+/** The commands that issue join tokens and client certificates, on any host that has the CA's key. */
 final class HostCredentialCommands {
     private HostCredentialCommands() {}
 
@@ -42,11 +43,18 @@ final class HostCredentialCommands {
         @Option(names = "--ttl", paramLabel = "DURATION", description = "How long the token is valid (default: 2h).")
         private String ttl;
 
-        void print(HostFile file, Host host, long replacedId) throws IOException {
+        @Option(
+                names = "--standby",
+                description = "The host becomes a read replica that has a voter's keys, so that you can recover the"
+                        + " cluster from it.")
+        private boolean isForStandby;
+
+        void print(HostFile file, Host host, long replacedId, boolean isForReplica) throws IOException {
+            JoinRole role = isForStandby ? JoinRole.STANDBY : isForReplica ? JoinRole.REPLICA : JoinRole.VOTER;
             Duration validity = ttl == null ? HostFile.TOKEN_TTL : HostFile.duration("--ttl", ttl);
             file.print("stele join "
                     + new TokenStore(host.directory())
-                            .issue(host.peerUrl(), Instant.now(), validity, replacedId)
+                            .issue(host.peerUrl(), Instant.now(), validity, replacedId, role)
                             .encode());
         }
     }
@@ -61,6 +69,11 @@ final class HostCredentialCommands {
         @Mixin
         private NewToken token;
 
+        @Option(
+                names = "--replica",
+                description = "The host can only become a read replica, and gets none of the cluster's keys.")
+        private boolean isForReplica;
+
         @Option(names = "--revoke-all", description = "Instead, revoke all tokens that this host has issued.")
         private boolean revokes;
 
@@ -74,7 +87,7 @@ final class HostCredentialCommands {
                 new TokenStore(host.directory()).revokeAll();
                 file.print("Revoked the tokens of " + host.config().name() + ".");
             } else {
-                token.print(file, host, 0);
+                token.print(file, host, 0, isForReplica);
             }
             return 0;
         }
@@ -115,7 +128,10 @@ final class HostCredentialCommands {
             if (found.get(0).peerUrls().contains(host.peerUrl().toString())) {
                 throw new ConfigException(name + " is this host; run the command on a member that stays");
             }
-            token.print(file, host, found.get(0).memberId());
+            if (token.isForStandby && !found.get(0).isReplica()) {
+                throw new ConfigException("--standby: " + name + " is no read replica");
+            }
+            token.print(file, host, found.get(0).memberId(), found.get(0).isReplica());
             return 0;
         }
     }

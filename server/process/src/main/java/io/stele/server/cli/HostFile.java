@@ -11,6 +11,7 @@ import io.stele.server.host.Host;
 import io.stele.server.host.HostDirectory;
 import io.stele.server.host.HostSettings;
 import io.stele.server.host.Impersonation;
+import io.stele.server.host.JoinRole;
 import io.stele.server.host.Owner;
 import io.stele.server.host.SettingsChange;
 import io.stele.server.host.SystemUser;
@@ -214,6 +215,10 @@ final class HostFile implements SettingsChange.Command {
     /** A host that has its CA. Its certificates are renewed first, so they are valid even after a long stop. */
     Host withCa() throws IOException {
         Host host = member();
+        if (host.isKeyless()) {
+            throw new ConfigException("this host has joined as a read replica, so it does not have the CA's key; run"
+                    + " this command on a voter or a standby");
+        }
         if (!host.hasCa()) {
             throw host.hasData()
                     ? new ConfigException("this host does not have its CA's key; give it with 'stele init --ca-key'")
@@ -341,7 +346,7 @@ final class HostFile implements SettingsChange.Command {
         for (int i = 0; i < count; i++) {
             print("  stele join "
                     + new TokenStore(host.directory())
-                            .issue(host.peerUrl(), Instant.now(), TOKEN_TTL, 0)
+                            .issue(host.peerUrl(), Instant.now(), TOKEN_TTL, 0, JoinRole.VOTER)
                             .encode());
         }
     }

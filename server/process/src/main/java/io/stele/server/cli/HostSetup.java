@@ -252,6 +252,8 @@ final class HostSetup {
         }
         if (host.hasCa()) {
             file.warnOfExpiry(ClusterCa.loadNewest(host.directory()));
+        }
+        if (host.hasCa() || host.isKeyless()) {
             ClusterSettings.differences(host).forEach(file::warn);
         }
         file.printIfUnchanged();

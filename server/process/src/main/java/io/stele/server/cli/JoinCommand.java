@@ -53,7 +53,11 @@ final class JoinCommand implements Callable<Integer> {
                     + " a subdirectory.")
     private boolean setsAside;
 
-    @Option(names = "--replica", description = "Join as a read replica, which serves clients but never votes.")
+    @Option(
+            names = "--replica",
+            description =
+                    "Join as a read replica, which serves clients but never votes. That is implied by a"
+                            + " replica's token, and on a host whose last member was a replica.")
     private boolean isReplica;
 
     @Mixin
@@ -88,13 +92,23 @@ final class JoinCommand implements Callable<Integer> {
 
     private Host join(JoinToken token, Host present) throws IOException, InterruptedException {
         Host planned = setup.planNewMember(() -> JoinClient.sourceAddress(token));
-        JoinClient cluster = new JoinClient(token, planned, setup.isNameFixed(), isReplica);
+        JoinClient cluster =
+                new JoinClient(token, planned, setup.isNameFixed(), isReplica, present != null && present.wasReplica());
         Host former = present != null && present.hasData() ? present : planned;
         if (former.hasData() && !setsAside) {
             throw new IllegalStateException(former.config().dataDirectory()
                     + " holds a member's data; to stop that member and keep its data in a subdirectory,"
                     + " add --set-aside");
         }
+        setup.file()
+                .print(
+                        switch (cluster.role()) {
+                            case VOTER -> "This host joins as a voter.";
+                            case STANDBY ->
+                                "This host joins as a standby: a read replica with the cluster's keys.";
+                            case REPLICA ->
+                                "This host joins as a read replica, without the cluster's keys.";
+                        });
         Inheritance inherited = cluster.inherit(
                 setup.settings(),
                 setup.givenFlags(),
@@ -125,7 +139,7 @@ final class JoinCommand implements Callable<Integer> {
                     checkPaths(cluster, preflight, former);
                 }
                 setup.keepPreviousFile();
-                JoinClient.Admitted admitted = cluster.admit();
+                JoinClient.Admitted admitted = cluster.admit(setup.applyFlags());
                 service.keepStopped();
                 install(token, planned.directory(), admitted);
             };
@@ -155,7 +169,7 @@ final class JoinCommand implements Callable<Integer> {
 
     private void install(JoinToken token, HostDirectory directory, JoinClient.Admitted admitted) throws IOException {
         directory.beginSetUp(token.id());
-        admitted.installCa(directory);
+        admitted.install(directory, setup.file()::onChange);
         setup.settings().put("name", admitted.members().get(0).name());
         Host host = setup.converge();
         SetAside.all(host.config().dataDirectory(), host.config().optional().walDirectory());

@@ -51,7 +51,8 @@ final class ReplaceCaCommand implements Callable<Integer> {
         if (finishes && isOffline) {
             throw new ConfigException("--finish needs all members, so it cannot be --offline");
         }
-        Host host = file.member().usesHostCa() ? file.member() : file.withCa();
+        Host present = file.member();
+        Host host = present.usesHostCa() && (isOffline || !present.isKeyless()) ? present : file.withCa();
         Closeable lock = file.lock(host);
         try (lock) {
             CaRepair repair = new CaRepair(host, file::onChange, file::warn);
@@ -145,8 +146,9 @@ final class ReplaceCaCommand implements Callable<Integer> {
     private void printNextSteps(Host host) throws IOException {
         if (host.members().size() > 1) {
             file.print("Only this host was changed. Copy ca.crt and ca.key from "
-                    + host.directory().path() + " to each host that lacks them, and run there:");
+                    + host.directory().path() + " to each voter and standby that lacks them, and run there:");
             file.print("  stele replace-ca --offline --ca-cert ca.crt --ca-key ca.key");
+            file.print("If this is a new CA, other read replicas must join again.");
         }
         file.print("When all members run, check them with 'stele replace-ca --finish', and issue the clients'"
                 + " certificates again.");

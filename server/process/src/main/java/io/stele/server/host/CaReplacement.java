@@ -7,10 +7,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Replaces the CA on all members' hosts, from any one of them, in two {@link HostChange}s. All hosts take a {@link
@@ -35,7 +39,7 @@ public final class CaReplacement {
         public Fields send(InitialMember member, Fields request) throws IOException {
             try (JoinConnection connection =
                     JoinConnection.openAsMember(Host.joinUrl(member.peerUrls().get(0)), host.directory())) {
-                return connection.call(request);
+                return connection.call(connection.isWithKeyless() ? request.with(CaStep.KEY, "") : request);
             }
         }
 
@@ -68,6 +72,7 @@ public final class CaReplacement {
     private final Cluster cluster;
     private final Consumer<String> changes;
     private final Map<String, Fields> replies = new TreeMap<>();
+    private final Set<InitialMember> keyless = new LinkedHashSet<>();
     private boolean wasUnderWay;
 
     CaReplacement(Host host, List<InitialMember> others, Cluster cluster, Consumer<String> changes) {
@@ -126,14 +131,15 @@ public final class CaReplacement {
     public List<String> finish() throws IOException {
         ClusterCa.Authority old = ClusterCa.load(directory).withBundle();
         ClusterCa.Authority next = ClusterCa.loadNewest(directory).authority();
-        new HostChange(() -> begin(next), () -> onAllHosts(CaStep.SWITCH, next), cluster::requireService, () -> {
+        new HostChange(() -> begin(next), () -> switchAll(next), cluster::requireService, () -> {
                     if (!old.key().equals(next.key())) { // otherwise some hosts may have retired the old CA
                         undo(CaStep.SWITCH_BACK, next);
                     }
                 })
                 .run();
         ClusterCa previous = Files.exists(directory.previousCaKey()) ? ClusterCa.loadPrevious(directory) : null;
-        onAllHosts(CaStep.RETIRE, next);
+        onOtherHosts(others, CaStep.RETIRE, next);
+        onThisHost(CaStep.RETIRE, next); // last, so that it can resume an interrupted replacement
 
         List<String> warnings = new ArrayList<>();
         replies.forEach((name, reply) -> {
@@ -158,11 +164,15 @@ public final class CaReplacement {
     }
 
     private void tryOut(ClusterCa.Authority next) throws IOException {
-        Fields request = CaStep.TRY.request(next);
-        replies.put(host.config().name(), CaStep.take(host, request, changes));
+        onThisHost(CaStep.TRY, next);
         for (InitialMember member : others) {
             try {
-                replies.put(member.name(), cluster.send(member, request));
+                Fields reply = cluster.send(member, CaStep.TRY.request(next));
+                if (reply.flag(CaStep.KEYLESS)) {
+                    keyless.add(member);
+                    reply = tryFor(member, next);
+                }
+                replies.put(member.name(), reply);
             } catch (JoinRefusedException e) {
                 replies.put(member.name(), tryFor(member, next));
             } catch (IOException e) {
@@ -178,7 +188,7 @@ public final class CaReplacement {
         });
     }
 
-    /** Release 0.7.0 makes no trial, so this host tries the CA with the names in that member's certificate. */
+    /** A keyless host and release 0.7.0 make no trial, so this host tries the CA with that member's names. */
     private Fields tryFor(InitialMember member, ClusterCa.Authority next) throws IOException {
         try (Scratch scratch = Scratch.create();
                 JoinConnection connection = JoinConnection.openAsMember(
@@ -192,7 +202,7 @@ public final class CaReplacement {
     /** This host is the first, so that a repeated command continues with the same CA. */
     private void trust(ClusterCa.Authority next) throws IOException {
         onThisHost(CaStep.TRUST, next);
-        onOtherHosts(CaStep.TRUST, next);
+        onOtherHosts(others, CaStep.TRUST, next);
     }
 
     /** A bundle of the operator's gets the next CA from the host's, so that must stay. */
@@ -211,18 +221,24 @@ public final class CaReplacement {
         }
     }
 
-    /** This host is the last, so that it can resume an interrupted replacement. */
-    private void onAllHosts(CaStep step, ClusterCa.Authority next) throws IOException {
-        onOtherHosts(step, next);
-        onThisHost(step, next);
+    /** The keyless hosts are the last, because any other host may sign their certificates. */
+    private void switchAll(ClusterCa.Authority next) throws IOException {
+        onOtherHosts(keyHolders(), CaStep.SWITCH, next);
+        onThisHost(CaStep.SWITCH, next);
+        onOtherHosts(keyless, CaStep.SWITCH, next);
+    }
+
+    private List<InitialMember> keyHolders() {
+        return others.stream().filter(member -> !keyless.contains(member)).toList();
     }
 
     private void onThisHost(CaStep step, ClusterCa.Authority next) throws IOException {
         replies.put(host.config().name(), CaStep.take(host, step.request(next), changes));
     }
 
-    private void onOtherHosts(CaStep step, ClusterCa.Authority next) throws IOException {
-        for (InitialMember member : others) {
+    private void onOtherHosts(Collection<InitialMember> members, CaStep step, ClusterCa.Authority next)
+            throws IOException {
+        for (InitialMember member : members) {
             try {
                 replies.put(member.name(), cluster.send(member, step.request(next)));
             } catch (IOException e) {
@@ -235,7 +251,8 @@ public final class CaReplacement {
     private void undo(CaStep step, ClusterCa.Authority authority) throws IOException {
         onThisHost(step, authority);
         List<String> failures = new ArrayList<>();
-        for (InitialMember member : others) {
+        for (InitialMember member :
+                Stream.concat(keyHolders().stream(), keyless.stream()).toList()) {
             try {
                 cluster.send(member, step.request(authority));
             } catch (IOException e) {

@@ -38,12 +38,17 @@ enum CaStep {
     /** In the reply to {@link #TRY}: the host's record of its clients' certificates. Since 0.9.0. */
     static final String CLIENTS = "clients";
 
+    /** In the reply to {@link #TRY}: whether the host lacks the CA's key, and gets no key. Since 0.10.0. */
+    static final String KEYLESS = "keyless";
+
+    static final String KEY = "ca-key";
+
     Fields request(ClusterCa.Authority next) {
         return new Fields()
                 .with("request", "ca")
                 .with("step", this)
                 .with("ca", next.certificates())
-                .with("ca-key", next.key());
+                .with(KEY, next.key());
     }
 
     static Fields take(Host host, Fields request, Consumer<String> changes) throws IOException {
@@ -51,9 +56,15 @@ enum CaStep {
                 .filter(each -> each.name().equals(request.text("step")))
                 .findAny()
                 .orElseThrow(() -> new JoinRefusedException("this release does not know the step"));
-        ClusterCa.Authority next = new ClusterCa.Authority(request.text("ca"), request.text("ca-key"));
+        ClusterCa.Authority next = new ClusterCa.Authority(request.text("ca"), request.text(KEY));
         HostDirectory directory = host.directory();
         Fields reply = new Fields().with(WAS_UNDER_WAY, Files.exists(directory.nextCaKey()));
+        if (host.isKeyless() && !next.key().isEmpty()) {
+            throw new JoinRefusedException("this host takes no CA's key; upgrade the host that replaces the CA");
+        }
+        if (step == TRY && host.isKeyless()) {
+            return reply.with(KEYLESS, true);
+        }
         if (step == TRY) {
             return reply.with(PROBLEM, problem(host, next)).with(CLIENTS, directory.read("clients"));
         }
@@ -61,7 +72,13 @@ enum CaStep {
             KeptFiles kept = directory.keepCredentials();
             new HostChange(
                             () -> step.check(host, next),
-                            () -> step.write(host, next, changes),
+                            () -> {
+                                if (host.isKeyless()) {
+                                    step.writeWithoutKey(host, next, changes);
+                                } else {
+                                    step.write(host, next, changes);
+                                }
+                            },
                             () -> TrialHandshakes.check(host),
                             () -> kept.writeTo(directory.path()))
                     .runAsPart();
@@ -89,10 +106,11 @@ enum CaStep {
         if (this == TRUST) {
             return;
         }
-        if (!(this == RETIRE ? ClusterCa.load(directory) : ClusterCa.loadNewest(directory))
-                .authority()
-                .key()
-                .equals(next.key())) {
+        if (!host.isKeyless()
+                && !(this == RETIRE ? ClusterCa.load(directory) : ClusterCa.loadNewest(directory))
+                        .authority()
+                        .key()
+                        .equals(next.key())) {
             throw new JoinRefusedException("another host is replacing the CA with another one");
         }
         String problem = this == SWITCH_BACK ? "" : ownBundleProblem(host, next, this == RETIRE);
@@ -120,6 +138,24 @@ enum CaStep {
             owner.update(directory.caKey(), key, Owner.PRIVATE);
         }
         new Convergence(host, changes, changes).certificates(false);
+    }
+
+    /** The host gets its certificate from another, so it switches after all that have the key. */
+    private void writeWithoutKey(Host host, ClusterCa.Authority next, Consumer<String> changes) throws IOException {
+        HostDirectory directory = host.directory();
+        if (this == SWITCH || this == SWITCH_BACK) {
+            new KeylessClient(host).renew(ClusterCa.namesIn(directory.member().certFile()));
+            changes.accept("renewed the certificate " + directory.member().certFile());
+            return;
+        }
+        String present = ClusterCa.pem(Pem.certificates(directory.caCertificate()));
+        String wanted = this == RETIRE
+                ? next.certificates()
+                : present.endsWith(next.certificates()) ? present : present + next.certificates();
+        if (directory.owner().update(directory.caCertificate(), wanted, Owner.PUBLIC)) {
+            changes.accept((this == RETIRE ? "removed the other CA from " : "added the new CA to ")
+                    + directory.caCertificate());
+        }
     }
 
     private static void trust(HostDirectory directory, ClusterCa.Authority next, Consumer<String> changes)

@@ -38,8 +38,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The cluster's CA. Every member has its key, and signs its own certificates. So a renewal needs
- * no quorum and no network, and works after all hosts were off for longer than their certificates last.
+ * The cluster's CA. Every voter has its key, and signs its own certificates. So a renewal needs no quorum and no
+ * network, and works after all hosts were off for longer than their certificates last. A plain replica's host is
+ * keyless: see {@link KeylessClient}.
  */
 public final class ClusterCa {
     /** The common name by which members tell each other from clients. */
@@ -129,6 +130,7 @@ public final class ClusterCa {
     /** Makes it the host's only CA. Returns whether a file has changed. */
     static boolean write(HostDirectory directory, Authority authority) throws IOException {
         boolean isNewKey = directory.owner().update(directory.caKey(), authority.key(), Owner.PRIVATE);
+        Owner.delete(directory.keyless());
         return directory.owner().update(directory.caCertificate(), authority.certificates(), Owner.PUBLIC) || isNewKey;
     }
 
@@ -264,6 +266,13 @@ public final class ClusterCa {
         return JoinToken.sha256(authority.getPublicKey().getEncoded());
     }
 
+    /** Of all CAs that the host trusts. */
+    static String[] pins(HostDirectory directory) {
+        return Pem.certificates(directory.caCertificate()).stream()
+                .map(ClusterCa::pin)
+                .toArray(String[]::new);
+    }
+
     public String pin() {
         return pin(certificate);
     }
@@ -284,6 +293,18 @@ public final class ClusterCa {
             throws IOException {
         checkClientName(user);
         return issue(files, owner, user, List.of(), Instant.now(), validity);
+    }
+
+    /** The certificate of a member whose host is keyless, followed by the CA's, as PEM. */
+    String issueKeyless(long memberId, List<String> names, PublicKey publicKey, Duration validity) {
+        Instant now = Instant.now();
+        X509Certificate issued = new CertificateSigner(certificate, key)
+                .signKeyless(memberId, MEMBER_NAME, names, publicKey, now.minus(BACKDATING), now.plus(validity));
+        return pem(issued) + pem(certificate);
+    }
+
+    boolean hasSigned(X509Certificate leaf) {
+        return isSignedBy(leaf, certificate);
     }
 
     /** Writes a PKCS #12 file with a new key, which browsers can import. */
@@ -367,7 +388,13 @@ public final class ClusterCa {
         return leaf == null
                 || !isSignedBy(leaf, certificate)
                 || !leaf.getIssuerX500Principal().equals(certificate.getSubjectX500Principal())
-                || leaf.getNotBefore().toInstant().isAfter(now)
+                || Certificates.keylessMemberId(leaf) != 0
+                || isOld(leaf, now, validity);
+    }
+
+    /** Whether half of a certificate's lifetime is over, or it has not begun. */
+    static boolean isOld(X509Certificate leaf, Instant now, Duration validity) {
+        return leaf.getNotBefore().toInstant().isAfter(now)
                 || leaf.getNotAfter().toInstant().isBefore(now.plus(validity.dividedBy(2)));
     }
 
@@ -404,7 +431,7 @@ public final class ClusterCa {
     }
 
     /** Null if a file is missing or damaged, or a crash came between writing the two. */
-    private static X509Certificate usable(CertificateFiles files) {
+    static X509Certificate usable(CertificateFiles files) {
         try {
             X509Certificate leaf =
                     FileAccess.read(files.certFile(), Pem::certificates).get(0);

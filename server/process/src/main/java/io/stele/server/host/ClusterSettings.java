@@ -128,12 +128,26 @@ public final class ClusterSettings {
     }
 
     static Fields addTo(Fields reply, Host host) {
-        inEffect(host).forEach((flag, value) -> reply.with(PREFIX + flag, value));
-        files(host).forEach(file -> reply.with(DIGEST_PREFIX + file.name(), file.digest()));
-        return reply.with("has-budgets", true).with(FLAGS, String.join(",", FlagClass.CLUSTER.flags()));
+        return addTo(reply, host, JoinRole.VOTER);
     }
 
-    static Fields addForJoin(Fields reply, Host host) throws IOException {
+    static Fields addTo(Fields reply, Host host, JoinRole receiver) {
+        Map<String, String> values = inEffect(host);
+        List<String> flags = FlagClass.CLUSTER.flags().stream()
+                .filter(flag -> mayKnow(receiver, flag, values.get(flag)))
+                .toList();
+        flags.forEach(flag -> reply.with(PREFIX + flag, values.get(flag)));
+        files(host, receiver).forEach(file -> reply.with(DIGEST_PREFIX + file.name(), file.digest()));
+        return reply.with("has-budgets", true).with(FLAGS, String.join(",", flags));
+    }
+
+    /** A plain replica's host can neither read, change or delete the backup, nor sign a JWT. */
+    static boolean mayKnow(JoinRole receiver, String flag, String value) {
+        return receiver.getsKeys()
+                || !(flag.startsWith("backup-") || (flag.equals("auth-token") && value.contains(",priv-key=")));
+    }
+
+    static Fields addForJoin(Fields reply, Host host, JoinRole receiver) throws IOException {
         Path backup = host.config().optional().backup().directory();
         Path mount = backup == null
                 ? null
@@ -141,11 +155,12 @@ public final class ClusterSettings {
         if (mount != null && !host.config().dataDirectory().startsWith(mount) && !Sandbox.isHidden(mount)) {
             reply.with(BACKUP_MOUNT, mount);
         }
-        return addTo(reply, host).with(OWN_CERTIFICATE, hasOwnCertificate(host));
+        return addTo(reply, host, receiver).with(OWN_CERTIFICATE, hasOwnCertificate(host));
     }
 
-    static List<SettingFile> files(Host host) {
+    static List<SettingFile> files(Host host, JoinRole receiver) {
         return of(host).entrySet().stream()
+                .filter(setting -> mayKnow(receiver, setting.getKey(), setting.getValue()))
                 .flatMap(setting -> SettingFile.in(setting.getKey(), setting.getValue()).stream())
                 .toList();
     }
@@ -222,8 +237,16 @@ public final class ClusterSettings {
     /** Uses a request that release 0.6.0 knows too, so that such a member logs no refusal. */
     private static Fields ask(Host host, InitialMember member) {
         ListenUrl url = Host.joinUrl(member.peerUrls().get(0));
-        try (JoinConnection connection =
-                JoinConnection.open(url, ClusterCa.load(host.directory()).pin())) {
+        HostDirectory directory = host.directory();
+        try (JoinConnection connection = host.isKeyless()
+                ? JoinConnection.open(url, ClusterCa.pins(directory))
+                : JoinConnection.open(url, ClusterCa.load(directory).pin())) {
+            if (connection.isWithKeyless()) {
+                return new Fields(); // that member makes the comparison
+            }
+            if (host.isKeyless()) {
+                return new KeylessClient(host).settings(connection);
+            }
             return connection.call(JoinRequests.ticket(host, host.peerUrl())
                     .with("request", "clock")
                     .with("wants-settings", true));

@@ -54,6 +54,13 @@ public final class Convergence {
 
     /** A certificate loses a name only as the member starts, because a running member may still be reached under it. */
     public void credentials(boolean isStarting) throws IOException {
+        if (host.isKeyless()) {
+            try {
+                certificates(isStarting);
+            } catch (IOException e) { // the command may be the repair, and the member tries again
+                warnings.accept("cannot renew the member's certificate: " + e.getMessage());
+            }
+        }
         if (!host.hasCa()) {
             return;
         }
@@ -70,6 +77,13 @@ public final class Convergence {
             List<String> names = new ArrayList<>(host.certificateNames());
             try (InputStream own = Files.newInputStream(directory.names(), LinkOption.NOFOLLOW_LINKS)) {
                 names.addAll(Host.items(new String(own.readAllBytes(), UTF_8).replace('\n', ',')));
+            }
+            if (host.isKeyless()) {
+                if (new KeylessClient(host).renewIfDue(names, isStarting)) {
+                    changes.accept(
+                            "renewed the certificate " + directory.member().certFile());
+                }
+                return;
             }
             ClusterCa ca = ClusterCa.load(directory);
             dropForbidden(ca, names);

@@ -47,9 +47,13 @@ public final class Departure {
         }
         ListenUrl listed = MemberLists.url(own);
         if ((!host.isRunning() || !PeerUrls.contains(List.of(host.peerUrl()), listed))
-                && host.hasCa()
+                && (host.hasCa() || host.isKeyless())
                 && PathCheck.isOpen(listed)) {
             throw new IOException("the member runs at " + listed + ", so this host may be a copy" + FORCE);
+        }
+        if (host.isKeyless()) {
+            new KeylessClient(host).leave();
+            return true;
         }
         Optional<String> url = Stream.ofNullable(other)
                 .flatMap(member -> member.clientUrls().stream())

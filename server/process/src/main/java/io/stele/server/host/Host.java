@@ -1,5 +1,6 @@
 package io.stele.server.host;
 
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
@@ -55,9 +56,22 @@ public record Host(
         return directory != null && directory.isSetUp();
     }
 
-    /** Whether this host issues its certificates. Otherwise the operator does. */
+    /** Whether this host issues its certificates. Otherwise the operator does, or it {@link #isKeyless}. */
     public boolean hasCa() {
         return directory != null && directory.hasCa();
+    }
+
+    /** Whether this host has joined as a plain replica, so that the other members issue its certificate. */
+    public boolean isKeyless() {
+        return directory != null && Files.exists(directory.keyless());
+    }
+
+    /** By its member's own list, which knows of a promotion, or else by the host's last join. */
+    public boolean wasReplica() throws IOException {
+        MemberRecord own = isSetUp() ? MemberLists.self(this, MemberLists.own(this)) : null;
+        return own != null
+                ? own.isReplica()
+                : JoinRole.parse(records().read("role")).isReplica();
     }
 
     /**
@@ -85,6 +99,14 @@ public record Host(
 
     public ListenUrl peerUrl() {
         return config.cluster().advertisePeerUrls().get(0);
+    }
+
+    /** As the member list should have them. */
+    List<String> peerUrls() {
+        return config.cluster().advertisePeerUrls().stream()
+                .filter(each -> !HostSettings.isWildcard(each.host()))
+                .map(ListenUrl::toString)
+                .toList();
     }
 
     ListenUrl listenPeerUrl() {

@@ -20,9 +20,11 @@ import java.util.stream.Stream;
  *
  * <pre>
  *  ca.crt, ca.key           the cluster's CA; the same on every member
+ *  keyless                  in place of ca.key and root's files: another member issues this member's certificate
  *  ca-next.key              the key of the next CA, while 'stele replace-ca' is under way
  *  ca-previous.key          the key of the CA that it replaces, for going back
  *  member.crt, member.key   this member's
+ *  member-next.key          a keyless host's new key, while it installs the certificate for it
  *  names                    further names in this member's certificate alone, one per line
  *  admin.crt, admin.key     the user root's, on this host
  *  context                  stelectl's settings for that user
@@ -30,6 +32,7 @@ import java.util.stream.Stream;
  *  tokens/                  a record of each join token that this host has issued
  *  host-id                  a random secret, by which a repeated join shows that it comes from the same host
  *  setup                    what set this host up: "init", "adoption", or the hash of the join token
+ *  role                     the {@link JoinRole} with which this host has joined, until it begins a cluster
  *  members                  the last known members, as for --initial-cluster; written last, so it completes the set-up
  *  history                  the member's timeline, which a restore supersedes even if the data disk is gone
  *  recover-request          the names of the lost members, while 'stele recover' waits for the member's next start
@@ -44,7 +47,16 @@ public record HostDirectory(Path path) {
 
     private static final int CLIENTS_LENGTH_MAX = 30_000;
     private static final List<String> CREDENTIALS = List.of(
-            "ca.crt", "ca.key", "ca-next.key", "ca-previous.key", "member.key", "member.crt", "admin.key", "admin.crt");
+            "ca.crt",
+            "ca.key",
+            "keyless",
+            "member-next.key",
+            "ca-next.key",
+            "ca-previous.key",
+            "member.key",
+            "member.crt",
+            "admin.key",
+            "admin.crt");
 
     public Path caCertificate() {
         return path.resolve("ca.crt");
@@ -60,6 +72,18 @@ public record HostDirectory(Path path) {
 
     Path previousCaKey() {
         return path.resolve("ca-previous.key");
+    }
+
+    Path keyless() {
+        return path.resolve("keyless");
+    }
+
+    Path nextMemberKey() {
+        return path.resolve("member-next.key");
+    }
+
+    Path role() {
+        return path.resolve("role");
     }
 
     KeptFiles keepCredentials() throws IOException {
@@ -83,9 +107,9 @@ public record HostDirectory(Path path) {
                 : file;
     }
 
-    /** An adopted host has none unless it was given the key. */
+    /** A keyless host has only its certificate, and an adopted host has none unless it was given the key. */
     public boolean hasCa() {
-        return Files.exists(caCertificate());
+        return Files.exists(caCertificate()) && !Files.exists(keyless());
     }
 
     Path names() {
@@ -172,7 +196,7 @@ public record HostDirectory(Path path) {
 
     /** Ends the set-up. Returns the subdirectory that keeps its files, or null if there were none. */
     public Path setAside() throws IOException {
-        List<String> records = List.of("context", "tokens", "clients", "host-id", "history", "recover-request");
+        List<String> records = List.of("context", "tokens", "clients", "host-id", "role", "history", "recover-request");
         List<Path> files = Stream.of(List.of("members", "setup"), CREDENTIALS, records)
                 .flatMap(List::stream)
                 .map(path::resolve)

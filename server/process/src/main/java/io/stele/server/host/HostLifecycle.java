@@ -138,6 +138,11 @@ public final class HostLifecycle implements HostStop.Site {
 
     /** Throws unless this host may begin a new cluster now. */
     public void check(RecoveryRequest.Kind kind, List<String> lost) {
+        if (host.isKeyless()) {
+            throw new ConfigException("this host does not have the CA's key, so the new cluster would have no root and"
+                    + " admit no host; use a voter or a standby, or first run 'stele replace-ca --offline' here, with"
+                    + " a voter's files in --ca-cert and --ca-key, or without them for a new CA");
+        }
         Survey survey = kind == RecoveryRequest.Kind.RECOVER ? surveyWithOwnLog() : survey();
         Set<String> others = new TreeSet<>();
         members.forEach(member -> others.add(member.name()));
@@ -164,6 +169,7 @@ public final class HostLifecycle implements HostStop.Site {
     /** Forgets what belonged to the cluster before a restore. */
     public void onRestored() throws IOException {
         Owner.delete(host.records().recoverRequest());
+        Owner.delete(host.records().role());
         if (host.directory() != null) {
             host.directory().saveMembers(List.of(host.self()));
         }
@@ -183,7 +189,11 @@ public final class HostLifecycle implements HostStop.Site {
         StartRule.Decision decision = StartRule.decide(SELF, new VolumeState(data, false, request), surveyWithOwnLog());
         Owner.delete(file);
         LOG.warn("stele recover: {}", decision.reason());
-        return decision.action() == StartRule.Action.RECOVER;
+        boolean recovers = decision.action() == StartRule.Action.RECOVER;
+        if (recovers) { // a replica becomes the voter
+            Owner.delete(host.records().role());
+        }
+        return recovers;
     }
 
     private Survey surveyWithOwnLog() {

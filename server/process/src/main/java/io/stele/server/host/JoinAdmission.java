@@ -29,9 +29,17 @@ final class JoinAdmission {
      * A host that wants to join.
      *
      * @param isNameFixed whether the operator chose the name; otherwise it is made unique
+     * @param isReplica whether the operator asks for a replica
+     * @param wasReplica whether the host's last member was one
      */
     record Applicant(
-            String secret, String hostId, String name, boolean isNameFixed, ListenUrl peerUrl, boolean isReplica) {
+            String secret,
+            String hostId,
+            String name,
+            boolean isNameFixed,
+            ListenUrl peerUrl,
+            boolean isReplica,
+            boolean wasReplica) {
         @Override
         public String toString() {
             return name + " at " + peerUrl;
@@ -44,7 +52,13 @@ final class JoinAdmission {
      * @param others the members that stay beside the new one
      * @param added the new member, if it is listed already
      */
-    record Plan(TokenStore.Entry token, String name, List<MemberRecord> others, MemberRecord added, long replacedId) {}
+    record Plan(
+            TokenStore.Entry token,
+            JoinRole role,
+            String name,
+            List<MemberRecord> others,
+            MemberRecord added,
+            long replacedId) {}
 
     private final TokenStore tokens;
     private final Members members;
@@ -61,7 +75,8 @@ final class JoinAdmission {
             throw TokenStore.used(token);
         }
         List<MemberRecord> others = new ArrayList<>(members.list());
-        if (host.isReplica()
+        JoinRole role = role(token, host, others);
+        if (role.isReplica()
                 && others.stream().anyMatch(each -> each.memberId() == token.replacedId() && !each.isReplica())) {
             throw new JoinRefusedException(
                     "this token replaces a member that is no replica; leave out --replica, or run 'stele token'");
@@ -80,7 +95,7 @@ final class JoinAdmission {
             throw new JoinRefusedException("member " + name + " already has the address " + host.peerUrl()
                     + "; to take its place, get a token with 'stele replace " + name + "' on another member");
         }
-        if (added != null && token.replacedId() == 0 && added.isReplica() != host.isReplica()) {
+        if (added != null && added.isReplica() != role.isReplica()) {
             throw new JoinRefusedException(
                     "an unfinished join has added this address " + (added.isReplica() ? "with" : "without")
                             + " --replica; repeat it, or first run 'stelectl member remove "
@@ -92,7 +107,21 @@ final class JoinAdmission {
                             + " get a token with 'stele token'");
         }
         others.remove(added);
-        return new Plan(token, name(host, others), others, added, replaces ? token.replacedId() : 0);
+        return new Plan(token, role, name(host, others), others, added, replaces ? token.replacedId() : 0);
+    }
+
+    /** A host can ask for less than its token allows, and never for more. A replacement keeps the member's role. */
+    private static JoinRole role(TokenStore.Entry token, Applicant host, List<MemberRecord> listed) {
+        if (token.role() != JoinRole.VOTER) {
+            return token.role();
+        }
+        MemberRecord predecessor = listed.stream()
+                .filter(member -> member.memberId() == token.replacedId())
+                .findAny()
+                .orElse(MemberLists.at(listed, host.peerUrl())); // the replacement has been made already
+        boolean staysReplica =
+                token.replacedId() == 0 ? host.wasReplica() : predecessor != null && predecessor.isReplica();
+        return host.isReplica() || staysReplica ? JoinRole.REPLICA : JoinRole.VOTER;
     }
 
     /** From now on, the token serves only this host. It may still correct its address until it asks for admission. */
@@ -115,7 +144,7 @@ final class JoinAdmission {
 
     synchronized Plan admit(Applicant host, Instant now) throws IOException {
         Plan plan = claim(host, now, true);
-        if (plan.added() == null && host.isReplica() && plan.replacedId() == 0) {
+        if (plan.added() == null && plan.role().isReplica() && plan.replacedId() == 0) {
             members.addReplica(host.peerUrl());
         } else if (plan.added() == null) {
             members.add(host.peerUrl(), plan.replacedId());

@@ -2,10 +2,11 @@ package io.stele.server.host;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.InitialMember;
-import io.stele.transport.tls.Pem;
+import io.stele.transport.tls.CertificateSigner;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.security.KeyPair;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -20,9 +21,13 @@ public final class JoinClient {
     /** What the cluster has given to the host that it admitted. */
     public static final class Admitted {
         private final Fields reply;
+        private final JoinRole role;
+        private final KeyPair keys;
 
-        private Admitted(Fields reply) {
+        private Admitted(Fields reply, JoinRole role, KeyPair keys) {
             this.reply = reply;
+            this.role = role;
+            this.keys = keys;
         }
 
         /** The new member first. */
@@ -30,7 +35,12 @@ public final class JoinClient {
             return InitialMember.parseList("the member list", reply.text("members"));
         }
 
-        public void installCa(HostDirectory directory) throws IOException {
+        public void install(HostDirectory directory, Consumer<String> changes) throws IOException {
+            directory.owner().write(directory.role(), role + "\n", Owner.PRIVATE);
+            if (reply.text("ca-key").isEmpty()) {
+                KeylessClient.install(directory, reply.text("ca"), reply.text("certificate"), keys, changes);
+                return;
+            }
             ClusterCa.install(directory, new ClusterCa.Authority(reply.text("ca"), reply.text("ca-key")));
             if (!reply.text("ca-next-key").isEmpty()) {
                 directory.owner().write(directory.nextCaKey(), reply.text("ca-next-key"), Owner.PRIVATE);
@@ -43,22 +53,34 @@ public final class JoinClient {
     private final Fields request;
     private final Fields plan;
 
+    /** The member's, if the host does not get the CA's key. */
+    private final KeyPair keys = CertificateSigner.newKeys();
+
     /** Throws if the cluster would refuse the host. Changes nothing. */
-    public JoinClient(JoinToken token, Host host, boolean isNameFixed, boolean isReplica) throws IOException {
+    public JoinClient(JoinToken token, Host host, boolean isNameFixed, boolean isReplica, boolean wasReplica)
+            throws IOException {
         this.token = token;
         this.host = host;
-        request = new Fields()
+        request = KeylessClient.offer(new Fields(), keys)
                 .with("secret", token.secret())
                 .with("host-id", host.directory().hostId())
                 .with("name", host.config().name())
                 .with("name-is-fixed", isNameFixed)
                 .with("takes-all-settings", true)
                 .with("replica", isReplica)
+                .with("was-replica", wasReplica)
                 .with("peer-url", host.peerUrl());
         plan = call("plan");
-        if (isReplica && !plan.flag("replica")) { // that member would add a voter
-            throw new JoinRefusedException("the token's issuer runs a release without read replicas; upgrade it");
+        if ((isReplica || wasReplica) && plan.text("role").isEmpty()) {
+            throw new JoinRefusedException(
+                    "the token's issuer runs a release before 0.10.0, which would give this replica a vote or the"
+                            + " CA's key; upgrade it");
         }
+    }
+
+    /** As the token's issuer has decided. */
+    public JoinRole role() {
+        return JoinRole.parse(plan.text("role"));
     }
 
     /** The address from which this host reaches the token's issuer. */
@@ -74,9 +96,8 @@ public final class JoinClient {
      * @param needsToken whether to throw if the token is no longer valid, as it may have been meant to replace it
      */
     public static boolean isMember(JoinToken token, Host host, boolean needsToken) throws IOException {
-        if (!host.hasCa()
-                || Pem.certificates(host.directory().caCertificate()).stream()
-                        .noneMatch(ca -> ClusterCa.pin(ca).equals(token.pin()))) {
+        if (!(host.hasCa() || host.isKeyless())
+                || !List.of(ClusterCa.pins(host.directory())).contains(token.pin())) {
             return false;
         }
         MemberRecord listed;
@@ -93,7 +114,7 @@ public final class JoinClient {
                     && !host.hasData(); // if the listed member has never started, the data belongs to an earlier member
         }
         try {
-            return !new JoinClient(token, host, true, false).mayReplace();
+            return !new JoinClient(token, host, true, false, false).mayReplace();
         } catch (JoinRefusedException e) {
             if (needsToken && e.isAboutToken()) {
                 throw e;
@@ -116,6 +137,12 @@ public final class JoinClient {
         }
         Inheritance inheritance = new Inheritance(plan, this::fetch, host, service);
         inheritance.apply(settings, givenFlags, warnings);
+        for (String flag : List.of("backup-dir", "backup-key-file", "auth-token")) {
+            if (!host.flag(flag).isEmpty() && !ClusterSettings.mayKnow(role(), flag, host.flag(flag))) {
+                warnings.accept("this replica keeps its own " + flag + ", which it does not need; remove that with"
+                        + " 'stele configure --set " + flag + "=', and erase the keys that it names");
+            }
+        }
         return inheritance;
     }
 
@@ -155,9 +182,10 @@ public final class JoinClient {
     }
 
     /** Uses the token up. The host directory must exist. */
-    public Admitted admit() throws IOException {
-        request.with("host-id", host.directory().hostIdFor(token));
-        return new Admitted(call("admit"));
+    public Admitted admit(Host wanted) throws IOException {
+        request.with("host-id", host.directory().hostIdFor(token))
+                .with("names", String.join(",", wanted.certificateNames()));
+        return new Admitted(call("admit"), role(), keys);
     }
 
     private Fields call(String kind) throws IOException {
@@ -168,7 +196,14 @@ public final class JoinClient {
 
     private static JoinConnection open(JoinToken token) throws IOException {
         try {
-            return JoinConnection.open(token.issuer(), token.pin());
+            JoinConnection issuer = JoinConnection.open(token.issuer(), token.pin());
+            if (issuer.isWithKeyless()) {
+                issuer.close();
+                throw new JoinRefusedException(
+                        "the member at " + token.issuer() + " is a replica that issues no tokens; get a new token",
+                        true);
+            }
+            return issuer;
         } catch (JoinRefusedException e) {
             throw e;
         } catch (IOException e) {

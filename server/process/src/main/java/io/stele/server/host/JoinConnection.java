@@ -65,9 +65,14 @@ final class JoinConnection implements Closeable {
         }
     }
 
-    /** Returns only once the other end has proved that it is a member of the pinned CA. */
-    static JoinConnection open(ListenUrl url, String pin) throws IOException {
-        PinnedMember trust = new PinnedMember(pin);
+    /** Whether the other end is a member whose host lacks the CA's key. It must be sent no secret. */
+    boolean isWithKeyless() throws IOException {
+        return Certificates.keylessMemberId(peerCertificate()) != 0;
+    }
+
+    /** Returns only once the other end has proved that it is a member of a pinned CA. */
+    static JoinConnection open(ListenUrl url, String... pins) throws IOException {
+        PinnedMember trust = new PinnedMember(List.of(pins));
         Socket plain = new Socket();
         try {
             plain.connect(url.address(), CONNECT_TIMEOUT_MS);
@@ -98,7 +103,11 @@ final class JoinConnection implements Closeable {
 
     /** The names in the other end's certificate. */
     List<String> namesOfMember() throws IOException {
-        return Certificates.hosts((X509Certificate) socket.getSession().getPeerCertificates()[0]);
+        return Certificates.hosts(peerCertificate());
+    }
+
+    private X509Certificate peerCertificate() throws IOException {
+        return (X509Certificate) socket.getSession().getPeerCertificates()[0];
     }
 
     InetAddress localAddress() {
@@ -138,12 +147,12 @@ final class JoinConnection implements Closeable {
         socket.close();
     }
 
-    /** Ignores the dates, so that a wrong clock reaches the check that names it. Any member could sign new ones. */
-    record PinnedMember(String pin) implements X509TrustManager {
+    /** Ignores the dates, so that a wrong clock reaches the check that names it. Any voter could sign new ones. */
+    record PinnedMember(List<String> pins) implements X509TrustManager {
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
             if (chain.length != 2
-                    || !ClusterCa.pin(chain[1]).equals(pin)
+                    || !pins.contains(ClusterCa.pin(chain[1]))
                     || !ClusterCa.isSignedBy(chain[0], chain[1])
                     || !ClusterCa.MEMBER_NAME.equals(Certificates.commonName(chain[0]))) {
                 throw new CertificateException("not a member under the pinned CA");

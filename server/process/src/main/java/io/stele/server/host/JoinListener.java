@@ -58,7 +58,7 @@ final class JoinListener implements Closeable {
             socket.setTcpNoDelay(true);
             for (Fields request = receive(connection, socket); request != null; request = receive(connection, socket)) {
                 try {
-                    connection.send(requests.answer(request, connection.isWithMember()));
+                    connection.send(requests.answer(request, connection.isWithMember() && !connection.isWithKeyless()));
                 } catch (IOException | ConfigException | TlsException e) {
                     String reason = Objects.requireNonNullElse(e.getMessage(), e.toString());
                     logRefusal(socket, reason);

@@ -29,8 +29,9 @@ import org.slf4j.LoggerFactory;
  *  clock   with a ticket:  this member's time, and its {@link ClusterSettings} if they are wanted
  *  probe   with a ticket:  what this member sees of the host's peer port
  *  file    with a token:   a piece of a {@link SettingFile}; it may be a key, so this binds the token to the host
- *  admit   with a token:   adds the member, and returns the CA and the member list
- *  ca      from a member:  takes a step of a {@link CaReplacement}
+ *  admit   with a token:   adds the member, and returns the member list, and the CA or only a certificate from it
+ *  ca      from a member that has the CA's key:  takes a step of a {@link CaReplacement}
+ *  keyless from a member that lacks it:          see {@link KeylessRequests}
  * </pre>
  *
  * <p>Only its issuer knows a token. The ticket lets the other members check one peer URL for a short time.
@@ -50,18 +51,24 @@ final class JoinRequests {
         admission = new JoinAdmission(new TokenStore(host.directory()), new LocalAdmin(host));
     }
 
-    Fields answer(Fields request, boolean isFromMember) throws IOException {
+    Fields answer(Fields request, boolean isFromKeyHolder) throws IOException {
         if (request.text("request").equals("ca")) {
-            if (!isFromMember) {
-                throw new JoinRefusedException("only a member may replace the CA");
+            if (!isFromKeyHolder) {
+                throw new JoinRefusedException("only a member that has the CA's key may replace the CA");
             }
             return CaStep.take(host, request, change -> LOG.info("{}", change));
         }
+        if (host.isKeyless()) {
+            throw new JoinRefusedException("this host does not have the CA's key; ask a voter");
+        }
+        if (request.text("request").equals("keyless")) {
+            return new KeylessRequests(host).answer(request);
+        }
         ListenUrl peerUrl = ListenUrl.parse("the peer URL", request.text("peer-url"));
         return switch (request.text("request")) {
-            case "plan" -> plan(applicant(request, peerUrl));
+            case "plan" -> plan(applicant(request, peerUrl), request);
             case "file" -> file(applicant(request, peerUrl), request.text("file"), request.number("position"));
-            case "admit" -> admit(applicant(request, peerUrl), request.flag("takes-all-settings"));
+            case "admit" -> admit(applicant(request, peerUrl), request);
             case "clock" -> {
                 checkTicket(request, peerUrl);
                 Fields reply = new Fields().with("time", System.currentTimeMillis());
@@ -89,11 +96,16 @@ final class JoinRequests {
                 request.text("name"),
                 request.flag("name-is-fixed"),
                 peerUrl,
-                request.flag("replica"));
+                request.flag("replica"),
+                request.flag("was-replica"));
     }
 
-    private Fields plan(JoinAdmission.Applicant applicant) throws IOException {
+    private Fields plan(JoinAdmission.Applicant applicant, Fields request) throws IOException {
         JoinAdmission.Plan plan = admission.plan(applicant, Instant.now());
+        if (!plan.role().getsKeys() && request.text("public-key").isEmpty()) {
+            throw new JoinRefusedException(
+                    "this host's release cannot run a replica without the CA's key; install release " + Version.NUMBER);
+        }
         ClusterCa.requirePermitted(host.directory(), applicant.peerUrl().host());
         if (new LocalAdmin(host).publish()) { // the new member will look for this one at its listed address
             plan = admission.plan(applicant, Instant.now());
@@ -104,10 +116,11 @@ final class JoinRequests {
         Map<Boolean, List<InitialMember>> byAnswer = MemberLists.of(host.self(), started).stream()
                 .collect(Collectors.partitioningBy(member -> member.equals(host.self())
                         || PathCheck.isOpen(member.peerUrls().get(0))));
-        return ClusterSettings.addForJoin(ticket(host, applicant.peerUrl()), host)
+        return ClusterSettings.addForJoin(ticket(host, applicant.peerUrl()), host, plan.role())
                 .with("only-adds", plan.replacedId() == 0)
                 .with("name", plan.name())
-                .with("replica", applicant.isReplica())
+                .with("replica", plan.role().isReplica())
+                .with("role", plan.role())
                 .with("running", MemberLists.format(byAnswer.get(true)))
                 .with("down", MemberLists.format(byAnswer.get(false)))
                 .with("certificate-seconds", host.certificateValidity().toSeconds());
@@ -115,7 +128,7 @@ final class JoinRequests {
 
     private Fields file(JoinAdmission.Applicant applicant, String name, long position) throws IOException {
         JoinAdmission.Plan plan = admission.claim(applicant, Instant.now());
-        SettingFile file = ClusterSettings.files(host).stream()
+        SettingFile file = ClusterSettings.files(host, plan.role()).stream()
                 .filter(each -> each.name().equals(name) && position >= 0)
                 .findAny()
                 .orElseThrow(() -> new JoinRefusedException("the cluster's settings have no such file or position"));
@@ -128,20 +141,28 @@ final class JoinRequests {
         }
     }
 
-    private Fields admit(JoinAdmission.Applicant applicant, boolean takesAllSettings) throws IOException {
-        Fields reply = new Fields()
-                .with("ca", Files.readString(host.directory().caCertificate()))
-                .with("ca-key", Files.readString(host.directory().caKey()));
-        if (Files.exists(host.directory().nextCaKey())) {
-            reply.with("ca-next-key", Files.readString(host.directory().nextCaKey()));
+    private Fields admit(JoinAdmission.Applicant applicant, Fields request) throws IOException {
+        JoinAdmission.Plan planned = admission.plan(applicant, Instant.now());
+        KeylessRequests keyless = new KeylessRequests(host);
+        if (!planned.role().getsKeys()) {
+            keyless.checkNames(request, List.of(applicant.peerUrl().host()), planned.others());
         }
         JoinAdmission.Plan plan = admission.admit(applicant, Instant.now());
+        Fields reply = new Fields().with("ca", Files.readString(host.directory().caCertificate()));
+        if (planned.role().getsKeys() && plan.role().getsKeys()) {
+            reply.with("ca-key", Files.readString(host.directory().caKey()));
+            if (Files.exists(host.directory().nextCaKey())) {
+                reply.with("ca-next-key", Files.readString(host.directory().nextCaKey()));
+            }
+        } else {
+            reply.with("certificate", keyless.certify(plan.added().memberId(), request, null));
+        }
         LOG.info(
                 "admitted host {} at {} as member {}",
                 plan.name(),
                 applicant.peerUrl(),
                 Long.toHexString(plan.added().memberId()));
-        if (!takesAllSettings) {
+        if (!request.flag("takes-all-settings")) {
             LOG.warn(
                     "host {} runs a release before 0.8.0, so it gets no backup, TLS or authentication settings;"
                             + " copy them from this host's stele.yaml",

@@ -55,22 +55,19 @@ public final class LocalAdmin implements JoinAdmission.Members {
             if (isPublished(member, member.members(true))) {
                 return false;
             }
-            member.update(member.memberId(), String.join(",", peerUrls()));
+            member.update(member.memberId(), String.join(",", host.peerUrls()));
             return true;
         });
     }
 
-    private List<String> peerUrls() {
-        return host.config().cluster().advertisePeerUrls().stream()
-                .filter(each -> !HostSettings.isWildcard(each.host()))
-                .map(ListenUrl::toString)
-                .toList();
+    void update(long memberId, String peerUrls) throws IOException {
+        change(member -> member.update(memberId, peerUrls), null);
     }
 
     private boolean isPublished(AdminConnection member, AdminConnection.MemberList list) {
         return list.members().stream()
                 .allMatch(each ->
-                        each.memberId() != member.memberId() || each.peerUrls().containsAll(peerUrls()));
+                        each.memberId() != member.memberId() || each.peerUrls().containsAll(host.peerUrls()));
     }
 
     void remove(long memberId) throws IOException {

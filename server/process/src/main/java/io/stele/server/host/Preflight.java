@@ -216,6 +216,10 @@ public final class Preflight {
         assessPath("this host", member.name(), url, outward);
 
         try (JoinConnection connection = JoinConnection.open(Host.joinUrl(url), pin)) {
+            if (connection.isWithKeyless()) {
+                warn("member " + member.name() + " cannot be asked whether it reaches " + host.peerUrl());
+                return;
+            }
             long offsetMs = 0;
             for (int i = 0; i < CLOCK_SAMPLES; i++) {
                 long beforeMs = System.currentTimeMillis();

@@ -51,7 +51,7 @@ public final class RunningHost implements AutoCloseable {
         }
         this.host = host;
         attempt("record the start", () -> MemberStatus.onStart(host));
-        if (host.hasCa()) {
+        if (host.hasCa() || host.isKeyless()) {
             Convergence convergence =
                     new Convergence(host, change -> LOG.info("{}", change), warning -> LOG.warn("{}", warning));
             attempt("renew the certificates", () -> convergence.credentials(true));
@@ -67,7 +67,7 @@ public final class RunningHost implements AutoCloseable {
     public void onLaunched(Node node) {
         attempt("record the member list", () -> record(node));
         repeat(timer, "record the member list", INTERVAL_MS, () -> record(node));
-        if (host.hasCa()) {
+        if (host.hasCa() || host.isKeyless()) {
             repeat(requests, "publish the peer URLs", INTERVAL_MS, () -> publish(node));
             repeat(requests, "compare the settings", COMPARISON_INTERVAL_MS, this::compareSettings);
         }
@@ -91,7 +91,7 @@ public final class RunningHost implements AutoCloseable {
         MemberTimeline own = node.lineage().member();
         if (!isPublished
                 && own.peerUrls().stream().anyMatch(url -> !own.listsAt(own.memberId(), List.of(url)))
-                && new LocalAdmin(host).publish()) {
+                && (host.isKeyless() ? new KeylessClient(host).publish() : new LocalAdmin(host).publish())) {
             LOG.info("the member list now has this member at {}", host.peerUrl());
         }
         isPublished = true;

@@ -77,7 +77,7 @@ public final class SettingsChange {
         boolean isRunning = service.isRunning(present);
         restarts = service.isManaged() && isRunning && !isCurrent;
         if (!wanted.text().equals(wanted.original()) || (isRunning && !isCurrent)) {
-            if (present.hasCa()) {
+            if (present.hasCa() || present.isKeyless()) {
                 command.convergence(present).certificates(false); // the checks need them
             }
             try {

@@ -316,6 +316,9 @@ public final class SystemdUnit {
         if (host.hasCa()) {
             return new LocalAdmin(host).obstacle();
         }
+        if (host.isKeyless()) {
+            return new KeylessClient(host).obstacle();
+        }
         ListenUrl url = host.config().listenClientUrls().get(0);
         return state().text("ActiveState").equals("active") && (url.isUnix() || PathCheck.isOpen(url))
                 ? null

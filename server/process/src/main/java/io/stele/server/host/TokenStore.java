@@ -24,21 +24,29 @@ public final class TokenStore {
      * The record of a token.
      *
      * @param replacedId the member that the new host replaces, or 0
+     * @param role the most that the new host may become
      * @param hostHash of the ID of the host that has claimed the token; empty until then, as are the next two
      * @param memberId the member that the token has added, or 0
      */
     record Entry(
-            String id, Instant expiry, long replacedId, String hostHash, String name, String peerUrl, long memberId) {
+            String id,
+            Instant expiry,
+            long replacedId,
+            JoinRole role,
+            String hostHash,
+            String name,
+            String peerUrl,
+            long memberId) {
         boolean isClaimed() {
             return !hostHash.isEmpty();
         }
 
         Entry claimedBy(String hostId, String memberName, String url) {
-            return new Entry(id, expiry, replacedId, JoinToken.idOf(hostId), memberName, url, memberId);
+            return new Entry(id, expiry, replacedId, role, JoinToken.idOf(hostId), memberName, url, memberId);
         }
 
         Entry admitted(long addedId) {
-            return new Entry(id, expiry, replacedId, hostHash, name, peerUrl, addedId);
+            return new Entry(id, expiry, replacedId, role, hostHash, name, peerUrl, addedId);
         }
     }
 
@@ -48,7 +56,8 @@ public final class TokenStore {
         this.directory = directory;
     }
 
-    public JoinToken issue(ListenUrl peerUrl, Instant now, Duration ttl, long replacedId) throws IOException {
+    public JoinToken issue(ListenUrl peerUrl, Instant now, Duration ttl, long replacedId, JoinRole role)
+            throws IOException {
         for (Entry entry : all()) {
             if (entry.expiry().plus(KEPT_AFTER_EXPIRY).isBefore(now)) {
                 Owner.delete(directory.tokens().resolve(entry.id()));
@@ -57,7 +66,7 @@ public final class TokenStore {
         JoinToken token = JoinToken.random(
                 Host.joinUrl(peerUrl), ClusterCa.load(directory).pin());
         directory.owner().createDirectories(directory.tokens(), Owner.PRIVATE_DIRECTORY);
-        save(new Entry(token.id(), now.plus(ttl), replacedId, "", "", "", 0));
+        save(new Entry(token.id(), now.plus(ttl), replacedId, role, "", "", "", 0));
         return token;
     }
 
@@ -92,6 +101,7 @@ public final class TokenStore {
         Fields fields = new Fields()
                 .with("expiry", entry.expiry().toEpochMilli())
                 .with("replaces", entry.replacedId())
+                .with("role", entry.role())
                 .with("host", entry.hostHash())
                 .with("name", entry.name())
                 .with("peer-url", entry.peerUrl())
@@ -127,6 +137,7 @@ public final class TokenStore {
                 file.getFileName().toString(),
                 Instant.ofEpochMilli(fields.number("expiry")),
                 fields.number("replaces"),
+                JoinRole.parse(fields.text("role")),
                 fields.text("host"),
                 fields.text("name"),
                 fields.text("peer-url"),
@@ -135,6 +146,6 @@ public final class TokenStore {
 
     private static JoinRefusedException refusal(String reason) {
         return new JoinRefusedException(
-                "the join token " + reason + "; get a new one with 'stele token' on any member", true);
+                "the join token " + reason + "; get a new one with 'stele token' on any voter", true);
     }
 }

@@ -61,7 +61,7 @@ public final class TrialHandshakes {
             host.directory().keepSetUp().writeTo(scratch.path());
             try {
                 edit.apply(copy);
-                if (copy.hasCa()) {
+                if (copy.hasCa() || copy.isKeyless()) {
                     new Convergence(copy, change -> {}, TrialHandshakes::refuse).certificates(isStarting);
                     check(
                             copy,
@@ -104,7 +104,9 @@ public final class TrialHandshakes {
                 .certificate(admin.certFile(), admin.keyFile())
                 .trustedCaFile(clientPort.trustedCaFile())
                 .build();
-        handshake("root", root, clientPort, host.clientUrl());
+        if (!host.isKeyless()) {
+            handshake("root", root, clientPort, host.clientUrl());
+        }
         handshake("another member", peerPort, peerPort, host.peerUrl());
     }
 

@@ -10,10 +10,12 @@ import io.stele.harness.Tier;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerOptions;
+import io.stele.transport.tls.CertificateSigner;
 import io.stele.transport.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -168,7 +170,7 @@ class CaReplacementTest {
     }
 
     @Test
-    void shouldTakeAStepOnlyFromAMember() throws IOException {
+    void shouldTakeAStepOnlyFromAMemberThatHasTheKey() throws IOException {
         Host host = host("m0", ClusterCa.Authority.create(Instant.now()));
         HostDirectory client =
                 host("client", ClusterCa.load(host.directory()).authority()).directory();
@@ -182,6 +184,8 @@ class CaReplacementTest {
                     JoinRefusedException.class,
                     () -> call(JoinConnection.open(url, ClusterCa.load(client).pin()), request));
             assertThrows(IOException.class, () -> call(JoinConnection.openAsMember(url, client), request));
+            makeKeyless(client, ClusterCa.load(host.directory()));
+            assertThrows(JoinRefusedException.class, () -> call(JoinConnection.openAsMember(url, client), request));
             assertFalse(Files.exists(host.directory().nextCaKey()));
 
             call(JoinConnection.openAsMember(url, host.directory()), request);
@@ -214,6 +218,24 @@ class CaReplacementTest {
         Files.writeString(bundle, next.certificates());
         replacement.finish();
         assertFalse(replacement.isUnderWay());
+    }
+
+    @Test
+    void shouldTakeNoKeyOnAKeylessHost() throws IOException {
+        Host host = host("r0", ClusterCa.Authority.create(Instant.now()));
+        makeKeyless(host.directory(), ClusterCa.load(host.directory()));
+        Fields request = CaStep.TRUST.request(ClusterCa.Authority.create(Instant.now()));
+
+        assertThrows(JoinRefusedException.class, () -> CaStep.take(host, request, change -> {}));
+
+        assertFalse(Files.exists(host.directory().nextCaKey()));
+        assertEquals(1, Pem.certificates(host.directory().caCertificate()).size());
+    }
+
+    private static void makeKeyless(HostDirectory directory, ClusterCa ca) throws IOException {
+        KeyPair keys = CertificateSigner.newKeys();
+        String certificate = ca.issueKeyless(7, List.of("127.0.0.1"), keys.getPublic(), Duration.ofDays(365));
+        KeylessClient.install(directory, ca.authority().certificates(), certificate, keys, change -> {});
     }
 
     private static void call(JoinConnection connection, Fields request) throws IOException {

@@ -101,7 +101,7 @@ class ClusterCaTest {
         HostDirectory foreign = create("foreign");
         X509Certificate ca = first(host.caCertificate());
         X509Certificate stranger = first(foreign.member().certFile());
-        X509TrustManager trust = new JoinConnection.PinnedMember(ClusterCa.pin(ca));
+        X509TrustManager trust = new JoinConnection.PinnedMember(List.of(ClusterCa.pin(ca)));
         trust.checkServerTrusted(new X509Certificate[] {first(host.member().certFile()), ca}, "");
         X509Certificate[][] chains = {
             {stranger},

@@ -22,6 +22,8 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JoinAdmissionTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
@@ -48,8 +50,9 @@ class JoinAdmissionTest {
         @Override
         public void add(ListenUrl peerUrl, long replacedId) throws IOException {
             mayFail();
+            boolean isReplica = listed.stream().anyMatch(each -> each.memberId() == replacedId && each.isReplica());
             listed.removeIf(member -> member.memberId() == replacedId);
-            listed.add(member(nextId++, "", peerUrl));
+            listed.add(member(nextId++, "", peerUrl).withReplicaMark(isReplica));
             mayFail();
         }
 
@@ -126,7 +129,7 @@ class JoinAdmissionTest {
     void shouldLetTheHostThatGotFilesCorrectItsAddress() throws IOException {
         JoinToken token = issue(0);
         new JoinAdmission(tokens, members)
-                .claim(new JoinAdmission.Applicant(token.secret(), "a", "host", false, url(3), false), NOW);
+                .claim(new JoinAdmission.Applicant(token.secret(), "a", "host", false, url(3), false, false), NOW);
         assertThrows(JoinRefusedException.class, () -> admit(token, "b", 3, NOW));
         assertEquals(
                 List.of(url(4).toString()), admit(token, "a", 4, NOW).added().peerUrls());
@@ -151,13 +154,41 @@ class JoinAdmissionTest {
     void shouldAddAReplicaOnlyWhereTheHostAndTheTokenAgree() throws IOException {
         JoinAdmission admission = new JoinAdmission(tokens, members);
         JoinAdmission.Applicant replacing =
-                new JoinAdmission.Applicant(issue(2).secret(), "a", "host", false, url(3), true);
+                new JoinAdmission.Applicant(issue(2).secret(), "a", "host", false, url(3), true, false);
         assertThrows(JoinRefusedException.class, () -> admission.admit(replacing, NOW));
 
         JoinAdmission.Applicant adding =
-                new JoinAdmission.Applicant(issue(0).secret(), "a", "host", false, url(3), true);
+                new JoinAdmission.Applicant(issue(0).secret(), "a", "host", false, url(3), true, false);
         assertTrue(admission.admit(adding, NOW).added().isReplica());
         assertRefused("with --replica", issue(0), 3, NOW);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // the token's role and the member that it replaces; whether the host asks for a replica, and was one
+        "VOTER,   0, false, false, VOTER",
+        "VOTER,   0, true,  false, REPLICA",
+        "VOTER,   0, false, true,  REPLICA",
+        "VOTER,   2, false, true,  VOTER",
+        "VOTER,   9, false, false, REPLICA",
+        "REPLICA, 0, false, false, REPLICA",
+        "STANDBY, 0, false, false, STANDBY",
+        "STANDBY, 9, true,  true,  STANDBY"
+    })
+    void shouldGiveAHostNoMoreThanItsTokenAllows(
+            JoinRole allowed, long replacedId, boolean isReplica, boolean wasReplica, JoinRole expected)
+            throws IOException {
+        members.listed.add(member(9, "r1", url(9)).withReplicaMark(true));
+        String secret = tokens.issue(url(1), NOW, TTL, replacedId, allowed).secret();
+        JoinAdmission.Applicant host =
+                new JoinAdmission.Applicant(secret, "a", "host", false, url(3), isReplica, wasReplica);
+        JoinAdmission admission = new JoinAdmission(tokens, members);
+
+        assertEquals(expected, admission.plan(host, NOW).role());
+        JoinAdmission.Plan admitted = admission.admit(host, NOW);
+
+        assertEquals(expected, admitted.role());
+        assertEquals(expected.isReplica(), admitted.added().isReplica());
     }
 
     @Test
@@ -189,13 +220,15 @@ class JoinAdmissionTest {
     }
 
     private JoinToken issue(long replacedId) throws IOException {
-        return tokens.issue(url(1), NOW, TTL, replacedId);
+        return tokens.issue(url(1), NOW, TTL, replacedId, JoinRole.VOTER);
     }
 
     /** By a new instance, as after a restart. */
     private JoinAdmission.Plan admit(JoinToken token, String hostId, int address, Instant now) throws IOException {
         return new JoinAdmission(tokens, members)
-                .admit(new JoinAdmission.Applicant(token.secret(), hostId, "host", false, url(address), false), now);
+                .admit(
+                        new JoinAdmission.Applicant(token.secret(), hostId, "host", false, url(address), false, false),
+                        now);
     }
 
     private static MemberRecord member(long id, String name, ListenUrl url) {

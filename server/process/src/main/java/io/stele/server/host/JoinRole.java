@@ -1,0 +1,23 @@
+package io.stele.server.host;
+
+/** What a host becomes by a join. A token's record has the most that its holder may become. */
+public enum JoinRole {
+    VOTER,
+    /** A read replica whose host has a voter's keys, so that the cluster can be recovered from it. */
+    STANDBY,
+    /** A read replica whose host gets no secret of the cluster. */
+    REPLICA;
+
+    /** Empty is what releases up to 0.9.0 record and send. */
+    static JoinRole parse(String name) {
+        return name.isEmpty() ? VOTER : valueOf(name);
+    }
+
+    boolean isReplica() {
+        return this != VOTER;
+    }
+
+    boolean getsKeys() {
+        return this != REPLICA;
+    }
+}
