@@ -56,6 +56,7 @@ final class BackupFixture {
     long retentionMs;
     int retentionCount;
     long walBytes = 1L << 30;
+    long replayBytes = 1L << 30;
     int recentStates = 1024;
     Consumer<Member> setUp = member -> {};
     SimPeerFaults network = SimPeerFaults.FAIR;
@@ -193,7 +194,7 @@ final class BackupFixture {
                 new FillableStore(DirectoryStore.forMember(directory, data)),
                 bookmarks == null ? Bookmark.in(data) : new MappedBookmark(bookmarks, member),
                 this::nowMs,
-                new BackupLimits(4096, 4096, 64 * 1024, 4, recentStates, 64, 1L << 30));
+                new BackupLimits(4096, 4096, 64 * 1024, 4, recentStates, 64, replayBytes));
     }
 
     private record MappedBookmark(Map<String, String> lines, String member) implements Bookmark.Storage {

@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.backup.BackupException;
 import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Target;
+import io.stele.machine.model.Request;
+import io.stele.server.config.BackupConfig;
 import io.stele.server.node.SimCluster.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -291,6 +293,24 @@ final class ContinuousBackupTest {
         cluster.rounds(2000);
         assertEquals(isByAge ? 1 : 3, files(backup.directory(), ".snap").size());
         assertRestoresTheLeadersState(backup.timeline());
+    }
+
+    @Test
+    void shouldKeepTheWholeRetentionByDefaultHoweverOftenTheLogTriggersASnapshot() throws IOException {
+        backup.snapshotIntervalMs = BackupConfig.OFF.snapshotIntervalMs();
+        backup.retentionMs = BackupConfig.OFF.retentionMs();
+        backup.retentionCount = BackupConfig.OFF.retentionCount();
+        backup.replayBytes = 1;
+        SimCluster cluster = backup.start(1);
+        backup.awaitBackedUp();
+        for (int i = 0; i < 80; i++) {
+            assertEquals("ok", cluster.leader().putNow("key", "v".repeat(3000)));
+            cluster.leader().ask(new Request.Compact(cluster.leader().machine().revision(), true));
+            cluster.rounds(60);
+        }
+
+        assertEquals(1, backup.timeline().ranges().get(0).first().revision());
+        assertTrue(files(backup.directory(), ".snap").size() > 20);
     }
 
     @ParameterizedTest

@@ -28,7 +28,7 @@ public record BackupConfig(
             TimeUnit.SECONDS.toMillis(1),
             TimeUnit.HOURS.toMillis(24),
             TimeUnit.DAYS.toMillis(7),
-            14,
+            0,
             1024L * 1024 * 1024);
 
     private static final long INTERVAL_MS_MIN = 10;

@@ -61,10 +61,10 @@ final class BackupOptions {
 
     @Option(
             names = "--backup-retention-count",
-            defaultValue = "14",
+            defaultValue = "0",
             paramLabel = "COUNT",
-            description = "Keep at most this many snapshots, and the log that follows them; 0 for no limit"
-                    + " (default: ${DEFAULT-VALUE}).")
+            description = "Keep at most this many snapshots and the log that follows them, even if that ends"
+                    + " --backup-retention early; 0 for no limit (default: ${DEFAULT-VALUE}).")
     private int retentionCount;
 
     @Option(
