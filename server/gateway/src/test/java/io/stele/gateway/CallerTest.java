@@ -213,14 +213,17 @@ final class CallerTest {
     @Tag("slow")
     void shouldImportOverTlsAndNameAWrongCa() {
         String url = "https://127.0.0.1:" + node.tlsPort();
-        assertEquals(0, Main.run(new String[] {
-            "import-etcd",
-            "--endpoint=" + url,
-            "--cacert=" + ca.certFile(),
-            "--cert=" + rootFiles.certFile(),
-            "--key=" + rootFiles.keyFile(),
-            "--data-dir=" + directory.resolve("imported")
-        }));
+        for (boolean allows : new boolean[] {false, true}) { // the source has authentication enabled
+            assertEquals(allows ? 0 : 1, Main.run(new String[] {
+                "import-etcd",
+                "--endpoint=" + url,
+                "--cacert=" + ca.certFile(),
+                "--cert=" + rootFiles.certFile(),
+                "--key=" + rootFiles.keyFile(),
+                "--allow-auth-disabled=" + allows,
+                "--data-dir=" + directory.resolve("imported")
+            }));
+        }
         TlsSettings wrong = CertificateAuthority.create(directory, "other")
                 .settings(rootFiles)
                 .build();

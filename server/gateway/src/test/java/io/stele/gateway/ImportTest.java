@@ -180,6 +180,7 @@ final class ImportTest {
                     url(source.port()),
                     "--user",
                     "root:pass:word",
+                    "--allow-auth-disabled",
                     "--data-dir",
                     directory.resolve("data").toString());
             assertTrue(source.tokenCount.get() > 2, source.tokenCount + " tokens");
@@ -192,6 +193,17 @@ final class ImportTest {
                     node.leases()
                             .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
                             .getLeasesCount());
+        }
+    }
+
+    @Test
+    void shouldRefuseToOpenAProtectedStore() throws IOException {
+        try (EtcdWithUsers source = new EtcdWithUsers()) {
+            Path target = directory.resolve("data");
+            assertEquals(1, Main.run(new String[] {
+                "import-etcd", "--endpoint=" + url(source.port()), "--user=root:pass:word", "--data-dir=" + target
+            }));
+            assertFalse(Files.exists(target));
         }
     }
 

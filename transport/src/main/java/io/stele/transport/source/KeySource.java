@@ -10,6 +10,9 @@ public interface KeySource extends AutoCloseable {
     /** A description of the source, for messages. */
     String description();
 
+    /** Whether the source has authentication enabled. */
+    boolean isProtected();
+
     /** The revision that is read. */
     long revision();
 

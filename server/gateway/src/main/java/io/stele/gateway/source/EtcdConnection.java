@@ -11,6 +11,7 @@ import io.grpc.stub.MetadataUtils;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthenticateRequest;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.HostAndPort;
 import io.stele.transport.source.KeySourceException;
 import io.stele.transport.tls.NamelessCertificates;
@@ -125,6 +126,28 @@ final class EtcdConnection implements AutoCloseable {
                         .authenticate(user)
                         .getToken());
         channel = ClientInterceptors.intercept(connection, MetadataUtils.newAttachHeadersInterceptor(metadata));
+    }
+
+    /**
+     * Call after {@link #authenticate}, which fails unless authentication is enabled. Without a user, a login with no
+     * name shows that: etcd 3.4 has no {@code AuthStatus}, and later versions answer it only for root.
+     */
+    boolean isAuthEnabled() {
+        if (user != null) {
+            return true;
+        }
+        try {
+            var unused = AuthGrpc.newBlockingStub(connection)
+                    .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .authenticate(AuthenticateRequest.getDefaultInstance());
+            return true;
+        } catch (StatusRuntimeException e) {
+            ApiError error = ErrorTexts.etcdError(e.getStatus().getDescription());
+            if (error != ApiError.AUTH_NOT_ENABLED && error != ApiError.AUTH_FAILED) {
+                throw e;
+            }
+            return error == ApiError.AUTH_FAILED;
+        }
     }
 
     /** The channel with the current token. It is replaced when {@link #callWithLogin} logs in again. */

@@ -129,6 +129,15 @@ final class EtcdSource implements KeySource {
     }
 
     @Override
+    public boolean isProtected() {
+        try {
+            return connection.isAuthEnabled();
+        } catch (StatusRuntimeException e) {
+            throw explain(e.getStatus());
+        }
+    }
+
+    @Override
     public long revision() {
         return revision;
     }

@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Creates a data directory from a running etcd, as of one revision.",
             "Copied: keys, values, versions, revisions, and leases with their IDs and TTLs.",
-            "Not copied: earlier history (it counts as compacted), users, roles, alarms and members."
+            "Not copied: earlier history (it counts as compacted), users, roles, alarms and members.",
+            "It refuses an etcd that has authentication enabled, unless you give --allow-auth-disabled."
         })
 final class ImportCommand implements Callable<Integer> {
     private static final String SOURCE = "etcd";
@@ -56,6 +57,12 @@ final class ImportCommand implements Callable<Integer> {
 
     @Option(names = "--insecure-skip-tls-verify", description = "Do not verify etcd's certificate, as with --auto-tls.")
     private boolean skipsVerification;
+
+    @Option(
+            names = "--allow-auth-disabled",
+            description = "Import an etcd that has authentication enabled, although every client can then read and"
+                    + " change all keys.")
+    private boolean allowsAuthDisabled;
 
     @Option(names = "--revision", defaultValue = "0", description = "Which revision to copy (default: the newest).")
     private long revision;
@@ -95,7 +102,8 @@ final class ImportCommand implements Callable<Integer> {
                 printLine(
                         out,
                         source.description() + ": " + source.keyCount() + " keys at revision " + source.revision());
-                if (user != null || certFile != null) {
+                if (source.isProtected()) {
+                    requireConsent();
                     printLine(out, AUTH_NOT_COPIED);
                 }
                 printLine(out, target.call(new DataImport(source, cluster(), line -> printLine(out, line))::run));
@@ -107,6 +115,14 @@ final class ImportCommand implements Callable<Integer> {
                     ErrorLine.of(
                             e.getMessage(), spec.commandLine().getParseResult().originalArgs()));
             return Main.FAILED;
+        }
+    }
+
+    private void requireConsent() {
+        if (!allowsAuthDisabled) {
+            throw new KeySourceException(endpoint + " has authentication enabled, and an import cannot copy its users,"
+                    + " so the new cluster would be open to all clients; migrate a snapshot with 'stele snapshot"
+                    + " restore', which keeps them, or give --allow-auth-disabled");
         }
     }
 
