@@ -21,6 +21,7 @@ import io.stele.server.directory.WalDirectory;
 import io.stele.server.join.ClusterInquiry;
 import io.stele.server.join.LineageInquiry;
 import io.stele.server.lifecycle.ContinueRequests;
+import io.stele.server.lifecycle.KnownRevision;
 import io.stele.server.network.ClientListeners;
 import io.stele.server.network.NodeSleep;
 import io.stele.server.network.PeerNetwork;
@@ -34,6 +35,7 @@ import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.diagnostics.RequestTraces;
 import io.stele.server.node.platform.PeerBuffers;
 import io.stele.server.node.platform.ThreadUsage;
+import io.stele.server.node.snapshot.RevisionJump;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.watch.WatchLimits;
 import io.stele.server.tls.ServerTls;
@@ -106,14 +108,19 @@ public final class Server implements AutoCloseable {
         config = launch.config;
         this.node = node;
         this.threads = threads;
-        continueRequests =
-                new ContinueRequests(config.dataDirectory(), node.nodeAgent().continuation());
         listeners = launch.listeners;
         link = launch.link;
         peers = launch.peers;
         tls = launch.tls;
         spans = launch.spans;
         threadUsage = launch.threadUsage;
+        continueRequests =
+                new ContinueRequests(config.dataDirectory(), node.nodeAgent().continuation(), this::revisionJump);
+    }
+
+    private long revisionJump(long bump) {
+        long known = KnownRevision.find(config, peers.dialer(), node.others());
+        return RevisionJump.amount(node.status().revision(), known, bump);
     }
 
     /** Starts a node and returns when it serves. When it cannot, throws with one clear line and leaves nothing open. */
@@ -307,6 +314,8 @@ public final class Server implements AutoCloseable {
                     .ballastBytes(isScratch ? 0 : -1)
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
                     .lineageQuery(isScratch ? null : new LineageInquiry(peers.dialer()))
+                    .recovers(settings.recovers() && !isScratch)
+                    .knownRevision(others -> KnownRevision.find(config, peers.dialer(), others))
                     .leaderPriority(settings.leaderPriority())
                     .inviting(settings.inviting())
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)

@@ -130,6 +130,11 @@ public final class DiskFileStore implements FileStore {
         }
     }
 
+    /** For reading a directory that a member may be using, so only checksummed content can be believed. */
+    public static DiskFileStore openUnlocked(Path directory) {
+        return new DiskFileStore(directory, directory, null);
+    }
+
     private static DiskFileStore hold(Path directory) {
         Path held;
         try {
@@ -381,7 +386,7 @@ public final class DiskFileStore implements FileStore {
     /** Releases the directory lock. Files that are still open stay usable. */
     @Override
     public void close() {
-        if (!lockChannel.isOpen()) {
+        if (lockChannel == null || !lockChannel.isOpen()) {
             return;
         }
         try {

@@ -6,6 +6,8 @@ import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StoredFile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /**
@@ -49,6 +51,34 @@ public final class WalSalvage {
             CloseHelper.closeAll(opened);
         }
         return salvage;
+    }
+
+    /** Visits every intact entry, also those after damage and those that were truncated, in no certain order. */
+    public static void forEachEntry(FileStore store, Consumer<EntryView> visitor) {
+        WalSalvage salvage = new WalSalvage(store);
+        List<AutoCloseable> opened = new ArrayList<>();
+        try {
+            store.list().stream()
+                    .map(WalDescriptor::generation)
+                    .filter(generation -> generation >= 0)
+                    .map(generation -> salvage.open(generation, opened))
+                    .filter(Objects::nonNull)
+                    .forEach(segment -> salvage.visitEntries(segment, visitor));
+        } finally {
+            CloseHelper.closeAll(opened);
+        }
+    }
+
+    private void visitEntries(WalSegment segment, Consumer<EntryView> visitor) {
+        EntryView entry = new EntryView();
+        int last = segment.capacity() - WalDescriptor.RECORD_HEADER_LENGTH;
+        int at = segment.nextWritten(WalDescriptor.SEGMENT_HEADER_LENGTH, last);
+        for (; at <= last; at = segment.nextWritten(at + WalDescriptor.ALIGNMENT, last)) {
+            if (segment.valid(at, checksum) && WalDescriptor.kind(segment.buffer(), at) == WalDescriptor.KIND_ENTRY) {
+                entry.wrap(segment.buffer(), at);
+                visitor.accept(entry);
+            }
+        }
     }
 
     private void examine(List<AutoCloseable> opened) {

@@ -1,9 +1,11 @@
 package io.stele.backup.destination;
 
 import io.stele.backup.BackupException;
+import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
 import io.stele.backup.CheckedStore;
 import io.stele.backup.DirectoryStore;
+import io.stele.backup.Series;
 import io.stele.backup.pack.KeyFile;
 import io.stele.backup.pack.PackedStore;
 import io.stele.backup.s3.S3Location;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Opens a backup. With a key file only its encrypted series are used, because anyone who can write to the destination
@@ -87,6 +90,29 @@ public record BackupStores(Path directory, BackupStorage storage, KeyFile.Access
         return storage.keyFile() == null
                 ? unencrypted(store, ignoresEncrypted)
                 : PackedStore.encrypted(store, keysFor(store, warnings), false);
+    }
+
+    /** The highest revision in any series of a destination, or 0. It reads only names, which need no key. */
+    public static long revisionMax(BackupStore destination) throws IOException {
+        List<String> names = destination.list("");
+        long revisionMax = 0;
+        for (String suffix : List.of("", PackedStore.COMPRESSED, PackedStore.ENCRYPTED)) {
+            for (String name : series(names, suffix)) {
+                revisionMax = Math.max(revisionMax, revisionMax(new Series(destination, name, 0, 0, false)));
+            }
+        }
+        return revisionMax;
+    }
+
+    private static long revisionMax(Series series) throws IOException {
+        Series.Listing listing = series.list();
+        List<BackupFile> segments = List.of();
+        for (int i = listing.groups().size() - 1; i >= 0 && segments.isEmpty(); i--) {
+            segments = series.segments(listing.groups().get(i));
+        }
+        return Stream.concat(listing.snapshots().stream(), segments.stream())
+                .mapToLong(BackupFile::revision)
+                .reduce(0, Math::max);
     }
 
     private S3Location s3() {

@@ -2,6 +2,7 @@ package io.stele.server.node;
 
 import io.stele.machine.MachineRestore;
 import io.stele.machine.StateMachine;
+import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
@@ -10,6 +11,7 @@ import io.stele.server.node.lineage.LineageFile;
 import io.stele.server.node.lineage.LineageReport;
 import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.metadata.MemberMetadata;
+import io.stele.server.node.snapshot.RevisionJump;
 import io.stele.server.node.state.OpenState;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStore;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * acknowledged. Only then are the other members removed, whatever membership changes were in progress.
  *
  * <p>The lost members may have acknowledged further writes. As after a restore, the revision therefore jumps ahead and
- * is marked as compacted: no revision or fencing token is issued twice, and watchers have to list again.
+ * is marked as compacted, see {@link RevisionJump}.
  */
 final class ForceNewCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
@@ -53,8 +55,8 @@ final class ForceNewCluster {
     }
 
     /** Does nothing for a member that has no cluster yet. Afterwards the state must be opened again. */
-    void begin(ServerConfig config, ClusterOrigin origin) {
-        long revisionBump = config.cluster().revisionBump();
+    void begin(NodeContext context, ClusterOrigin origin) {
+        ServerConfig config = context.config;
         if (metadata.isFenced()) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
@@ -72,6 +74,7 @@ final class ForceNewCluster {
                     "--force-new-cluster: this member was removed from its cluster and lacks later"
                             + " writes; use another member or restore a snapshot");
         }
+        long revisionBump = revisionBump(context);
         supersede(config);
         metadata.saveOrigin(origin); // before the state, so that no crash leaves the new timeline under the old origin
         clearVoteFloor(); // before the state too, because a sole voter with a vote floor never leads
@@ -95,6 +98,14 @@ final class ForceNewCluster {
                     revision);
         }
         store.checkpoint(); // makes the applied state durable before the WAL is released
+    }
+
+    private long revisionBump(NodeContext context) {
+        long bump = context.config.cluster().revisionBump();
+        List<MemberRecord> others = machine.members().members().stream()
+                .filter(member -> member.memberId() != memberId)
+                .toList();
+        return bump == 0 ? 0 : RevisionJump.amount(machine.revision(), context.knownRevision.applyAsLong(others), bump);
     }
 
     /** Before the origin changes, because a crash would then lose the one that is superseded. */

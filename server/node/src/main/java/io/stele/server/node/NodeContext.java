@@ -5,6 +5,7 @@ import io.stele.consensus.RaftTrace;
 import io.stele.index.KeyIndex;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MachineLimits;
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.node.agent.CycleQuota;
 import io.stele.server.node.agent.SpaceListener;
@@ -13,6 +14,7 @@ import io.stele.server.node.diagnostics.RequestTraces;
 import io.stele.server.node.lineage.LineageQuery;
 import io.stele.server.node.platform.ThreadUsage;
 import io.stele.server.node.settings.NodeConfig;
+import io.stele.server.node.snapshot.RevisionJump;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.watch.WatchLimits;
 import io.stele.storage.file.FileStore;
@@ -22,10 +24,12 @@ import io.stele.storage.wal.WalContext;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.peer.PeerIdentity;
 import io.stele.transport.peer.PeerLink;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.agrona.concurrent.NanoClock;
 
@@ -42,6 +46,8 @@ public final class NodeContext {
         throw new IllegalStateException("no cluster to join is configured");
     };
     LineageQuery lineageQuery;
+    boolean recovers;
+    ToLongFunction<List<MemberRecord>> knownRevision = others -> RevisionJump.UNKNOWN;
     NanoClock clock;
     NanoClock cpuClock = () -> 0;
     Supplier<ThreadUsage> threadUsage = () -> ThreadUsage.UNKNOWN;
@@ -119,6 +125,18 @@ public final class NodeContext {
     /** How the node asks its peers' addresses for their lineage; null for a node that asks none. */
     public NodeContext lineageQuery(LineageQuery value) {
         lineageQuery = value;
+        return this;
+    }
+
+    /** Whether {@code stele recover} has requested that this start begins a new cluster. */
+    public NodeContext recovers(boolean value) {
+        recovers = value;
+        return this;
+    }
+
+    /** Finds the highest revision that a new cluster must pass, given the other members. It may block. */
+    public NodeContext knownRevision(ToLongFunction<List<MemberRecord>> value) {
+        knownRevision = value;
         return this;
     }
 

@@ -126,12 +126,16 @@ final class StorageRecovery implements AutoCloseable {
         openLogAndState();
         metadata.saveOrigin(origin());
         LineageFile lineage = new LineageFile(files);
-        if (config.cluster().forcesNew()) {
+        if (ForceFlag.isDue(context)) {
             resetBackupBookmark();
-            new ForceNewCluster(metadata, lineage, wal, state).begin(config, drawOrigin(ClusterOrigin.Status.SETTLED));
+            if (wal.lastIndex() > 0 && !config.cluster().existing()) {
+                bootstrap(); // a member that began alone has no member list in its pages before its first checkpoint
+            }
+            new ForceNewCluster(metadata, lineage, wal, state).begin(context, drawOrigin(ClusterOrigin.Status.SETTLED));
             state.close();
             state = exchange.open();
         }
+        ForceFlag.record(context);
         bootstrap();
         long backupBytes = context.backup == null ? 0 : context.backup.config().walBytesMax();
         wal.releaseTo(appliedIndex(), Math.max(context.walRetainedBytes, backupBytes));

@@ -12,12 +12,20 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.MemberRules;
 import io.stele.server.node.SimCluster.Member;
+import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
+import io.stele.storage.file.sim.DiskFault;
+import io.stele.storage.file.sim.FaultPlan;
+import io.stele.storage.file.sim.SimCrash;
+import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.wal.ClusterOrigin;
 import io.stele.transport.codec.MemberOperation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two of three members are permanently lost, and the third restarts with {@code --force-new-cluster}. */
 final class ForceNewClusterTest {
@@ -63,13 +71,7 @@ final class ForceNewClusterTest {
         survivor.killAndStart();
         assertAlone(survivor);
         assertEquals("2", survivor.getNow("a", false));
-        assertEquals("ok", survivor.change(MemberOperation.ADD, 0, "http://m4:2380"));
-        long added = survivor.machine().members().members().stream()
-                .mapToLong(MemberRecord::memberId)
-                .filter(id -> id != survivor.id())
-                .findFirst()
-                .orElseThrow();
-        Member fourth = cluster.join("m4", added);
+        Member fourth = add(survivor, "m4");
         assertEquals("ok", fourth.putNow("a", "3"));
         assertEquals("3", fourth.getNow("a", false));
         assertEquals(survivor.machine().revision(), fourth.machine().revision());
@@ -96,6 +98,134 @@ final class ForceNewClusterTest {
         assertEquals("1", survivor.getNow("a", false));
         assertEquals("ok", survivor.putNow("a", "2"));
         assertEquals(revision + 1, survivor.machine().revision());
+    }
+
+    @Test
+    void shouldKeepTheHistoryOfASoleMemberThatAlwaysHasTheFlag() {
+        cluster = new SimCluster(3);
+        Member member = recovered();
+        long compacted = member.machine().compactRevision();
+        ClusterOrigin origin = member.node.superblock().origin();
+        assertEquals("ok", member.putNow("a", "2"));
+
+        member.restart();
+        member.killAndStart();
+        assertAlone(member);
+        assertEquals("2", member.getNow("a", false));
+        assertEquals(compacted + 1, member.machine().revision());
+        assertEquals(compacted, member.machine().compactRevision());
+        assertEquals(origin, member.node.superblock().origin());
+    }
+
+    @Test
+    void shouldKeepTheMembersThatWereAddedWhileTheFlagStayedSet() {
+        cluster = new SimCluster(3);
+        Member member = recovered();
+        Member added = add(member, "m4");
+        long revision = member.machine().revision();
+
+        member.killAndStart();
+        added.killAndStart();
+        assertEquals("ok", cluster.leader().putNow("a", "2"));
+        assertEquals(2, member.machine().members().members().size());
+        assertEquals(revision + 1, cluster.leader().machine().revision());
+        assertFalse(added.node.isLost());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRecoverAgainAfterAStartWithoutTheFlagOrItsFile(boolean startsWithout) {
+        cluster = new SimCluster(3);
+        Member member = recovered();
+        add(member, "m4").kill();
+        long revision = member.machine().revision();
+        member.kill();
+        if (startsWithout) {
+            cluster.forcesNew = false;
+            member.start();
+            member.kill();
+            cluster.forcesNew = true;
+        } else {
+            try (FileStore files = member.disk.mount()) {
+                files.delete(ForceFlag.USED);
+            }
+        }
+
+        member.start();
+        assertAlone(member);
+        assertEquals(
+                revision + ClusterConfig.REVISION_BUMP_DEFAULT, member.machine().revision());
+    }
+
+    @Test
+    void shouldFinishARecoveryThatCrashedAtAnyStep() {
+        cluster = new SimCluster(3);
+        assertEquals("ok", cluster.leader().putNow("a", "1"));
+        Member survivor = survivorOf();
+        survivor.kill();
+        SimDisk image = survivor.host.image();
+        cluster.forcesNew = true;
+
+        int step = 0;
+        for (boolean hasCrashed = true; hasCrashed; step++) {
+            survivor.host.restore(image);
+            hasCrashed = startUntilStep(survivor, step);
+            survivor.host.cutPower(step);
+            survivor.start();
+            assertAlone(survivor);
+            assertEquals("1", survivor.getNow("a", false), "step " + step);
+            long revision = survivor.machine().revision();
+            assertTrue(revision > ClusterConfig.REVISION_BUMP_DEFAULT, "step " + step);
+            survivor.killAndStart();
+            assertEquals(revision, survivor.machine().revision(), "step " + step);
+            survivor.kill();
+        }
+        assertTrue(step > 5, step + " steps");
+    }
+
+    @Test
+    void shouldBeginATimelineOnASoleMemberThatHasNoCheckpointYet() {
+        cluster = new SimCluster(1);
+        Member member = recovered();
+        assertEquals("1", member.getNow("a", false));
+        assertEquals(2 + ClusterConfig.REVISION_BUMP_DEFAULT, member.machine().revision());
+    }
+
+    /** The flag stays set. */
+    private Member recovered() {
+        assertEquals("ok", cluster.leader().putNow("a", "1"));
+        Member survivor = survivorOf();
+        cluster.forcesNew = true;
+        survivor.killAndStart();
+        assertAlone(survivor);
+        return survivor;
+    }
+
+    private Member add(Member sole, String name) {
+        assertEquals("ok", sole.change(MemberOperation.ADD, 0, "http://" + name + ":2380"));
+        long id = sole.machine().members().members().stream()
+                .mapToLong(MemberRecord::memberId)
+                .filter(each -> each != sole.id())
+                .findFirst()
+                .orElseThrow();
+        Member added = cluster.join(name, id);
+        assertEquals("ok", added.putNow("added", name));
+        cluster.untilCaughtUp(sole, cluster.leader());
+        return added;
+    }
+
+    /** Returns whether the start was cut off at that change of the disk. */
+    private static boolean startUntilStep(Member member, int step) {
+        int[] remaining = {step};
+        member.disk.plan((call, operation, name) -> remaining[0]-- == 0 ? DiskFault.CRASH_INSIDE : DiskFault.NONE);
+        try {
+            member.start();
+            return false;
+        } catch (SimCrash e) {
+            return true;
+        } finally {
+            member.disk.plan(FaultPlan.NONE);
+        }
     }
 
     @Test

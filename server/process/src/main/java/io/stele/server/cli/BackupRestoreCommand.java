@@ -10,11 +10,11 @@ import io.stele.backup.restore.Target;
 import io.stele.backup.restore.Times;
 import io.stele.backup.snapshot.RestoreSource;
 import io.stele.server.config.ConfigException;
+import io.stele.server.node.snapshot.SnapshotRestore;
 import io.stele.storage.page.PageStore;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,12 +31,6 @@ import picocli.CommandLine.Spec;
                 + " the newest. Run it once for each member, with the same point, --initial-cluster and"
                 + " --initial-cluster-token.")
 final class BackupRestoreCommand implements Callable<Integer> {
-    /**
-     * The default revision is a round number, so that copies of a backup that end at slightly different revisions yield
-     * the same one.
-     */
-    private static final long REVISION_STEP = 1_000_000_000;
-
     @Mixin
     private BackupSelection backup;
 
@@ -69,8 +63,9 @@ final class BackupRestoreCommand implements Callable<Integer> {
     @Option(
             names = "--bump-revision",
             paramLabel = "COUNT",
-            description = "Add this to the restored revision. 0 keeps the revision and the history, so that clients"
-                    + " see the revision go back (default: continue at least 1000000000 after the backup's newest"
+            description = "Add this to the restored revision, or for a single member to the highest known one."
+                    + " 0 keeps the revision and the history, so that clients"
+                    + " see the revision go back (default: continue at least 1000000000 after the highest known"
                     + " revision).")
     private Long bumpRevision;
 
@@ -87,11 +82,11 @@ final class BackupRestoreCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    /** Members that were restored with different revisions must not form a cluster. */
-    private record Bumped(Replay replay, LongUnaryOperator bump, StateName expected) implements RestoreSource {
+    /** {@code expected}: the state that the replay must reach; null for any. */
+    private record Checked(Replay replay, StateName expected) implements RestoreSource {
         @Override
         public String fingerprint() {
-            return replay.fingerprint() + "/" + amount();
+            return replay.fingerprint();
         }
 
         @Override
@@ -101,10 +96,6 @@ final class BackupRestoreCommand implements Callable<Integer> {
                 throw new BackupException("this backup has another timeline at log index " + expected.index()
                         + "; copy the first member's backup directory into it");
             }
-        }
-
-        long amount() {
-            return bump.applyAsLong(replay.result().revision());
         }
     }
 
@@ -126,28 +117,25 @@ final class BackupRestoreCommand implements Callable<Integer> {
         try (LongTask task = new LongTask(spec.commandLine())) {
             Catalog catalog = backup.read(task);
             BackupTimeline timeline = state == null ? backup.one(catalog) : catalog.holding(state);
-            long nextRevision = (catalog.revisionMax() / REVISION_STEP + 2) * REVISION_STEP;
-            LongUnaryOperator bump = revision -> bumpRevision == null ? nextRevision - revision : bumpRevision;
             if (toRevision == null && toTime == null && toIndex == null && state == null) {
                 timeline.shortfall().ifPresent(task::warn);
             }
             Fallback.run(
                     timeline,
                     listed -> state == null ? target(listed, timeMs) : Target.atIndex(listed, state.index()),
-                    target -> restore(new Bumped(new Replay(target, task), bump, state), timeline, bumps, task));
+                    target -> restore(new Checked(new Replay(target, task), state), timeline, catalog, task));
         }
         return 0;
     }
 
-    private void restore(Bumped source, BackupTimeline timeline, boolean marksCompacted, LongTask task)
-            throws IOException {
-        String summary = member.restore(source, source.bump, marksCompacted);
+    private void restore(Checked source, BackupTimeline timeline, Catalog catalog, LongTask task) throws IOException {
+        SnapshotRestore.Result result = member.restore(source, bumpRevision, catalog.revisionMax());
         Replay.Result reached = source.replay.result();
         task.print("replayed to revision " + reached.revision() + ", applied at " + Times.format(reached.timeMs()));
-        task.print(summary);
+        task.print(member.describe(result));
         task.print("to restore other members to the same state: --to-state "
                 + new StateName(timeline.clusterId(), reached.index(), reached.digest()) + " --bump-revision "
-                + source.amount());
+                + (result.revision() - reached.revision()));
     }
 
     private StateName state() {

@@ -1,6 +1,7 @@
 package io.stele.server.cli;
 
 import io.stele.server.config.InitialMember;
+import io.stele.server.lifecycle.KnownRevision;
 import io.stele.server.lifecycle.PodStop;
 import io.stele.server.lifecycle.Volume;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
@@ -187,16 +188,18 @@ final class ClusterPodCommands {
         public Integer call() throws IOException {
             PodSettings pod = cluster.place.read();
             InitialMember member = pod.surveyor().roster().pods().get(pod.self());
-            String[] restore = source.arguments(
-                            pod.server(), member, pod.volume().staged())
-                    .toArray(String[]::new);
+            List<String> arguments =
+                    source.arguments(pod.server(), member, pod.volume().staged());
             Closeable lock = pod.volume().lockRequests();
             try (lock) {
                 cluster.check(pod, RecoveryRequest.Kind.RESTORE); // before the long work, and again after it
                 pod.volume().discardRequest();
+                arguments.add(RestoreSourceOptions.knownRevision(new KnownRevision(pod.config())
+                        .readDisks()
+                        .askMembers(pod.surveyor().roster().pods())));
                 boolean isSubmitted = false;
                 try {
-                    int exitCode = Main.run(restore);
+                    int exitCode = Main.run(arguments.toArray(String[]::new));
                     if (exitCode == 0) {
                         cluster.submit(
                                 pod,

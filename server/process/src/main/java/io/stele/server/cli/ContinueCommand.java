@@ -40,8 +40,8 @@ final class ContinueCommand implements Callable<Integer> {
             names = "--bump-revision",
             paramLabel = "N",
             defaultValue = "" + ClusterConfig.REVISION_BUMP_DEFAULT,
-            description =
-                    "How far the revision jumps; more than the lost writes can have used (default: ${DEFAULT-VALUE}).")
+            description = "How far the revision jumps beyond the highest known one; more than the lost writes can have"
+                    + " used (default: ${DEFAULT-VALUE}).")
     private long revisionBump;
 
     @Spec

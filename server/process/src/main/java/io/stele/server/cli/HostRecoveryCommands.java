@@ -7,6 +7,7 @@ import io.stele.server.host.LocalAdmin;
 import io.stele.server.host.MemberLists;
 import io.stele.server.host.SystemdUnit;
 import io.stele.server.host.TokenStore;
+import io.stele.server.lifecycle.KnownRevision;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import java.io.Closeable;
 import java.io.IOException;
@@ -139,6 +140,9 @@ final class HostRecoveryCommands {
                     lifecycle.members().get(0),
                     host.config().dataDirectory());
             arguments.add("--set-aside");
+            if (host.hasCa()) {
+                arguments.add("--replaces-protected");
+            }
             arguments.add("--former-member=" + host.records().lineage());
             if (host.config().optional().walDirectory() != null) {
                 arguments.add("--wal-dir=" + host.config().optional().walDirectory());
@@ -150,6 +154,8 @@ final class HostRecoveryCommands {
                 if (otherCount > 0) { // a sole member is its own quorum, and the restore needs it stopped
                     lifecycle.check(RecoveryRequest.Kind.RESTORE, cluster.lost);
                 }
+                arguments.add(RestoreSourceOptions.knownRevision(new KnownRevision(host.config())
+                        .askMembers(lifecycle.members().subList(1, otherCount + 1))));
                 SystemdUnit service = cluster.unit.of(file);
                 HostChange.Step change = () -> {
                     service.stop();

@@ -334,14 +334,11 @@ public final class Main implements Callable<Integer> {
                 .onCatchingUp(readiness::onLeader)
                 .inviting(() -> pod != null && pod.isInviting());
         ServerConfig config = configure();
-        if (config.cluster().forcesNew() && pod == null) { // a recovery command sets the flag for one start only
-            log().warn("remove --force-new-cluster before the next start: it would remove every member added since,"
-                    + " and compact again");
-        }
+        settings.recovers(pod != null && config.cluster().forcesNew()); // a pod has the flag only for a request
         CountDownLatch ended = new CountDownLatch(1);
         try {
             return options.host().directory() == null
-                    ? serve(followRequest(config), settings, ended)
+                    ? serve(config, settings.recovers(settings.recovers() || takeRequest(config)), ended)
                     : serveHost(settings, ended);
         } finally {
             LogSetup.close();
@@ -411,13 +408,9 @@ public final class Main implements Callable<Integer> {
     }
 
     /** For a member that was installed by hand, after {@code stele recover}. */
-    private ServerConfig followRequest(ServerConfig config) throws IOException {
-        if (!HostLifecycle.hasRequest(config.dataDirectory())
-                || !new HostLifecycle(HostFile.hostOf(command.commandLine())).takeRecoveryRequest()) {
-            return config;
-        }
-        command.findOption("--force-new-cluster").setValue(true);
-        return options.fromFlags();
+    private boolean takeRequest(ServerConfig config) throws IOException {
+        return HostLifecycle.hasRequest(config.dataDirectory())
+                && new HostLifecycle(HostFile.hostOf(command.commandLine())).takeRecoveryRequest();
     }
 
     static void tryOut(Host host) throws IOException {
@@ -440,9 +433,7 @@ public final class Main implements Callable<Integer> {
             HostLifecycle.Start start = new HostLifecycle(host).awaitStart();
             command.findOption("--initial-cluster").setValue(start.initialCluster());
             command.findOption("--initial-cluster-state").setValue("existing");
-            if (start.forcesNewCluster()) {
-                command.findOption("--force-new-cluster").setValue(true);
-            }
+            settings.recovers(start.forcesNewCluster());
             onLaunched = onLaunched.andThen(running::onLaunched);
             return serve(options.fromFlags(), settings, ended);
         }

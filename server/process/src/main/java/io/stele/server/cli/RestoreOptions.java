@@ -9,13 +9,14 @@ import io.stele.server.directory.SetAside;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.host.FileAccess;
 import io.stele.server.host.Owner;
+import io.stele.server.lifecycle.StoredRevision;
 import io.stele.server.node.lineage.Lineage;
+import io.stele.server.node.snapshot.RevisionJump;
 import io.stele.server.node.snapshot.SnapshotRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.LongUnaryOperator;
 import picocli.CommandLine.Option;
 
 /** The flags that describe the member which a restore creates. etcdutl's flags. */
@@ -58,6 +59,15 @@ final class RestoreOptions {
                     + " before-restore-N of each.")
     private boolean setsAside;
 
+    @Option(
+            names = "--allow-auth-disabled",
+            description = "Replace a cluster that has authentication enabled with data that has it disabled.")
+    private boolean allowsAuthDisabled;
+
+    /** From {@code stele restore} on a host whose set-up has enabled authentication. */
+    @Option(names = "--replaces-protected", hidden = true)
+    private boolean replacesProtected;
+
     /**
      * Set by {@code stele restore} and {@code stele cluster restore}, whose operator has declared the other members
      * lost.
@@ -68,6 +78,10 @@ final class RestoreOptions {
     /** From {@code stele restore}: its host's record of the former member. */
     @Option(names = "--former-member", hidden = true)
     private Path formerMember;
+
+    /** From {@code stele restore}: the highest revision that it has found outside the directories. */
+    @Option(names = "--known-revision", hidden = true)
+    private long knownRevision = RevisionJump.UNKNOWN;
 
     @Option(names = "--initial-memory-map-size", hidden = true)
     @SuppressWarnings("UnusedVariable") // tunes etcd's bbolt
@@ -84,20 +98,22 @@ final class RestoreOptions {
         }
     }
 
-    /** Creates the data directory, and returns a line that describes it. See {@link SnapshotRestore}. */
-    String restore(RestoreSource source, LongUnaryOperator revisionBump, boolean marksCompacted) throws IOException {
-        SnapshotRestore restore =
-                new SnapshotRestore(source, cluster(), name, revisionBump, marksCompacted).supersedesSource(supersedes);
-        SnapshotRestore.Result result;
+    /** Creates the data directory. For {@code bump} and {@code ofBackup}, see {@link RevisionJump.Restore}. */
+    SnapshotRestore.Result restore(RestoreSource source, Long bump, long ofBackup) throws IOException {
         try (FileAccess data = FileAccess.to(dataDirectory);
                 FileAccess wal = FileAccess.to(hasWalDirectory() ? walDirectory : dataDirectory)) {
             Owner account = data.account().isOther() ? data.account() : wal.account();
             Path dataPath = pathFor(account, data);
             Path walPath = hasWalDirectory() ? pathFor(account, wal) : null;
             Owner.Work<SnapshotRestore.Result> work = () -> account.call(
-                    List.of(data.realPath(), wal.realPath()), () -> restoreInto(dataPath, walPath, restore));
-            result = data.naming(() -> wal.naming(work));
+                    List.of(data.realPath(), wal.realPath()),
+                    () -> restoreInto(
+                            dataPath, walPath, plan(guarded(source, dataPath), bump, ofBackup, dataPath, walPath)));
+            return data.naming(() -> wal.naming(work));
         }
+    }
+
+    String describe(SnapshotRestore.Result result) {
         return "restored " + result.keyCount() + " keys as of revision " + result.revision() + " into " + dataDirectory
                 + ": member " + Long.toHexString(result.identity().memberId())
                 + " of cluster " + Long.toHexString(result.identity().clusterId());
@@ -115,6 +131,20 @@ final class RestoreOptions {
             account.take(real);
         }
         return real;
+    }
+
+    private RestoreSource guarded(RestoreSource source, Path data) {
+        boolean needsAuth =
+                !allowsAuthDisabled && (replacesProtected || (setsAside && ProtectedRestore.isNeeded(data)));
+        return needsAuth ? new ProtectedRestore(source) : source;
+    }
+
+    private SnapshotRestore plan(RestoreSource source, Long bump, long ofBackup, Path data, Path wal)
+            throws IOException {
+        long ofHost = Math.max(knownRevision, setsAside ? StoredRevision.of(data, wal) : RevisionJump.UNKNOWN);
+        RevisionJump.Restore jump =
+                new RevisionJump.Restore(bump, ofBackup, ofHost, cluster().hasPeers());
+        return new SnapshotRestore(source, cluster(), name, jump::amount, true).supersedesSource(supersedes);
     }
 
     private SnapshotRestore.Result restoreInto(Path data, Path wal, SnapshotRestore restore) throws IOException {

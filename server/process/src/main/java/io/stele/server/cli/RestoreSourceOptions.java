@@ -1,8 +1,10 @@
 package io.stele.server.cli;
 
+import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.lifecycle.KnownRevision;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,14 +19,20 @@ import picocli.CommandLine.Spec;
 /** What {@code stele restore} and {@code stele cluster restore} restore from. */
 final class RestoreSourceOptions {
     private static final String OWN_FLAGS =
-            "--?(name|data-dir|wal-dir|set-aside|supersede|former-member|initial-.*)(=.*)?";
+            "--?(name|data-dir|wal-dir|set-aside|supersede|former-member|known-revision|replaces-protected"
+                    + "|initial-.*)(=.*)?";
 
     @Option(
             names = "--snapshot",
             paramLabel = "FILE",
-            description = "A Stele or etcd snapshot. Its revision is raised by 1000000000 and marked as compacted,"
-                    + " unless a FLAG is --bump-revision.")
+            description = "A Stele or etcd snapshot. The cluster continues 1000000000 after the highest known revision"
+                    + " and is compacted there, unless a FLAG is --bump-revision.")
     private Path snapshot;
+
+    @Option(
+            names = "--allow-auth-disabled",
+            description = "Replace a cluster that has authentication enabled with data that has it disabled.")
+    private boolean allowsAuthDisabled;
 
     @Parameters(
             paramLabel = "FLAG",
@@ -49,10 +57,13 @@ final class RestoreSourceOptions {
             arguments.addAll(
                     List.of("snapshot", "restore", snapshot.toAbsolutePath().toString()));
             if (more.stream().noneMatch(flag -> flag.matches("--?bump-revision(=.*)?"))) {
-                arguments.addAll(List.of("--bump-revision=1000000000", "--mark-compacted"));
+                arguments.addAll(List.of("--bump-revision=" + ClusterConfig.REVISION_BUMP_DEFAULT, "--mark-compacted"));
             }
         }
         arguments.addAll(more);
+        if (allowsAuthDisabled) {
+            arguments.add("--allow-auth-disabled");
+        }
         ListenUrl url = member.peerUrls().get(0);
         arguments.addAll(List.of(
                 "--supersede",
@@ -62,6 +73,13 @@ final class RestoreSourceOptions {
                 "--initial-cluster=" + member.name() + "=" + url,
                 "--initial-cluster-token=" + UUID.randomUUID()));
         return arguments;
+    }
+
+    /** The flag with the highest revision of these sources and of the member's backup. */
+    static String knownRevision(KnownRevision sources) {
+        return "--known-revision="
+                + sources.readBackup(stores -> new CommandStore(stores.destination(false), stores.directory()))
+                        .await();
     }
 
     /** The server's values of the backup flags that a restore has too. */

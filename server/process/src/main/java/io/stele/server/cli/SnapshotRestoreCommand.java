@@ -6,6 +6,7 @@ import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.server.config.ConfigException;
 import io.stele.server.host.FileAccess;
 import io.stele.server.node.platform.EvictionBehind;
+import io.stele.server.node.snapshot.RevisionJump;
 import io.stele.transport.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,9 +40,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--bump-revision",
-            defaultValue = "0",
-            description = "Add this to the revision, so that clients never see it decrease. Needs --mark-compacted.")
-    private long bumpRevision;
+            description = "Add this to the revision, so that clients never see it decrease. Needs --mark-compacted. 0"
+                    + " keeps the revision and the history (default: 0, unless --set-aside finds later revisions).")
+    private Long bumpRevision;
 
     @Option(
             names = "--mark-compacted",
@@ -54,7 +55,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (bumpRevision < 0 || (bumpRevision > 0) != markCompacted) {
+        long bump = bumpRevision == null ? 0 : bumpRevision;
+        if (bump < 0 || (bump > 0) != markCompacted) {
             throw new ConfigException("--mark-compacted and a positive --bump-revision must be used together");
         }
         member.check();
@@ -79,7 +81,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     }
 
     private void run(RestoreSource source) throws IOException {
-        print(member.restore(source, revision -> bumpRevision, markCompacted));
+        print(member.describe(member.restore(source, bumpRevision, RevisionJump.UNKNOWN)));
     }
 
     private void print(String line) {

@@ -72,6 +72,18 @@ public final class SetAside {
         return directory.resolve(PREFIX + number);
     }
 
+    /** The subdirectories that hold data which was set aside, here or by a pod. It follows no link. */
+    public static List<Path> in(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> entry.getFileName().toString().startsWith("before-")
+                            && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
+                    .toList();
+        }
+    }
+
     /** Deletes scratch files. It follows no link. */
     public static void deleteTree(Path path) throws IOException {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {

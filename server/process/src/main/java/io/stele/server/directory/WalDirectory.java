@@ -66,6 +66,26 @@ public final class WalDirectory {
         return link.size() == 2 ? Path.of(link.get(1)) : null;
     }
 
+    /**
+     * The directory with the WAL of a data directory, also if either was set aside. That is the data directory itself
+     * if no other is paired with it. {@code wanted} may be null.
+     */
+    public static Path find(Path dataDirectory, Path wanted) throws IOException {
+        Path recorded = recordedIn(dataDirectory);
+        if (recorded == null || holdsWal(dataDirectory)) {
+            return dataDirectory;
+        }
+        String id = Files.readAllLines(dataDirectory.resolve(LINK)).get(0);
+        Path home = wanted == null ? recorded : wanted;
+        for (Path directory :
+                Stream.concat(Stream.of(home), SetAside.in(home).stream()).toList()) {
+            if (isOwner(directory, id)) {
+                return directory;
+            }
+        }
+        return dataDirectory;
+    }
+
     /** Throws if a new member cannot use the directory. */
     public static void requireUnused(Path directory) throws IOException {
         if (holdsWal(directory) || EtcdData.isWal(directory)) {
@@ -163,9 +183,13 @@ public final class WalDirectory {
                 dataDirectory);
     }
 
-    private static void requireOwner(Path directory, String id, Path dataDirectory) throws IOException {
+    private static boolean isOwner(Path directory, String id) throws IOException {
         Path owner = directory.resolve(OWNER);
-        if (!Files.isRegularFile(owner) || !Files.readString(owner).strip().equals(id)) {
+        return Files.isRegularFile(owner) && Files.readString(owner).strip().equals(id);
+    }
+
+    private static void requireOwner(Path directory, String id, Path dataDirectory) throws IOException {
+        if (!isOwner(directory, id)) {
             throw new StorageException(
                     Kind.FOREIGN,
                     "the WAL of " + dataDirectory + " is not in " + directory

@@ -159,7 +159,7 @@ public final class AdminConnection implements AutoCloseable {
                 : null;
         boolean awaitsLostWrites =
                 header.version() >= StatusReplyDecoder.lostWritesLineSinceVersion() && reply.lostWritesLine() != 0;
-        return new Status(survivor, reply.flags().more(), awaitsLostWrites);
+        return new Status(survivor, reply.flags().more(), awaitsLostWrites, reply.revision());
     }
 
     /** The origin that another process has reported. */
@@ -172,7 +172,7 @@ public final class AdminConnection implements AutoCloseable {
     }
 
     /** The part of a member's status that a survey needs. Releases up to 0.6.0 report no survivor. */
-    public record Status(Survivor survivor, boolean isInviting, boolean awaitsLostWrites) {}
+    public record Status(Survivor survivor, boolean isInviting, boolean awaitsLostWrites, long revision) {}
 
     /** With {@code linearizable}, a quorum must confirm the list. */
     public MemberList members(boolean linearizable) throws IOException {

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -44,12 +45,15 @@ public final class ContinueRequests implements AutoCloseable {
 
     private final Path file;
     private final Continuation continuation;
+    private final LongUnaryOperator revisionJump;
     private final Map<String, CompletableFuture<Outcome>> commands = new HashMap<>();
     private String secret;
     private LineServer server;
     private boolean isClosed;
 
-    public ContinueRequests(Path dataDirectory, Continuation continuation) {
+    /** {@code revisionJump} turns a command's bump into the amount of the jump. It may block. */
+    public ContinueRequests(Path dataDirectory, Continuation continuation, LongUnaryOperator revisionJump) {
+        this.revisionJump = revisionJump;
         file = dataDirectory.resolve(FILE);
         this.continuation = continuation;
         withdraw(); // the contact of an earlier process
@@ -123,13 +127,19 @@ public final class ContinueRequests implements AutoCloseable {
         if (!request.matches() || !MessageDigest.isEqual(request.group(1).getBytes(UTF_8), secret.getBytes(UTF_8))) {
             return FAILED + "permission denied";
         }
-        Outcome outcome = commands.computeIfAbsent(
-                        request.group(2), id -> continuation.request(Long.parseLong(request.group(3))))
+        Outcome outcome = commands.computeIfAbsent(request.group(2), id -> begin(Long.parseLong(request.group(3))))
                 .getNow(null);
         if (outcome == null) {
             return PENDING;
         }
         return (outcome.isContinued() ? DONE : FAILED) + outcome.text();
+    }
+
+    private CompletableFuture<Outcome> begin(long bump) {
+        return CompletableFuture.supplyAsync(
+                        () -> revisionJump.applyAsLong(bump), task -> Daemons.start("continue", task))
+                .thenCompose(continuation::request)
+                .exceptionally(failure -> new Outcome(false, "cannot continue: " + failure.getCause()));
     }
 
     private void withdraw() {

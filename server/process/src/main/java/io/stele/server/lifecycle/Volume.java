@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.stele.server.config.ConfigException;
+import io.stele.server.directory.SetAside;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.storage.wal.Superblock;
 import io.stele.transport.PrivateFiles;
@@ -230,6 +231,12 @@ public final class Volume {
 
     void endInvitations() throws IOException {
         delete(data().resolve(INVITE));
+    }
+
+    /** The former data directories of the pod that has this data directory; none if it is not a pod's. */
+    static List<Path> setAsideBeside(Path dataDirectory) throws IOException {
+        Path root = dataDirectory.toAbsolutePath().getParent();
+        return root != null && Files.exists(root.resolve(SERVER_FLAGS)) ? SetAside.in(root) : List.of();
     }
 
     void setAside(String label) throws IOException {

@@ -82,12 +82,13 @@ class RootLinksTest {
             value = {
                 "check ~/s/data | data data/lock data/pages data/separate-wal wal wal/lock",
                 "reset HOST --force | data data/lock wal host host/.lock",
-                "restore HOST --snapshot ~/private/snap | data data/lock host/members",
+                "restore HOST --allow-auth-disabled --snapshot ~/private/snap | data data/lock host/members",
                 "recover HOST | host host/members host/recover-request",
                 "init HOST | host/tokens host/setup",
                 "configure HOST | stele.yaml host/names host/context host/admin.key data/superblock",
                 "token HOST | host/.certificates host/ca.key",
-                "snapshot restore ~/private/snap --set-aside --data-dir=~/s/data | data data/lock",
+                "snapshot restore ~/private/snap --set-aside --allow-auth-disabled --data-dir=~/s/data"
+                        + " | data data/lock",
                 "snapshot restore ~/private/snap --data-dir=~/s/out/a/b | out",
                 "snapshot restore ~/private/snap --data-dir=~/s/new --wal-dir=~/s/out | out",
                 "snapshot salvage ~/s/data/pages ~/s/out/file | out data/pages",
@@ -167,9 +168,9 @@ class RootLinksTest {
 
     @ParameterizedTest
     @CsvSource({
-        "restore HOST --snapshot ~/private/snap",
-        "restore HOST --snapshot ~/s/snap",
-        "restore HOST -- --backup-dir=~/private/backup --backup-key-file=~/private/key",
+        "restore HOST --allow-auth-disabled --snapshot ~/private/snap",
+        "restore HOST --allow-auth-disabled --snapshot ~/s/snap",
+        "restore HOST --allow-auth-disabled -- --backup-dir=~/private/backup --backup-key-file=~/private/key",
         "backup restore BACKUP --set-aside --data-dir=~/s/data --wal-dir=~/vault/wal"
     })
     void shouldRestoreForTheServiceWhatOnlyRootCanRead(String command) throws IOException {

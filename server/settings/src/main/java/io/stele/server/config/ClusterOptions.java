@@ -84,16 +84,17 @@ final class ClusterOptions {
             defaultValue = "false",
             fallbackValue = "true",
             description = "Recover from permanent quorum loss: remove all other members and start a single-member"
-                    + " cluster from this member's data. Writes it never received are lost. Use for one start"
-                    + " only, and move the other members' data away.")
+                    + " cluster from this member's data. Writes it never received are lost. Move the other members'"
+                    + " data away. The flag acts once, and again only after a start without it.")
     private boolean forceNewCluster;
 
     @Option(
             names = "--force-new-cluster-bump-revision",
             paramLabel = "COUNT",
             defaultValue = "" + ClusterConfig.REVISION_BUMP_DEFAULT,
-            description = "With --force-new-cluster, add this to the revision and compact there, so that no revision of"
-                    + " a lost write is used again. 0 keeps the revision and the history (default: ${DEFAULT-VALUE}).")
+            description = "With --force-new-cluster, continue this far after the highest known revision and compact"
+                    + " there, so that no revision of a lost write is used again. 0 keeps the revision and the history"
+                    + " (default: ${DEFAULT-VALUE}).")
     private long revisionBump;
 
     @Option(

@@ -13,6 +13,7 @@ public final class LaunchSettings {
     private BooleanSupplier inviting = () -> false;
     private Runnable onCatchingUp = () -> {};
     private boolean recreatesDirectory;
+    private boolean recovers;
 
     /** How long a member with peers may warm up; by default not at all. */
     public LaunchSettings warmUpTimeoutNs(long value) {
@@ -82,5 +83,15 @@ public final class LaunchSettings {
 
     public boolean recreatesDirectory() {
         return recreatesDirectory;
+    }
+
+    /** Whether this start begins a new cluster, even if an earlier one has used {@code --force-new-cluster}. */
+    public LaunchSettings recovers(boolean value) {
+        recovers = value;
+        return this;
+    }
+
+    public boolean recovers() {
+        return recovers;
     }
 }

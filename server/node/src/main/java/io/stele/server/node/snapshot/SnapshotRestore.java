@@ -50,7 +50,7 @@ public final class SnapshotRestore {
      * Restores from any source.
      *
      * @param revisionBump added to the snapshot's revision, so that it exceeds any that clients saw in the old cluster
-     * @param marksCompacted whether to mark earlier revisions as compacted, so that watchers resynchronize
+     * @param marksCompacted whether a bump marks earlier revisions as compacted, so that watchers resynchronize
      */
     public SnapshotRestore(
             RestoreSource snapshot, ClusterConfig cluster, String name, long revisionBump, boolean marksCompacted) {
@@ -121,13 +121,14 @@ public final class SnapshotRestore {
             try (writer) {
                 snapshot.load(store);
             }
-            NodeIdentity identity = NodeIdentity.of(cluster, name, new SecureRandom().nextLong())
-                    .restoredFrom(snapshot.fingerprint());
             long bump = revisionBump.applyAsLong(MachineRestore.revision(store));
+            // Members that were restored with different revisions must not form a cluster.
+            NodeIdentity identity = NodeIdentity.of(cluster, name, new SecureRandom().nextLong())
+                    .restoredFrom(snapshot.fingerprint() + (bump == 0 ? "" : "/" + bump));
             if (supersedesSource) {
                 supersedeSource(store, files);
             }
-            MachineRestore.begin(store, identity.initialMembers(cluster), bump, marksCompacted);
+            MachineRestore.begin(store, identity.initialMembers(cluster), bump, marksCompacted && bump > 0);
             store.checkpoint();
             LinuxPageCache.INSTANCE.load(true); // an exit during the load would leave a temporary file
             MachineMetadata metadata = new MachineMetadata(store.userMetadata());
