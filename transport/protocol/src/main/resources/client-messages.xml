@@ -103,8 +103,11 @@
   it. So a client may have n writes in flight: it uses a sequence once it has the reply to, or has abandoned, the
   previous one in the same slot, and never reuses one for another write. Sessions live in the replicated state. When
   there are too many, the least recently used are evicted. A write in an unknown session is not applied: ErrorReply
-  {ABORTED, notApplied}. If it was sent before, the outcome of that attempt is unknown. A reply of more than 2 KiB is
-  not stored: a repetition of its write gets ErrorReply{ABORTED, applied}.
+  {ABORTED, notApplied}. If it was sent before, the outcome of that attempt is unknown. A reply of more than 2 KiB, or one for
+  which the table has no space, is rebuilt from the repeated request and the history. If its pairs have been compacted,
+  the repetition gets ErrorReply{OUT_OF_RANGE, previous} with the write's revision and its flag succeeded, and with applied
+  if it has changed a key or else notApplied. Below feature level 7 such a reply is not rebuilt: the repetition gets
+  ErrorReply{ABORTED, applied}, which does not say whether a transaction's comparisons held.
 
   AUTHENTICATION (version 2). A connection has one token at a time: ClientHello.credentials, until SetCredentials replaces
   it for the requests that follow. Without a token, the common name of a verified client certificate is the user.
@@ -377,8 +380,8 @@
         <set name="ReplyFlags" encodingType="uint8" description="The flags of all replies">
             <choice name="partial" description="More frames follow for this correlationId">0</choice>
             <choice name="more" description="RangeReply: the limit left keys out. StatusReply on the peer port: the member is adding pods to its new cluster. ErrorReply: the member is overloaded">1</choice>
-            <choice name="succeeded" description="TxnReply: all comparisons held">2</choice>
-            <choice name="previous" description="PutReply: the previous pair follows as one KeyValue">3</choice>
+            <choice name="succeeded" description="TxnReply, and ErrorReply with previous: all comparisons held">2</choice>
+            <choice name="previous" description="PutReply: the previous pair follows as one KeyValue. ErrorReply: a previous attempt has run the write, whose pairs have been compacted">3</choice>
             <choice name="notApplied" description="ErrorReply: had no effect and never will; safe to retry">4</choice>
             <choice name="learner" description="StatusReply: the member is a learner">5</choice>
             <choice name="applied" description="ErrorReply: was applied once; only its reply is lost">6</choice>

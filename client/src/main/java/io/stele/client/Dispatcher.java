@@ -317,7 +317,7 @@ final class Dispatcher {
     boolean retry(Request request, ErrorCode code, Outcome outcome, String text) {
         boolean isNew = !request.attempts.isUncertain();
         request.attempts.onFailed(outcome == Outcome.UNKNOWN && request.body.isWrite());
-        if (isClosed || outcome == Outcome.APPLIED || request.deadline.remainingNs(context.scheduler.nanoTime()) <= 0) {
+        if (isClosed || request.deadline.remainingNs(context.scheduler.nanoTime()) <= 0) {
             return false;
         }
         if (!request.is(Trait.LOGIN)

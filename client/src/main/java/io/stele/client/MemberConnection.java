@@ -486,12 +486,15 @@ final class MemberConnection implements ServerHandler {
         Outcome outcome = pending.isWrite() ? ReplyFields.outcomeOfWrite(errorDecoder) : Outcome.NOT_APPLIED;
         long sentNs = pending.sentNs;
         boolean isOverloaded = errorDecoder.flags().more();
+        boolean isCompacted = errorDecoder.flags().previous();
+        boolean hasSucceeded = errorDecoder.flags().succeeded();
+        long writtenAt = ReplyFields.revision(buffer, offset);
         String text = errorDecoder.text();
 
         if (outcome == Outcome.APPLIED && handler instanceof Request call) {
-            call.onRevision(ReplyFields.revision(buffer, offset));
+            call.onRevision(writtenAt);
         } else if (outcome == Outcome.APPLIED) {
-            client.timeline().onRevision(identity.clusterId(), ReplyFields.revision(buffer, offset));
+            client.timeline().onRevision(identity.clusterId(), writtenAt);
         }
         ApiError error = ErrorTexts.etcdError(text);
         if (code == ErrorCode.UNAVAILABLE) {
@@ -507,6 +510,10 @@ final class MemberConnection implements ServerHandler {
         if (isOverloaded && handler instanceof Request call) { // a retry would add to the load, and overtake writes
             client.dispatcher.throttle.onRefused(call, call.deadline.remainingNs(sentNs));
             call.refuse(code, SteleException.Reason.TOO_MANY_REQUESTS, text);
+        } else if (isCompacted && handler instanceof Request call) {
+            call.failAfterRun(new ResultCompactedException(outcome, hasSucceeded, writtenAt));
+        } else if (outcome == Outcome.APPLIED && handler instanceof Request call) {
+            call.failAfterRun(code, text);
         } else {
             handler.onFailure(token, code, outcome, text);
         }

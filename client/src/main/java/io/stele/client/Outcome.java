@@ -8,7 +8,7 @@ package io.stele.client;
 public enum Outcome {
     /** The request had no effect and never will. It is safe to retry. */
     NOT_APPLIED,
-    /** The request was applied once, but its result is not available. */
+    /** The request took effect once, but its result is not available. */
     APPLIED,
     /** The request may have been applied, or may still be. */
     UNKNOWN

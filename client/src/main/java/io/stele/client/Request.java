@@ -295,6 +295,18 @@ final class Request implements ReplyHandler {
         fail(use(), code, reason, Outcome.NOT_APPLIED, text);
     }
 
+    /** Fails a write that has run, with an error that does not say whether its comparisons held. */
+    void failAfterRun(ErrorCode code, String text) {
+        Reason reason = code == ErrorCode.ABORTED ? Reason.RESULT_LOST : Reason.ofServerError(text);
+        failAfterRun(SteleException.of(code, reason, body.hasComparison() ? Outcome.UNKNOWN : Outcome.APPLIED, text));
+    }
+
+    /** No copy of the write can be applied any more, so it is neither retried nor fenced. */
+    void failAfterRun(SteleException cause) {
+        restart();
+        fail(use(), cause, false);
+    }
+
     void fail(ErrorCode code, Outcome outcome, String text) {
         fail(use(), code, outcome, text);
     }
@@ -309,8 +321,12 @@ final class Request implements ReplyHandler {
         if (attempts.isUncertain() && known == Outcome.NOT_APPLIED && !isConclusive(code, text)) {
             known = Outcome.UNKNOWN; // refusing this attempt says nothing about the earlier one
         }
-        SteleException cause = SteleException.of(code, reason, known, text);
-        if (!end(expectedUse, true, is(Trait.FENCE) ? code != ErrorCode.NOT_FOUND : known == Outcome.UNKNOWN)) {
+        boolean isInDoubt = is(Trait.FENCE) ? code != ErrorCode.NOT_FOUND : known == Outcome.UNKNOWN;
+        fail(expectedUse, SteleException.of(code, reason, known, text), isInDoubt);
+    }
+
+    private void fail(int expectedUse, SteleException cause, boolean isInDoubt) {
+        if (!end(expectedUse, true, isInDoubt)) {
             return;
         }
         if (span != null) {

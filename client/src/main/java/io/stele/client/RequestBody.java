@@ -1,9 +1,11 @@
 package io.stele.client;
 
 import io.stele.transport.HeapBuffer;
+import io.stele.transport.MessageSequence;
 import io.stele.transport.MessageTable;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.TimingsFlag;
+import io.stele.transport.codec.CompareDecoder;
 
 /** The bytes of a {@link Request}, and what kind of request they make. They are kept for retries. */
 final class RequestBody {
@@ -112,6 +114,17 @@ final class RequestBody {
     /** Whether the reply can have keys and values, and so any length. */
     boolean returnsPairs() {
         return returnsPairs;
+    }
+
+    /** Whether it is a transaction whose effect depends on a comparison, at any depth. */
+    boolean hasComparison() {
+        MessageSequence messages = new MessageSequence().wrap(frame, 0, length);
+        while (messages.next()) {
+            if (messages.templateId() == CompareDecoder.TEMPLATE_ID) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean hasSelector() {

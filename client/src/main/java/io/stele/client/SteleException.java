@@ -75,7 +75,14 @@ public class SteleException extends RuntimeException {
         /** The database is over its quota, or the disks are full. */
         NO_SPACE,
         /** Authentication is not enabled, so there is no login. */
-        AUTH_NOT_ENABLED;
+        AUTH_NOT_ENABLED,
+        /**
+         * The write has run once, but its reply was lost, and the cluster cannot repeat it. From feature level 7 on,
+         * the failure is a {@link ResultCompactedException}.
+         *
+         * @since 0.10.0
+         */
+        RESULT_LOST;
 
         /** Whether the client or the server had too much to do, so that the same request can succeed later. */
         public boolean isOverload() {

@@ -195,11 +195,7 @@ final class Update<R> {
     private void fail(Throwable failure) {
         Throwable cause = lost == null ? failure : lost;
         leaveQueue();
-        // That a transaction was applied does not say whether its comparison held.
-        result.completeExceptionally(
-                cause instanceof SteleException e && e.outcome() == Outcome.APPLIED
-                        ? new UnknownOutcomeException(e.code(), e.reason(), e.getMessage())
-                        : cause);
+        result.completeExceptionally(cause);
     }
 
     private void leaveQueue() {

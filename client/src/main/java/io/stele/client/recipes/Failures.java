@@ -58,9 +58,9 @@ final class Failures {
         return cause(failure) instanceof SteleException e && e.outcome() == Outcome.NOT_APPLIED;
     }
 
-    /** Whether a write was applied, but its reply is lost. That does not say whether its comparisons held. */
-    static boolean isApplied(Throwable failure) {
-        return cause(failure) instanceof SteleException e && e.outcome() == Outcome.APPLIED;
+    /** Whether a write has run, but its result is lost. The keys show its effect, and no copy of it can follow. */
+    static boolean isResultLost(Throwable failure) {
+        return cause(failure) instanceof SteleException e && e.reason() == Reason.RESULT_LOST;
     }
 
     /** Precedes each request that acquires something: see {@link ClientView#beforeClose}. */

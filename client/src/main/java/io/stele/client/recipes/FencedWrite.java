@@ -53,14 +53,14 @@ final class FencedWrite<T> {
     }
 
     /**
-     * For a write whose reply holds values, and so may be too long for its deduplication session. If the write was
-     * applied and its reply is lost, {@code readBack} gets the result from the keys.
+     * For a write whose reply holds pairs, which a compaction can remove before a lost reply is repeated. {@code
+     * readBack} then gets the result from the keys.
      */
     static <T> CompletableFuture<T> send(
             ClientView client, Function<Copy, CompletableFuture<T>> write, Supplier<CompletableFuture<T>> readBack) {
         long restoreCount = client.restoreCount();
         return send(client, write).exceptionallyCompose(failure -> {
-            if (!Failures.isApplied(failure)) {
+            if (!Failures.isResultLost(failure)) {
                 return CompletableFuture.failedFuture(failure);
             }
             return Unblocked.call(readBack).handle((result, unread) -> {
@@ -128,7 +128,9 @@ final class FencedWrite<T> {
     private CompletableFuture<T> sendAgain(Duration timeout, UnknownOutcomeException lost) {
         Copy copy = new Copy(client.kv().withTimeout(timeout), client.lease().withTimeout(timeout), true);
         return Unblocked.call(() -> write.apply(copy))
-                .exceptionallyCompose(failure -> Failures.isNotApplied(failure) && !Failures.isLeaseGone(failure)
+                .exceptionallyCompose(failure -> Failures.isNotApplied(failure)
+                                && !Failures.isLeaseGone(failure)
+                                && !Failures.isResultLost(failure)
                         ? CompletableFuture.failedFuture(unknownAfter(failure, lost))
                         : repeat(failure));
     }

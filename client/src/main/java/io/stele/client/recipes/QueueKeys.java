@@ -101,14 +101,14 @@ final class QueueKeys {
         return read(count, false);
     }
 
-    /** Like {@link #read(int)}, but a read of a single item includes its value. */
+    /** Like {@link #read(int)}, but with the values, unless the read has to pass reserved items. */
     CompletableFuture<Head> readForRemoval(int count) {
         return read(count, true);
     }
 
     private CompletableFuture<Head> read(int count, boolean wantsValue) {
         long limit = 2L * busyCount + count;
-        boolean hasValues = wantsValue && limit == 1;
+        boolean hasValues = wantsValue && limit == count;
         GetOptions first = (hasValues ? GetOptions.DEFAULT : KEYS).withLimit(limit);
         return client.kv()
                 .txn()

@@ -1,24 +1,18 @@
 package io.stele.client.recipes;
 
 import io.stele.client.Compare;
-import io.stele.client.DeleteOptions;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.TxnResult;
-import io.stele.client.UnknownOutcomeException;
-import io.stele.transport.codec.ErrorCode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The write that deletes the first of some queue items that is left. Its reply is as short as possible, because a
- * deduplication session stores only a short reply for the client's retry.
+ * The write that deletes the first of some queue items that is left. Its reply says only which one that was, and the
+ * values are read beforehand. A value in the reply could be lost with the connection, and a compaction could then
+ * remove its last copy.
  *
- * <p>A single candidate was read with its value, so the reply says only whether it was deleted. With several, each
- * consumer would have to read all of their values, so the reply carries the deleted one. If that is long and the reply
- * is lost, the keys do not show which consumer has deleted which item, and the loss is reported.
- *
- * @param candidates in the order of their keys
+ * @param candidates with their values, in the order of their keys
  */
 record QueueRemoval(QueueKeys keys, List<KeyValue> candidates) {
     /** Their search nests seven transactions, where Stele allows eight. */
@@ -33,26 +27,12 @@ record QueueRemoval(QueueKeys keys, List<KeyValue> candidates) {
 
     /** Returns the item, or null if others were first. If an item may be gone, the failure's outcome is unknown. */
     CompletableFuture<KeyValue> send() {
-        return (candidates.size() == 1 ? removeOnly() : removeFirst())
-                .exceptionallyCompose(failure ->
-                        CompletableFuture.failedFuture(Failures.isApplied(failure) ? replyLost(failure) : failure));
-    }
-
-    private UnknownOutcomeException replyLost(Throwable failure) {
-        return new UnknownOutcomeException(
-                ErrorCode.ABORTED,
-                "the reply to the removal of " + describe(candidates) + " was lost: " + Failures.message(failure));
-    }
-
-    private CompletableFuture<KeyValue> removeOnly() {
-        KeyValue item = candidates.get(0);
-        return FencedWrite.commitOnce(keys.client, deletion(item, DeleteOptions.DEFAULT))
-                .thenApply(result -> result.succeeded() ? item : null);
-    }
-
-    /** This write has no fence: a second copy would remove a second item. */
-    private CompletableFuture<KeyValue> removeFirst() {
-        return keys.client.kv().commit(search(candidates)).thenApply(QueueRemoval::removed);
+        Op.Txn search = search(candidates);
+        // With several candidates the write has no fence: a second copy would remove a second item.
+        CompletableFuture<TxnResult> sent = candidates.size() == 1
+                ? FencedWrite.commitOnce(keys.client, search)
+                : keys.client.kv().commit(search);
+        return sent.thenApply(result -> removed(candidates, result));
     }
 
     /**
@@ -61,7 +41,8 @@ record QueueRemoval(QueueKeys keys, List<KeyValue> candidates) {
      */
     private Op.Txn search(List<KeyValue> items) {
         if (items.size() == 1) {
-            return deletion(items.get(0), DeleteOptions.DEFAULT.withPrevious());
+            KeyValue item = items.get(0);
+            return new Op.Txn(keys.isFree(item), List.of(Op.delete(item.key())), List.of());
         }
         int middle = items.size() / 2;
         List<Compare> isFirstHalfGone = List.of(
@@ -73,16 +54,13 @@ record QueueRemoval(QueueKeys keys, List<KeyValue> candidates) {
                 List.of(search(items.subList(0, middle))));
     }
 
-    private Op.Txn deletion(KeyValue item, DeleteOptions options) {
-        return new Op.Txn(keys.isFree(item), List.of(Op.delete(item.key(), options)), List.of());
-    }
-
-    private static KeyValue removed(TxnResult result) {
-        if (result.results().isEmpty()) {
-            return null;
+    /** Follows the path that the search has taken. */
+    private static KeyValue removed(List<KeyValue> items, TxnResult result) {
+        if (items.size() == 1) {
+            return result.succeeded() ? items.get(0) : null;
         }
-        return result.results().get(0) instanceof TxnResult half
-                ? removed(half)
-                : result.delete(0).previous().get(0);
+        int middle = items.size() / 2;
+        return removed(
+                result.succeeded() ? items.subList(middle, items.size()) : items.subList(0, middle), result.txn(0));
     }
 }

@@ -65,7 +65,7 @@ final class Commands {
     /** Holds a reply that a session must store when no client waits on this member. */
     private final ReplyEncoder unsent = new ReplyEncoder();
 
-    /** Holds what a session stores in place of a very long reply. */
+    /** Below feature level 7: holds what a session stores in place of a very long reply. */
     private final ReplyEncoder lost = new ReplyEncoder();
 
     private YieldHook yieldHook = YieldHook.NONE;
@@ -169,6 +169,9 @@ final class Commands {
         } else {
             request.fail(ApiError.SESSION_NOT_FOUND, request.correlationId(), reply);
         }
+        if (reply != null) {
+            reply.finish(request.correlationId(), space.revision());
+        }
         space.end();
     }
 
@@ -190,11 +193,12 @@ final class Commands {
                 }
                 answer.wholeLength(Math.max(limits.wholeReplyLength(), SessionTable.REPLY_LENGTH_MAX + 1));
                 execute(type, principal, logIndex, term, length, answer);
-                sessions.remember(logIndex, answer.isCut() ? storedInPlaceOf(answer) : answer);
+                boolean isLegacy = answer.isCut() && metadata.featureLevel() < FeatureLevel.REPLY_SUMMARIES;
+                sessions.remember(logIndex, sequence, isLegacy ? storedInPlaceOf(answer) : answer);
             }
             case REPEATED -> {
                 if (reply != null) {
-                    sessions.replay(correlationId, space.revision(), reply);
+                    sessions.replay(sequence, correlationId, space.revision(), reply);
                 }
             }
             case OVERTAKEN -> request.fail(ApiError.SEQUENCE_OVERTAKEN, correlationId, reply);
@@ -202,8 +206,12 @@ final class Commands {
         }
     }
 
-    /** A cut reply is too long to be kept. See {@link MachineLimits#sessionReplyLength(int)} for the very long ones. */
+    /** Below feature level 7, a cut reply is not kept. See {@link MachineLimits#sessionReplyLength(int)}. */
     private ReplyEncoder storedInPlaceOf(ReplyEncoder cut) {
+        if (cut.isAbandoned()) {
+            cut.finish(request.correlationId(), space.revision());
+            return cut;
+        }
         try (var whole = new OutlinedReply(space, txnScan, cut.outline(), limits.scanRowsPerSlice(), () -> {})) {
             if (!whole.exceeds(limits.sessionReplyLength(), lost, yieldHook)) {
                 return cut;
@@ -223,10 +231,7 @@ final class Commands {
         switch (type) {
             case PUT -> executePut(reply);
             case DELETE_RANGE -> operations.deleteRange(sequence, reply, false);
-            case TXN -> {
-                request.executeTxn(sequence.messageOffset(), length, yieldHook, reply);
-                return;
-            }
+            case TXN -> request.executeTxn(sequence.messageOffset(), length, yieldHook, reply);
             case COMPACT -> executeCompact(reply);
             case LEASE_GRANT -> leaseOperations.grant(sequence, logIndex, reply);
             case LEASE_REVOKE -> leaseOperations.revoke(sequence, reply);
@@ -273,9 +278,6 @@ final class Commands {
                     HASH_KV,
                     DEFRAGMENT,
                     INDEX_LIST -> throw new IllegalStateException(type + " is not a command of the log");
-        }
-        if (reply != null) {
-            reply.finish(request.correlationId(), space.revision());
         }
     }
 

@@ -37,6 +37,7 @@ final class CurrentRequest {
         }
     }
 
+    /** The caller {@linkplain ReplyEncoder#finish finishes} the reply. */
     void executeTxn(int offset, int length, YieldHook hook, ReplyEncoder reply) {
         ApiError error = txn.prepare(sequence.buffer(), offset, length, hook);
         if (error == null) {
@@ -44,9 +45,6 @@ final class CurrentRequest {
             counts.txns++;
         } else {
             fail(error, txn.correlationId(), reply);
-        }
-        if (reply != null) {
-            reply.finish(txn.correlationId(), space.revision());
         }
     }
 }

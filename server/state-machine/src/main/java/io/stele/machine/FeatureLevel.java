@@ -55,6 +55,9 @@ public final class FeatureLevel {
     /** Read replicas: learners that serve clients, and that no voter waits for. */
     public static final int REPLICAS = 6;
 
+    /** A deduplication session keeps a summary of each reply that it cannot store, so a retry gets that reply too. */
+    public static final int REPLY_SUMMARIES = 7;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

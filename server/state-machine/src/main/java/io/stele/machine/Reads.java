@@ -98,7 +98,10 @@ public final class Reads {
             case RANGE -> {
                 return readRange(sliceBytes, reply);
             }
-            case TXN -> request.executeTxn(offset, length, YieldHook.NONE, reply);
+            case TXN -> {
+                request.executeTxn(offset, length, YieldHook.NONE, reply);
+                reply.finish(request.correlationId(), space.revision());
+            }
             case LEASE_TIME_TO_LIVE -> leaseOperations.readTimeToLive(sequence, -1, reply);
             case LEASE_LEASES -> {
                 LongPredicate isPermitted = leaseId -> authorizer.mayListLease(principal, leaseId);

@@ -11,6 +11,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.stele.machine.auth.UserShares;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.ReplySummary;
 import io.stele.machine.kv.YieldHook;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
@@ -22,12 +23,15 @@ import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
+import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
 import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongLongConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -40,8 +44,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * sequence is new, an equal one is a retry, and a lower one is obsolete. Replies need no acknowledgement to be dropped.
  *
  * <p>There is no clock here, so the leader says which sessions are idle, and {@link #expire} removes those. A full
- * table refuses a new session. A reply that is too long, or beyond the session's part of the space for replies, is not
- * stored; a retry then learns only that the write was applied.
+ * table refuses a new session.
+ *
+ * <p>Of a reply that is too long, or beyond the session's part of the space for replies, the slot keeps a {@link
+ * ReplySummary}, from which a retry gets the same reply. Errors and the replies to other writes are short, and always
+ * stored. Below feature level 7 the slot keeps nothing in these cases, and a retry learns only that the write has run.
  *
  * <p>A sliding window in place of the slots would need more state, and one stuck write would block the rest. Errors are
  * stored too, or a delayed duplicate could succeed after the client saw a failure.
@@ -79,9 +86,11 @@ final class SessionTable implements SessionsView {
     private final Slice slice = new Slice();
     private final UnsafeBuffer key = KeySpace.scratch(KEY_LENGTH);
     private final UnsafeBuffer tile = KeySpace.scratch(TILE_LENGTH);
-    private final UnsafeBuffer reply = KeySpace.scratch(REPLY_LENGTH_MAX);
+    private final ExpandableArrayBuffer replyBytes = new ExpandableArrayBuffer(REPLY_LENGTH_MAX);
+    private final UnsafeBuffer reply = new UnsafeBuffer();
     private final MachineLimits limits;
     private final UserShares shares;
+    private final ReplySummary summaries;
 
     /** A cache of the tree's owner entries, by the low bits of the ID. */
     private final long[] ownedIds = new long[CACHED_OWNERS];
@@ -93,13 +102,14 @@ final class SessionTable implements SessionsView {
     private long sequence;
     private int slot;
 
-    SessionTable(PageStore store, StateDigest digest, MachineLimits limits) {
+    SessionTable(PageStore store, KeySpace space, StateDigest digest, MachineLimits limits) {
         tree = store.tree(TreeIds.SESSIONS);
         cursor = tree.cursor();
         this.digest = digest;
         this.limits = limits;
         metadata = new MachineMetadata(store.userMetadata());
         shares = new UserShares(limits.sessionCapacity(), this::forEachOwner);
+        summaries = new ReplySummary(space);
     }
 
     void yieldHook(YieldHook value) {
@@ -183,7 +193,7 @@ final class SessionTable implements SessionsView {
     }
 
     /** Records the outcome of the new write that was looked up. */
-    void remember(long logIndex, ReplyEncoder answer) {
+    void remember(long logIndex, MessageSequence request, ReplyEncoder answer) {
         int slotAt = SessionDescriptor.slotAt(slot);
         long seen = SessionDescriptor.sequence(tile, slotAt);
         long before = SessionDescriptor.outcome(tile, slotAt);
@@ -197,14 +207,20 @@ final class SessionTable implements SessionsView {
         }
         digest.addSlot(sessionId, sequence, outcome);
         if (SessionDescriptor.hasReply(outcome)) {
-            reply.putBytes(0, answer.buffer(), 0, answer.length());
-            ReplyEncoder.address(reply, 0, 0);
+            DirectBuffer entry = SessionDescriptor.isSummary(outcome) ? summaries.of(request, answer) : copy(answer);
             SessionDescriptor.encodeKey(key, sessionId, SessionDescriptor.FIRST_REPLY + slot);
-            tree.put(key, 0, KEY_LENGTH, reply, 0, answer.length(), false);
+            tree.put(key, 0, KEY_LENGTH, entry, 0, entry.capacity(), false);
         } else if (seen != 0 && SessionDescriptor.hasReply(before)) {
             SessionDescriptor.encodeKey(key, sessionId, SessionDescriptor.FIRST_REPLY + slot);
             tree.remove(key, 0, KEY_LENGTH);
         }
+    }
+
+    private DirectBuffer copy(ReplyEncoder answer) {
+        replyBytes.putBytes(0, answer.buffer(), 0, answer.length());
+        ReplyEncoder.address(replyBytes, 0, 0);
+        reply.wrap(replyBytes.byteArray(), 0, answer.length());
+        return reply;
     }
 
     private void charge(int bytes) {
@@ -219,20 +235,31 @@ final class SessionTable implements SessionsView {
                 .getLong(
                         MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.revisionEncodingOffset(),
                         PutReplyDecoder.BYTE_ORDER);
-        boolean isPut = RequestFrame.templateId(answer.buffer(), 0) == PutReplyDecoder.TEMPLATE_ID
-                && answer.length() == MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.BLOCK_LENGTH;
-        if (isPut || answer.length() > REPLY_LENGTH_MAX) {
-            return SessionDescriptor.outcome(isPut ? PUT : NOT_KEPT, revision);
+        int templateId = RequestFrame.templateId(answer.buffer(), 0);
+        if (templateId == PutReplyDecoder.TEMPLATE_ID
+                && answer.length() == MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.BLOCK_LENGTH) {
+            return SessionDescriptor.outcome(PUT, revision);
+        }
+        if (answer.isCut() || answer.length() > REPLY_LENGTH_MAX) {
+            return outcomeWithoutSpace(templateId, revision);
         }
         if (metadata.featureLevel() < FeatureLevel.NO_EVICTION) {
             return SessionDescriptor.outcome(KEPT, revision);
         }
         // The charge is part of the digest, and the text of an error may differ between releases.
-        boolean isError = RequestFrame.templateId(answer.buffer(), 0) == ErrorReplyDecoder.TEMPLATE_ID;
-        int charge = isError ? REPLY_LENGTH_MAX : answer.length();
+        int charge = templateId == ErrorReplyDecoder.TEMPLATE_ID ? REPLY_LENGTH_MAX : answer.length();
         return charge <= freed || hasSpaceFor(charge - freed)
                 ? SessionDescriptor.chargedOutcome(revision, charge)
-                : SessionDescriptor.outcome(NOT_KEPT, revision);
+                : outcomeWithoutSpace(templateId, revision);
+    }
+
+    private long outcomeWithoutSpace(int templateId, long revision) {
+        if (metadata.featureLevel() < FeatureLevel.REPLY_SUMMARIES) {
+            return SessionDescriptor.outcome(NOT_KEPT, revision);
+        }
+        return ReplySummary.canStandFor(templateId)
+                ? SessionDescriptor.summaryOutcome(revision)
+                : SessionDescriptor.outcome(KEPT, revision);
     }
 
     /** Whether the session that was looked up may store more. Leaves the tree at the place of the write's tile. */
@@ -251,8 +278,8 @@ final class SessionTable implements SessionsView {
         return held <= heldMax;
     }
 
-    /** Writes the stored reply of the repeated write that was looked up. */
-    void replay(long correlationId, long revision, ReplyEncoder answer) {
+    /** Writes the first reply to the repeated write that was looked up. It may be cut. */
+    void replay(MessageSequence request, long correlationId, long revision, ReplyEncoder answer) {
         long outcome = SessionDescriptor.outcome(tile, SessionDescriptor.slotAt(slot));
         if (SessionDescriptor.outcomeKind(outcome) == PUT) {
             answer.put(correlationId, SessionDescriptor.outcomeRevision(outcome), false);
@@ -260,7 +287,11 @@ final class SessionTable implements SessionsView {
             SessionDescriptor.encodeKey(key, sessionId, SessionDescriptor.FIRST_REPLY + slot);
             boolean found = tree.get(key, 0, KEY_LENGTH, slice);
             assert found : "a session slot refers to a missing reply";
-            answer.replay(correlationId, slice.buffer(), slice.offset(), slice.length());
+            if (!SessionDescriptor.isSummary(outcome)) {
+                answer.replay(correlationId, slice.buffer(), slice.offset(), slice.length());
+            } else if (!summaries.rebuild(request, slice.buffer(), slice.offset(), slice.length(), answer)) {
+                answer.error(ApiError.SEQUENCE_OVERTAKEN, correlationId, revision); // another write has used it
+            }
         } else {
             answer.replyLost(correlationId, revision);
         }

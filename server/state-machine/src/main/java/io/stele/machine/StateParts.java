@@ -62,8 +62,8 @@ final class StateParts {
         alarmRules = new AlarmRules(alarms);
         downgrade = new DowngradeTarget(store);
         systemOperations = new SystemOperations(alarms, downgrade);
-        sessions = new SessionTable(store, digest, limits);
         space = new KeySpace(store, index, metadata, digest, leases);
+        sessions = new SessionTable(store, space, digest, limits);
         if (metadata.featureLevel() >= FeatureLevel.VALUE_EXTENTS) {
             space.useExtents();
         }

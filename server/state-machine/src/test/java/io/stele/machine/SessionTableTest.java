@@ -132,7 +132,7 @@ class SessionTableTest {
     }
 
     @Test
-    void shouldReportAReplyThatWasTooLongToStoreAsLost() {
+    void shouldReportAReplyThatWasTooLongToStoreAsLostBelowLevelSeven() {
         long session = open();
         fixture.ask(Request.put("a", "x".repeat(SessionTable.REPLY_LENGTH_MAX)));
         Request put = new Request.Once(session, 1, new Request.Put("a", "1", 0, true, false, false));
@@ -262,6 +262,6 @@ class SessionTableTest {
     }
 
     static boolean hasSession(MachineFixture fixture, long id) {
-        return new SessionTable(fixture.store(), new StateDigest(), new MachineLimits()).exists(id);
+        return new SessionTable(fixture.store(), null, new StateDigest(), new MachineLimits()).exists(id);
     }
 }

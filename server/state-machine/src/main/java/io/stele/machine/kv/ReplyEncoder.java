@@ -184,7 +184,14 @@ public final class ReplyEncoder {
         error(error.code(), text, correlationId, revision, !error.leavesOutcomeOpen());
     }
 
-    /** Reports that a write was applied but its reply is no longer stored. */
+    /** Replaces the reply to a repeated write, whose pairs have left the history, by what is still known. */
+    void resultCompacted(long correlationId, long revision, boolean hasChangedKeys, boolean succeeded) {
+        error(ApiError.COMPACTED, correlationId, revision);
+        errorReply.flags().clear().previous(true).succeeded(succeeded);
+        errorReply.flags().applied(hasChangedKeys).notApplied(!hasChangedKeys);
+    }
+
+    /** Below feature level 7: reports that a write has run before, but that its session has not stored the reply. */
     public void replyLost(long correlationId, long revision) {
         error(ApiError.REPLY_LOST, correlationId, revision);
         errorReply.flags().clear().applied(true);
@@ -235,6 +242,11 @@ public final class ReplyEncoder {
         return loan == null
                 && !longValues.isEmpty()
                 && longValues.get(longValues.size() - 1).isBeyond(frameLength);
+    }
+
+    /** Says that the reply was built without its pairs. */
+    void cut() {
+        isCut = true;
     }
 
     /** Whether pairs were left out. */

@@ -66,9 +66,14 @@ final class ReplyOutline {
 
     /** The pairs of the head at {@code headAt} are these keys as they are now. */
     void addKeys(int headAt, KeyRange keys, KeySpace space) {
+        addKeys(headAt, keys, space.revision(), space.changeCount());
+    }
+
+    /** Likewise, as they were after this many changes of a revision. */
+    void addKeys(int headAt, KeyRange keys, long revision, int changeCount) {
         source.wrapAndApplyHeader(sources, length, header)
-                .correlationId(space.changeCount())
-                .revision(space.revision())
+                .correlationId(changeCount)
+                .revision(revision)
                 .pairLimit(0);
         source.minModRevision(0).maxModRevision(0).minCreateRevision(0).maxCreateRevision(0);
         source.sortOrder(SortOrder.NONE).sortTarget(SortTarget.KEY).flags().clear();

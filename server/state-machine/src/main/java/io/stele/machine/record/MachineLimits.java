@@ -108,8 +108,9 @@ public final class MachineLimits {
     }
 
     /**
-     * The length beyond which a session records a reply as an error, and not as too long to keep. A retry gets the same
-     * answer for both, but the digests differ, so it must be the same on all members and stay as in release 0.4.0.
+     * Below feature level 7: the length beyond which a session records a reply as an error, and not as too long to
+     * keep. A retry gets the same answer for both, but the digests differ, so it must be the same on all members and
+     * stay as in release 0.4.0.
      */
     public MachineLimits sessionReplyLength(int length) {
         sessionReplyLength = length;

@@ -37,7 +37,7 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class MachineMetadata {
     /** The highest feature level whose state this build can read. */
-    public static final int FEATURE_LEVEL_MAX = 6;
+    public static final int FEATURE_LEVEL_MAX = 7;
 
     /** The feature level from which a full table of sessions or tokens refuses new entries, and evicts none. */
     public static final int NO_EVICTION_LEVEL = 6;

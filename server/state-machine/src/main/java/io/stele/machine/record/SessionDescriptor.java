@@ -17,10 +17,11 @@ import org.agrona.MutableDirectBuffer;
  *   1 .. 8              a tile: 16 slots            | usedIndex 8 | slot 0 | slot 1 | ... | slot 15 |
  *   9                   the owner, if it has one    user name, UTF-8; feature level 2
  *   128 .. 255          a reply, whole; of slot     the frame, its correlation id and its term 0
- *                       kind - 128
+ *                       kind - 128                  or its ReplySummary; feature level 7
  *
  *   slot:  | sequence 8 | outcome 8: kind of outcome in the two highest bits, revision |
  *   outcome of the kind CHARGED:  | kind 2 bits | the revision's low 50 bits | charge in bytes, 12 bits |
+ *                                 the charge is 0 for a summary
  * </pre>
  *
  * <p>Sequence s has slot s mod {@value #SLOT_COUNT}. A slot remembers the highest sequence it has seen, and what
@@ -40,12 +41,12 @@ public final class SessionDescriptor {
 
     /** A put without a previous pair, whose reply can be rebuilt from the revision. */
     public static final int PUT = 0;
-    /** The reply has an entry of its own. */
+    /** The reply has an entry of its own, which does not count towards the total of stored replies. */
     public static final int KEPT = 1;
-    /** The write was applied, but its reply was too long to store. */
+    /** Below feature level 7: the write has run, but its reply was not stored. */
     public static final int NOT_KEPT = 2;
 
-    /** Replaces {@link #KEPT} from feature level 6 on: the reply also counts towards the total of stored replies. */
+    /** From feature level 6 on: like {@link #KEPT}, but the reply counts towards the total of stored replies. */
     private static final int CHARGED = 3;
 
     private static final int CHARGE_BITS = 12;
@@ -119,7 +120,16 @@ public final class SessionDescriptor {
         return outcome(CHARGED, (revision << CHARGE_BITS | charge) & REVISION_MASK);
     }
 
-    /** Whether the slot's reply has an entry of its own. */
+    public static long summaryOutcome(long revision) {
+        return outcome(CHARGED, (revision << CHARGE_BITS) & REVISION_MASK);
+    }
+
+    /** Whether the slot's entry is the summary of its reply. */
+    public static boolean isSummary(long outcome) {
+        return outcomeKind(outcome) == CHARGED && charge(outcome) == 0;
+    }
+
+    /** Whether the slot's reply, or its summary, has an entry of its own. */
     public static boolean hasReply(long outcome) {
         return outcomeKind(outcome) == KEPT || outcomeKind(outcome) == CHARGED;
     }

@@ -175,7 +175,8 @@ final class SessionSlot {
     }
 
     private void onAnswered(Attempt attempt, Call call, String error) {
-        boolean isForgotten = error != null && error.equals(ApiError.REPLY_LOST.text());
+        // These writes name no revision, so only the result of an earlier copy can have been compacted.
+        boolean isForgotten = ApiError.REPLY_LOST.text().equals(error) || ApiError.COMPACTED.text().equals(error);
         if (error == null || isForgotten) {
             onDone(attempt, call, isForgotten);
         } else if (error.equals(ApiError.SESSION_NOT_FOUND.text())) {
@@ -195,16 +196,16 @@ final class SessionSlot {
 
     private void onDone(Attempt attempt, Call call, boolean isForgotten) {
         byte[] answer = CanonicalReply.addressed(CanonicalReply.canonical(call.frames), 0);
-        if (isForgotten) {
-            world.coverage.note(Sometimes.SESSION_REPLY_FORGOTTEN);
-        } else if (attempt.answer != null && !Arrays.equals(attempt.answer, answer)) {
+        if (attempt.copies.size() > 1 && (isForgotten || answer.length > LONG_VALUE)) {
+            world.coverage.note(Sometimes.SESSION_LONG_REPLY_REPEATED);
+        }
+        if (!isForgotten && attempt.answer != null && !Arrays.equals(attempt.answer, answer)) {
             throw new Violation(
                     "exactly once",
                     call + " was answered" + CanonicalReply.text(answer) + "\n  and before"
                             + CanonicalReply.text(attempt.answer));
-        } else {
-            attempt.answer = answer;
         }
+        attempt.answer = isForgotten ? attempt.answer : answer;
         if (attempt.copies.size() > 1 && !attempt.isDone) {
             world.coverage.note(Sometimes.SESSION_WRITE_REPEATED);
         }

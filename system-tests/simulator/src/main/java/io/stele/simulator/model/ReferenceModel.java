@@ -53,6 +53,9 @@ public final class ReferenceModel {
     private long entryIndex;
     private long entryTerm;
 
+    /** The oldest revision from which the current write's reply has read. */
+    private long oldestRead;
+
     public ReferenceModel() {
         this(SessionModel.SESSIONS_MAX_DEFAULT, Integer.MAX_VALUE);
     }
@@ -95,8 +98,12 @@ public final class ReferenceModel {
         }
         return switch (sessions.lookUp(numbers)) {
             case NEW -> {
+                oldestRead = Long.MAX_VALUE;
+                boolean succeeds = !(reader.read(request) instanceof Op.Txn txn) || holdsAll(txn);
+                long before = keys.revision;
                 byte[] answer = executeRequest(request);
-                sessions.remember(numbers, answer, entryIndex);
+                var result = new SessionModel.Result(answer, oldestRead, keys.revision > before, succeeds);
+                sessions.remember(numbers, result, entryIndex);
                 yield answer;
             }
             case REPEATED -> repeat(numbers, request);
@@ -105,15 +112,18 @@ public final class ReferenceModel {
         };
     }
 
-    /** The original reply, if it was short enough for the session to store. */
+    /** The original reply, if the session has stored it or the history still has its pairs. */
     private byte[] repeat(SessionSequence numbers, byte[] request) {
         long correlationId = CanonicalReply.correlationId(request);
-        byte[] first = sessions.answer(numbers);
+        SessionModel.Result first = sessions.result(numbers);
         if (first == null) {
             reply.replyLost(correlationId);
-            return CanonicalReply.canonical(List.of(reply.take()));
+        } else if (!first.isShort() && first.oldestRead() < keys.compactRevision) {
+            reply.resultCompacted(correlationId, first.hasChangedKeys(), first.succeeded());
+        } else {
+            return CanonicalReply.addressed(first.answer(), correlationId);
         }
-        return CanonicalReply.addressed(first, correlationId);
+        return CanonicalReply.canonical(List.of(reply.take()));
     }
 
     private byte[] refused(byte[] request, ApiError error) {
@@ -478,6 +488,9 @@ public final class ReferenceModel {
         long number = old == null ? 1 : old.number() + 1;
         change(put.key(), new Version(next, create, number, lease, value));
         reply.put(correlationId, next, put.previous() ? old : null, put.key());
+        if (put.previous() && old != null) {
+            onRead(keys.revision);
+        }
     }
 
     private void delete(Op.Delete delete, long correlationId) {
@@ -487,10 +500,18 @@ public final class ReferenceModel {
         if (delete.previous()) {
             found.forEach(reply::pair);
         }
+        if (delete.previous() && !found.isEmpty()) {
+            onRead(keys.revision);
+        }
+    }
+
+    private void onRead(long revision) {
+        oldestRead = Math.min(oldestRead, revision);
     }
 
     private void range(Op.Range range, long correlationId) {
         long at = range.revision() <= 0 ? keys.horizon : range.revision();
+        onRead(range.revision() <= 0 ? keys.revision : range.revision());
         SortedMap<byte[], Version> found = keys.range(range.key(), range.end(), at);
         List<Map.Entry<byte[], Version>> rows = new ArrayList<>(found.entrySet());
         boolean limitFirst = range.pairLimit() > 0 && range.order() == ORDER_NONE && !range.hasFilters();

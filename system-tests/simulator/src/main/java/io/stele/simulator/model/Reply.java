@@ -64,6 +64,16 @@ final class Reply {
         error(correlationId, ApiError.REPLY_LOST, true);
     }
 
+    /** The write has run earlier, and the pairs of its reply have been compacted. */
+    void resultCompacted(long correlationId, boolean hasChangedKeys, boolean succeeded) {
+        error(correlationId, ApiError.COMPACTED, hasChangedKeys);
+        new ErrorReplyEncoder()
+                .wrap(buffer, MessageHeaderEncoder.ENCODED_LENGTH)
+                .flags()
+                .previous(true)
+                .succeeded(succeeded);
+    }
+
     void auth(long correlationId, long revision, long authRevision, boolean isEnabled) {
         var e = new AuthReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
         e.authRevision(authRevision).enabled((short) (isEnabled ? 1 : 0)).itemCount(0);

@@ -12,6 +12,7 @@ final class SessionModel {
     static final int SLOTS = 128;
     static final int SESSIONS_MAX_DEFAULT = 1024;
     private static final int NO_EVICTION_LEVEL = 6;
+    private static final int SUMMARIES_LEVEL = 7;
     private static final int EVICTION_BATCH = 16;
     private static final int REPLY_LENGTH_MAX = 2048;
 
@@ -23,8 +24,21 @@ final class SessionModel {
         UNKNOWN
     }
 
+    /**
+     * A write's reply.
+     *
+     * @param oldestRead the oldest revision that the reply's pairs are from
+     * @param succeeded whether a transaction's comparisons held; true for another write
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Done(long sequence, byte[] answer) {}
+    record Result(byte[] answer, long oldestRead, boolean hasChangedKeys, boolean succeeded) {
+        /** Whether a session stores the reply itself, so that it outlasts a compaction. */
+        boolean isShort() {
+            return answer.length <= REPLY_LENGTH_MAX;
+        }
+    }
+
+    private record Done(long sequence, Result result) {}
 
     private static final class SessionState {
         final Map<Long, Done> slots = new HashMap<>();
@@ -37,6 +51,7 @@ final class SessionModel {
     private final int sessionsMax;
     private final int capacity;
     private boolean evicts = true;
+    private boolean summarizes;
 
     /** The live sessions, by the log index that opened them. */
     private final TreeMap<Long, SessionState> sessions = new TreeMap<>();
@@ -53,6 +68,7 @@ final class SessionModel {
 
     void onFeatureLevel(int level) {
         evicts &= level < NO_EVICTION_LEVEL;
+        summarizes |= level >= SUMMARIES_LEVEL;
     }
 
     /** Without authentication, the sessions may take seven eighths of the places. */
@@ -135,15 +151,15 @@ final class SessionModel {
         return last.sequence == numbers.sequence() ? Verdict.REPEATED : Verdict.OVERTAKEN;
     }
 
-    void remember(SessionSequence numbers, byte[] answer, long logIndex) {
+    void remember(SessionSequence numbers, Result result, long logIndex) {
         SessionState session = session(numbers.sessionId());
-        session.slots.put(numbers.sequence() % SLOTS, new Done(numbers.sequence(), answer));
+        Result kept = summarizes || result.isShort() ? result : null;
+        session.slots.put(numbers.sequence() % SLOTS, new Done(numbers.sequence(), kept));
         session.usedIndex = logIndex;
     }
 
-    /** The stored reply of a repeated write; null if it was too long to store. */
-    byte[] answer(SessionSequence numbers) {
-        byte[] answer = session(numbers.sessionId()).slots.get(numbers.sequence() % SLOTS).answer;
-        return answer.length <= REPLY_LENGTH_MAX ? answer : null;
+    /** The result of a repeated write; null if its reply was too long for the feature level at which it ran. */
+    Result result(SessionSequence numbers) {
+        return session(numbers.sessionId()).slots.get(numbers.sequence() % SLOTS).result;
     }
 }

@@ -86,6 +86,18 @@ final class ContentionTest {
         assertTrue(many.entries <= growth * one.entries && many.requests <= (growth + 1) * one.requests, text);
     }
 
+    /** A removal reads the values of its candidates, so it can name fewer of them than there are rivals. */
+    @Tag("slow")
+    @Test
+    void shouldBackOffFromItemsThatAreTooLongToReadMany() {
+        Run run = new Run();
+        run.item = Bytes.of(" ".repeat(24 * 1024));
+
+        Cost cost = run.measure(Recipe.TAKE, CONTENDERS, CONTENDERS);
+
+        assertTrue(cost.entries <= 2 * new Run().measure(Recipe.TAKE, 1, 1).entries, cost.toString());
+    }
+
     @Test
     void shouldApplyThousandsOfSimultaneousIncrements() {
         Run run = new Run();
@@ -158,6 +170,7 @@ final class ContentionTest {
         private final Events events = new Events(1);
         private final Store store = new Store(events);
         private final SimProcess process = new SimProcess(events, store, "main");
+        private Bytes item = Bytes.EMPTY;
 
         Cost measure(Recipe recipe, int count, int processCount) {
             int rounds = Math.max(4, 32 / count);
@@ -198,7 +211,7 @@ final class ContentionTest {
         private void produce(int count, long pauseNs) {
             for (int i = 0; i < count; i++) {
                 events.runUntil(() -> false, pauseNs);
-                process.join(new WorkQueue(process.client, "q").put(Bytes.EMPTY));
+                process.join(new WorkQueue(process.client, "q").put(item));
             }
         }
 

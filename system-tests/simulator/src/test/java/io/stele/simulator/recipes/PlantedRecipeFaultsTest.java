@@ -136,11 +136,11 @@ final class PlantedRecipeFaultsTest {
                         "Op.put(keys.unseen(item), Bytes.EMPTY)",
                         ""),
                 new Fault(
-                        "a removal whose reply is lost is repeated",
+                        "the reply to a removal carries the item",
                         9,
                         "recipes/QueueRemoval.java",
-                        "CompletableFuture.failedFuture(Failures.isApplied(failure) ? replyLost(failure) : failure)",
-                        "Failures.isApplied(failure) ? send() : CompletableFuture.failedFuture(failure)"),
+                        "Op.delete(item.key())",
+                        "Op.delete(item.key(), io.stele.client.DeleteOptions.DEFAULT.withPrevious())"),
                 // This one is rare, so its search begins at a seed that has found it.
                 new Fault(
                         "a late creation brings back a released key",

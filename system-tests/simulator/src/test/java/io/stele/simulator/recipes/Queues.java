@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -28,8 +27,8 @@ import java.util.stream.Stream;
  * an item whose put had returned before its own began. In the end, each item of both is delivered, is still there, or
  * its possible loss was reported.
  *
- * <p>Half of the items are too long for a reply that a deduplication session stores, and connections break at such
- * replies.
+ * <p>Half of the items are too long for a reply that a deduplication session stores. Connections break at replies,
+ * mostly at long ones, and the history may be compacted before the retry. With deduplication, that excuses no loss.
  */
 final class Queues implements Workload, Store.Observer {
     private static final int ATTEMPTS_MAX = 2;
@@ -95,8 +94,7 @@ final class Queues implements Workload, Store.Observer {
 
     @Override
     public CompletableFuture<?> step(App app) {
-        app.process.losesReply =
-                length -> length > SimProcess.STORED_REPLY_MAX && app.process.faultPeriod > 0 && events.oneIn(3);
+        app.process.losesReply = length -> app.process.faultPeriod > 0 && losesReply(length);
         String handle = app.process + "-" + events.random.nextInt(2);
         WorkQueue jobs = handles.computeIfAbsent(
                 "jobs" + handle, name -> new WorkQueue(app.client, "jobs").withMaxAttempts(ATTEMPTS_MAX));
@@ -115,6 +113,14 @@ final class Queues implements Workload, Store.Observer {
             case 4, 5 -> several(app, () -> put(app, mail));
             default -> several(app, () -> remove(app, events.oneIn(4) ? take(app, mail) : app.timed(mail::poll)));
         };
+    }
+
+    private boolean losesReply(int length) {
+        boolean isLost = events.oneIn(length > SimProcess.STORED_REPLY_MAX ? 4 : 30);
+        if (isLost && store.isUp() && events.oneIn(2)) {
+            store.compact();
+        }
+        return isLost;
     }
 
     /** A timeout is no excuse. The end of the process is, and a cancellation together with a fault. */
@@ -155,8 +161,7 @@ final class Queues implements Workload, Store.Observer {
         removals.add(removal);
         var ended = call.exceptionallyCompose(failure -> {
             removal.isReported = App.cause(failure) instanceof UnknownOutcomeException;
-            boolean isAllowed = removal.isReported && isLongReplyLost(removal, failure);
-            return CompletableFuture.failedFuture(isAllowed ? new CancellationException() : failure);
+            return CompletableFuture.failedFuture(failure);
         });
         return App.ifPresent(app.unfenced(ended), value -> {
             String item = nameOf(value);
@@ -164,16 +169,6 @@ final class Queues implements Workload, Store.Observer {
             events.check(taken.add(item), "queue", () -> item + " was taken twice");
             return CompletableFuture.completedFuture(null);
         });
-    }
-
-    /** With deduplication, the manual allows an unknown outcome after a reconnection only for a long item. */
-    private boolean isLongReplyLost(Removal removal, Throwable failure) {
-        return App.cause(failure) instanceof SteleException e
-                && e.code() == ErrorCode.ABORTED
-                && removal.app.process.wasDisturbed(events.now(), removal.startNs)
-                && values.entrySet().stream()
-                        .anyMatch(item -> item.getValue().length() > SimProcess.STORED_REPLY_MAX
-                                && deletedNs.getOrDefault(item.getKey(), 0L) > removal.startNs);
     }
 
     private String nameOf(Bytes value) {

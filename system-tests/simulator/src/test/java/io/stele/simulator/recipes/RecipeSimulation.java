@@ -7,6 +7,7 @@ import io.stele.client.recipes.DistributedSemaphore;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.Mutex;
 import io.stele.client.recipes.WorkQueue;
+import io.stele.machine.FeatureLevel;
 import io.stele.simulator.recipes.SimProcess.Contract;
 import io.stele.simulator.recipes.Store.Pair;
 import java.util.ArrayList;
@@ -73,7 +74,8 @@ public final class RecipeSimulation implements LongUnaryOperator {
         Run(long seed, Contract contract) {
             this.contract = contract;
             events = new Events(seed);
-            store = new Store(events);
+            // Every third run of the queues has a server that cannot repeat a long reply.
+            store = new Store(events, seed % 30 == 9 ? FeatureLevel.REPLY_SUMMARIES - 1 : FeatureLevel.CURRENT);
             Holders holders = new Holders(events, store);
             WriteOrder order = new WriteOrder(events, store);
             workload = switch ((int) (seed % 10)) {

@@ -3,6 +3,7 @@ package io.stele.simulator.recipes;
 import static io.stele.simulator.recipes.Events.MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.machine.FeatureLevel;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.record.RevisionView;
 import io.stele.server.config.ClusterConfig;
@@ -65,6 +66,7 @@ final class Store implements ChangeListener {
     long downNs;
 
     private final Events events;
+    private final int supportedLevel;
     private final SimHost host = Testbed.singleHost("sim");
     private Backup backup;
     private Node node;
@@ -76,6 +78,11 @@ final class Store implements ChangeListener {
     private long slowUntilNs;
 
     Store(Events events) {
+        this(events, FeatureLevel.CURRENT);
+    }
+
+    Store(Events events, int supportedLevel) {
+        this.supportedLevel = supportedLevel;
         this.events = events;
         NodeLogs.silence();
         boot();
@@ -111,6 +118,7 @@ final class Store implements ChangeListener {
         NodeContext context = settings.tune(new NodeContext())
                 .config(NodeSettings.config("sim", ClusterConfig.alone("sim", "simulation"), 200, 1200))
                 .watchLimits(new WatchLimits().logBytes(64 * 1024).logRevisionsMax(256))
+                .featureLevel(supportedLevel)
                 .clock(events::now)
                 .seed(++bootCount);
         node = host.start(context, Wiring.DIRECT);
@@ -188,6 +196,10 @@ final class Store implements ChangeListener {
         return revision;
     }
 
+    int featureLevel() {
+        return node.machine().featureLevel();
+    }
+
     long entryCount() {
         return node.machine().appliedIndex();
     }
@@ -212,6 +224,12 @@ final class Store implements ChangeListener {
 
     void compact() {
         operate(request -> request.compact(revision, false));
+    }
+
+    /** Makes a revision first, so that the compaction takes all that the latest write has read or replaced. */
+    void compactAll() {
+        operate(request -> request.put("data".getBytes(UTF_8), new byte[0], 0, 0));
+        compact();
     }
 
     private void operate(Consumer<RequestWriter> command) {

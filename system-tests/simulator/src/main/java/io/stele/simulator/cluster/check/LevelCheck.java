@@ -26,7 +26,8 @@ import org.agrona.collections.LongHashSet;
  * The rules of feature levels.
  *
  * <ul>
- *   <li>The level rises only after every member, learners included, has reported support for it.
+ *   <li>The level rises only after every member, learners included, has reported support for it. Read replicas do not
+ *       count, and stop if they are too old.
  *   <li>A running member holds no state or log entry above its superblock's level, and supports that level.
  *   <li>A member stops as too old only if it is. A refused start changes no byte on disk, and a member that stops while
  *       running has stored nothing that its release cannot open.
@@ -39,6 +40,7 @@ public final class LevelCheck {
     private final int oldLevel;
 
     private final LongHashSet upgraded = new LongHashSet();
+    private final LongHashSet replicas = new LongHashSet();
     private final EntryView view = new EntryView();
 
     /** The members as of the newest entry applied before the current duty cycle, until the level has risen. */
@@ -75,13 +77,17 @@ public final class LevelCheck {
             }
             for (MemberRecord each : machine.members().members()) {
                 // A member that was added in this duty cycle may follow the level's entry in the log.
-                if ((membership == null || membership.contains(each.memberId()))
+                if (!each.isReplica()
+                        && (membership == null || membership.contains(each.memberId()))
                         && !upgraded.contains(each.memberId())) {
                     throw violation("the level rose, but " + each.peerUrls() + " has never reported support for it");
                 }
             }
         }
         membership = machine.members().membership();
+        machine.members().members().stream()
+                .filter(MemberRecord::isReplica)
+                .forEach(replica -> replicas.add(replica.memberId()));
         clusterLevel = machine.featureLevel();
     }
 
@@ -128,7 +134,8 @@ public final class LevelCheck {
         try (FileStore files = member.disk.copy().mount()) {
             DirectoryVersions.check(files, member.build().supportedLevel());
         }
-        if (member.applied() > 0 && !isDiskDamaged && membership.contains(member.memberId())) {
+        boolean holdsLevelBack = membership != null && membership.contains(member.memberId()) && !replicas.contains(member.memberId());
+        if (member.applied() > 0 && !isDiskDamaged && holdsLevelBack) {
             // The real first release cannot stop itself, so it would now serve a cluster that it does not understand.
             throw violation(member + " was still a working member when the level rose: " + e.getMessage());
         }
