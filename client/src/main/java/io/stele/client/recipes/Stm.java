@@ -3,25 +3,32 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
-import io.stele.client.DeleteOptions;
 import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
+import io.stele.client.PutOptions;
 import io.stele.client.Scheduler;
 import io.stele.client.SteleException;
+import io.stele.client.TxnResult;
 import io.stele.client.internal.ConflictBackoff;
+import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Software transactional memory. A function's writes are buffered and committed in one transaction. On a conflict the
@@ -56,8 +63,11 @@ public final class Stm {
     private final Isolation isolation;
     private final TreeMap<Bytes, KeyValue> read = new TreeMap<>();
     private final Map<Bytes, Long> readRevisions = new HashMap<>();
-    private final TreeMap<Bytes, Op> written = new TreeMap<>();
-    private final Map<Bytes, Bytes> values = new HashMap<>();
+
+    /** The new values; null for a deletion. */
+    private final TreeMap<Bytes, Bytes> written = new TreeMap<>();
+
+    private final Set<Bytes> deleted = new HashSet<>();
     private long snapshot;
 
     private Stm(ClientView client, Isolation isolation) {
@@ -124,22 +134,24 @@ public final class Stm {
     /** Like {@link #find}, with null for no value. */
     public Bytes get(Bytes key) {
         if (written.containsKey(key)) {
-            return values.get(key);
+            return written.get(key);
         }
         KeyValue pair = fetch(key);
         return pair == null ? null : pair.value();
     }
 
-    /** Buffers a put until the commit. This transaction's later reads see the value. */
+    /**
+     * Buffers a put until the commit. This transaction's later reads see the value. A key that exists stays on its
+     * lease, unless this transaction has deleted it before.
+     */
     public void put(Bytes key, Bytes value) {
-        written.put(key, Op.put(key, value));
-        values.put(key, value);
+        written.put(key, Objects.requireNonNull(value, "value"));
     }
 
     /** Buffers a delete until the commit. This transaction's later reads do not find the key. */
     public void delete(Bytes key) {
-        written.put(key, Op.delete(key, DeleteOptions.DEFAULT));
-        values.put(key, null);
+        written.put(key, null);
+        deleted.add(key);
     }
 
     private KeyValue fetch(Bytes key) {
@@ -156,6 +168,35 @@ public final class Stm {
         return pair;
     }
 
+    /** The keys that are put and have a lease to keep, if any. Those that the function has not read are looked up. */
+    private Set<Bytes> replacedKeys() {
+        Set<Bytes> replaced = new HashSet<>();
+        List<Bytes> unread = new ArrayList<>();
+        for (Bytes key : written.keySet()) {
+            if (!deleted.contains(key) && read.get(key) != null) {
+                replaced.add(key);
+            } else if (!deleted.contains(key) && !read.containsKey(key)) {
+                unread.add(key);
+            }
+        }
+        if (!unread.isEmpty()) {
+            List<Op> counts = unread.stream()
+                    .<Op>map(key -> Op.get(key, GetOptions.DEFAULT.withCountOnly()))
+                    .toList();
+            TxnResult found = await(client.kv().commit(new Op.Txn(List.of(), counts, List.of())));
+            IntStream.range(0, unread.size())
+                    .filter(i -> found.get(i).count() > 0)
+                    .forEach(i -> replaced.add(unread.get(i)));
+        }
+        return replaced;
+    }
+
+    private static Op write(Bytes key, Bytes value, boolean isReplaced) {
+        return value == null
+                ? Op.delete(key)
+                : Op.put(key, value, isReplaced ? PutOptions.DEFAULT.withIgnoreLease() : PutOptions.DEFAULT);
+    }
+
     private boolean commit() {
         List<Compare> compares = new ArrayList<>();
         if (isolation != Isolation.READ_COMMITTED) {
@@ -170,15 +211,27 @@ public final class Stm {
         if (written.isEmpty() && (compares.size() <= 1 || isolation != Isolation.REPEATABLE_READS)) {
             return true; // the reads came from one revision
         }
-        Op.Txn txn = new Op.Txn(compares, List.copyOf(written.values()), List.of());
+        Set<Bytes> replaced = replacedKeys();
+        List<Op> writes = new ArrayList<>();
+        written.forEach((key, value) -> {
+            writes.add(write(key, value, replaced.contains(key)));
+            boolean isCreated = !replaced.contains(key) && !deleted.contains(key);
+            if (isCreated && isolation == Isolation.SERIALIZABLE_SNAPSHOT && snapshot == 0) {
+                compares.add(Compare.absent(key)); // another client may create it on a lease
+            }
+        });
+        Op.Txn txn = new Op.Txn(compares, writes, List.of());
         // A mod revision never comes back. A key that was missing can be missing again.
         boolean isFenced = isolation != Isolation.READ_COMMITTED
                 && written.keySet().stream().anyMatch(key -> read.get(key) != null);
-        return await(
-                        isFenced
-                                ? FencedWrite.commitOnce(client, txn)
-                                : client.kv().commit(txn))
-                .succeeded();
+        try {
+            return await(isFenced ? FencedWrite.commitOnce(client, txn) : client.kv().commit(txn)).succeeded();
+        } catch (SteleException e) {
+            if (ErrorTexts.etcdError(e.getMessage()) == ApiError.KEY_NOT_FOUND && Failures.isNotApplied(e)) {
+                return false; // a key that was to keep its lease has gone
+            }
+            throw e;
+        }
     }
 
     private <T> T await(CompletableFuture<T> future) {
