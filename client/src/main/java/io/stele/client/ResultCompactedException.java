@@ -20,7 +20,8 @@ public final class ResultCompactedException extends SteleException {
                 ErrorCode.OUT_OF_RANGE,
                 Reason.RESULT_LOST,
                 outcome,
-                "the write has " + (outcome == Outcome.APPLIED ? "made" : "changed nothing at") + " revision " + revision
+                "the write has " + (outcome == Outcome.APPLIED ? "made" : "changed nothing at") + " revision "
+                        + revision
                         + (succeeded ? "" : ", and a comparison did not hold")
                         + "; its reply was lost, and the keys and values in it have been compacted");
         this.succeeded = succeeded;

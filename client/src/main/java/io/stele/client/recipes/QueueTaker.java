@@ -132,7 +132,9 @@ final class QueueTaker {
                             .thenCompose(candidates -> remove(attempt, candidates))
                             .thenApply(item -> {
                                 adaptCandidateCount(head, item);
-                                adaptBackoff(item != null, Internals.scheduler(client).nanoTime() - startNs);
+                                adaptBackoff(
+                                        item != null,
+                                        Internals.scheduler(client).nanoTime() - startNs);
                                 return new Round(head, item);
                             });
                 })
@@ -177,8 +179,10 @@ final class QueueTaker {
         if (candidates.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        int lengthMax =
-                candidates.stream().mapToInt(item -> item.value().length()).max().orElseThrow();
+        int lengthMax = candidates.stream()
+                .mapToInt(item -> item.value().length())
+                .max()
+                .orElseThrow();
         fittingCount = Math.max(1, CANDIDATES_LENGTH_MAX / Math.max(1, lengthMax));
         attempt.requireActive();
         Failures.requireOpen(client);

@@ -225,7 +225,11 @@ public final class Stm {
         boolean isFenced = isolation != Isolation.READ_COMMITTED
                 && written.keySet().stream().anyMatch(key -> read.get(key) != null);
         try {
-            return await(isFenced ? FencedWrite.commitOnce(client, txn) : client.kv().commit(txn)).succeeded();
+            return await(
+                            isFenced
+                                    ? FencedWrite.commitOnce(client, txn)
+                                    : client.kv().commit(txn))
+                    .succeeded();
         } catch (SteleException e) {
             if (ErrorTexts.etcdError(e.getMessage()) == ApiError.KEY_NOT_FOUND && Failures.isNotApplied(e)) {
                 return false; // a key that was to keep its lease has gone

@@ -88,8 +88,8 @@ final class RepeatedWritesTest {
         List<Done> recent = new ArrayList<>();
         int rebuiltCount = 0;
         try (MachineFixture first = fixture(new MachineLimits().replyCapacity(replyCapacity));
-                MachineFixture other = fixture(
-                        new MachineLimits().replyCapacity(replyCapacity).wholeReplyLength(1))) {
+                MachineFixture other =
+                        fixture(new MachineLimits().replyCapacity(replyCapacity).wholeReplyLength(1))) {
             long session = open(first);
             assertEquals(session, open(other));
             for (int sequence = 1; sequence <= 600; sequence++) {

@@ -229,7 +229,10 @@ final class OldMemberListTest {
         assertWaitsWithItsData();
         assertTrue(staging.stream().anyMatch(Member::isLeader));
         String text = refusalOf(m1);
-        assertTrue(text.contains("learner") && text.contains(Long.toHexString(staging.get(0).id())), text);
+        assertTrue(
+                text.contains("learner")
+                        && text.contains(Long.toHexString(staging.get(0).id())),
+                text);
 
         recover();
         cluster.rounds(QUERIED_ROUNDS);

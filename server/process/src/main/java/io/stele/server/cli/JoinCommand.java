@@ -55,9 +55,8 @@ final class JoinCommand implements Callable<Integer> {
 
     @Option(
             names = "--replica",
-            description =
-                    "Join as a read replica, which serves clients but never votes. That is implied by a"
-                            + " replica's token, and on a host whose last member was a replica.")
+            description = "Join as a read replica, which serves clients but never votes. That is implied by a"
+                    + " replica's token, and on a host whose last member was a replica.")
     private boolean isReplica;
 
     @Mixin
@@ -104,10 +103,8 @@ final class JoinCommand implements Callable<Integer> {
                 .print(
                         switch (cluster.role()) {
                             case VOTER -> "This host joins as a voter.";
-                            case STANDBY ->
-                                "This host joins as a standby: a read replica with the cluster's keys.";
-                            case REPLICA ->
-                                "This host joins as a read replica, without the cluster's keys.";
+                            case STANDBY -> "This host joins as a standby: a read replica with the cluster's keys.";
+                            case REPLICA -> "This host joins as a read replica, without the cluster's keys.";
                         });
         Inheritance inherited = cluster.inherit(
                 setup.settings(),

@@ -176,7 +176,8 @@ final class SessionSlot {
 
     private void onAnswered(Attempt attempt, Call call, String error) {
         // These writes name no revision, so only the result of an earlier copy can have been compacted.
-        boolean isForgotten = ApiError.REPLY_LOST.text().equals(error) || ApiError.COMPACTED.text().equals(error);
+        boolean isForgotten = ApiError.REPLY_LOST.text().equals(error)
+                || ApiError.COMPACTED.text().equals(error);
         if (error == null || isForgotten) {
             onDone(attempt, call, isForgotten);
         } else if (error.equals(ApiError.SESSION_NOT_FOUND.text())) {

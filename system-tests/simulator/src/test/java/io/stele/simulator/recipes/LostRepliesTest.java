@@ -223,9 +223,10 @@ final class LostRepliesTest {
     @Test
     void shouldRepeatTheReplyToALargeDeletionInSlices() {
         fill(100, LONG);
-        List<KeyValue> items =
-                other.join(other.client.kv().get(Bytes.of("q/"), GetOptions.DEFAULT.withPrefix())).pairs();
-        Op deletion = Op.delete(Bytes.of("q/"), DeleteOptions.DEFAULT.withPrefix().withPrevious());
+        List<KeyValue> items = other.join(other.client.kv().get(Bytes.of("q/"), GetOptions.DEFAULT.withPrefix()))
+                .pairs();
+        Op deletion =
+                Op.delete(Bytes.of("q/"), DeleteOptions.DEFAULT.withPrefix().withPrevious());
         loseReplies(1);
 
         TxnResult result = worker.join(worker.client.kv().txn().then(deletion).commit());

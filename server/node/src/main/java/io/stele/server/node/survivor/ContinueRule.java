@@ -75,7 +75,8 @@ public record ContinueRule(
             return Finding.SILENT;
         }
         return newest().mayLead() && hasQuorum(voter -> !voter.isForked())
-                ? Finding.BLOCKED : Finding.NEWEST_CANNOT_LEAD;
+                ? Finding.BLOCKED
+                : Finding.NEWEST_CANNOT_LEAD;
     }
 
     public MemberReport newest() {
@@ -173,8 +174,7 @@ public record ContinueRule(
                                 ? "no lost data prevents an election; of the members that answer, " + newest
                                 : "no voter with an intact state can win an election; " + newest;
             case SILENT -> cause + silence;
-            case NEWEST_CANNOT_LEAD ->
-                cause + newest + explainObstacle(names);
+            case NEWEST_CANNOT_LEAD -> cause + newest + explainObstacle(names);
             case BLOCKED ->
                 cause
                         + newest
@@ -244,8 +244,7 @@ public record ContinueRule(
 
     private boolean hasMajority(Predicate<MemberReport> votes, long[] voters) {
         long voteCount = Arrays.stream(voters)
-                .filter(id ->
-                        reports.stream().anyMatch(voter -> voter.memberId() == id && votes.test(voter)))
+                .filter(id -> reports.stream().anyMatch(voter -> voter.memberId() == id && votes.test(voter)))
                 .count();
         return voteCount > voters.length / 2;
     }

@@ -177,7 +177,11 @@ final class Steps {
                 "A elects itself",
                 (world, a, b) -> a.isSoleVoter() && !a.leads && (a.forgot != 0 || mayCampaign(world, a, a)),
                 (world, a, b) -> raft.campaign(world, a, List.of()));
-        add(null, "A is told to set its data aside", (world, a, b) -> a.isForked(), (world, a, b) -> setAside(world, a));
+        add(
+                null,
+                "A is told to set its data aside",
+                (world, a, b) -> a.isForked(),
+                (world, a, b) -> setAside(world, a));
         add(
                 null,
                 "A asks all but B for their votes",
@@ -216,8 +220,7 @@ final class Steps {
                 null,
                 "A offers a snapshot to B, which has served alone",
                 (world, a, b) -> leads(world, a, b) && b.isStray,
-                (world, a, b) ->
-                        world.require(!raft.reachesState(world, a, b), Property.SOLE_VOTER_KEEPS_ITS_DATA));
+                (world, a, b) -> world.require(!raft.reachesState(world, a, b), Property.SOLE_VOTER_KEEPS_ITS_DATA));
         add(
                 null,
                 "A looks for the copy at its listed URL",

@@ -134,7 +134,8 @@ public final class LevelCheck {
         try (FileStore files = member.disk.copy().mount()) {
             DirectoryVersions.check(files, member.build().supportedLevel());
         }
-        boolean holdsLevelBack = membership != null && membership.contains(member.memberId()) && !replicas.contains(member.memberId());
+        boolean holdsLevelBack =
+                membership != null && membership.contains(member.memberId()) && !replicas.contains(member.memberId());
         if (member.applied() > 0 && !isDiskDamaged && holdsLevelBack) {
             // The real first release cannot stop itself, so it would now serve a cluster that it does not understand.
             throw violation(member + " was still a working member when the level rose: " + e.getMessage());
