@@ -44,6 +44,12 @@ final class ContinueCommand implements Callable<Integer> {
                     + " used (default: ${DEFAULT-VALUE}).")
     private long revisionBump;
 
+    @Option(
+            names = "--set-aside",
+            description = "On a sole voter whose disk is an old image: keep its data in a file, and continue from the"
+                    + " other members' data instead.")
+    private boolean setsAside;
+
     @Spec
     private CommandSpec spec;
 
@@ -53,10 +59,13 @@ final class ContinueCommand implements Callable<Integer> {
             throw new ConfigException(
                     "--bump-revision must be from 1 to " + Continuation.REVISION_BUMP_MAX + ", got " + revisionBump);
         }
+        if (setsAside && spec.commandLine().getParseResult().hasMatchedOption("--bump-revision")) {
+            throw new ConfigException("--set-aside keeps the other members' revision, so it takes no --bump-revision");
+        }
         Continuation.Outcome outcome;
         try (FileAccess data = FileAccess.to(dataDirectory())) {
             Impersonation.become(data.account(), List.of(data.path()));
-            outcome = ContinueRequests.send(data.path(), revisionBump);
+            outcome = ContinueRequests.send(data.path(), setsAside ? ContinueRequests.SET_ASIDE : revisionBump);
         }
         if (!outcome.isContinued()) {
             throw new IllegalStateException(outcome.text());

@@ -34,6 +34,9 @@ import org.slf4j.event.Level;
  * </pre>
  */
 public final class ContinueRequests implements AutoCloseable {
+    /** The revision bump that stands for {@code --set-aside}. */
+    public static final long SET_ASIDE = 0;
+
     private static final Logger LOG = LoggerFactory.getLogger(ContinueRequests.class);
     private static final String FILE = ".continue-contact";
     private static final Pattern CONTACT = Pattern.compile("([0-9]{1,5}) (\\S+)");
@@ -136,6 +139,9 @@ public final class ContinueRequests implements AutoCloseable {
     }
 
     private CompletableFuture<Outcome> begin(long bump) {
+        if (bump == SET_ASIDE) {
+            return continuation.requestSetAside();
+        }
         return CompletableFuture.supplyAsync(
                         () -> revisionJump.applyAsLong(bump), task -> Daemons.start("continue", task))
                 .thenCompose(continuation::request)
