@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Names, reads and watches the keys of a {@link WorkQueue}.
@@ -31,12 +32,15 @@ import java.util.function.Function;
  *   NAME/~waiting/LEASE                 a consumer's ticket: see {@link QueueReserver}
  * </pre>
  *
+ * <p>Any other key under the name, such as an item of the queue {@code NAME/urgent}, is left alone.
+ *
  * <p>Release 0.5.0 takes every key before {@code ~reserved/} for an item, so other keys must sort after that.
  */
 final class QueueKeys {
     static final String DEAD_LETTERS = "~undeliverable/";
 
     private static final int PRIORITY_LENGTH = "00000/".length();
+    private static final Pattern ITEM_NAME = Pattern.compile("[0-9]{5}/~?[0-9a-f-]+");
     private static final Bytes ORDERED = Bytes.of("~");
     private static final GetOptions KEYS = GetOptions.DEFAULT.withKeysOnly();
 
@@ -55,7 +59,7 @@ final class QueueKeys {
     private final Bytes reservations;
     private final Bytes unseen;
 
-    /** The number of reservations and tickets at the last read. It sizes the next. */
+    /** The number of reservations, tickets and foreign keys at the last read. It sizes the next. */
     private volatile int busyCount;
 
     QueueKeys(ClientView client, Bytes prefix) {
@@ -115,7 +119,7 @@ final class QueueKeys {
                 .then(
                         Op.get(reservations, KEYS.withPrefix()),
                         Op.get(tickets, KEYS.withPrefix()),
-                        Op.get(prefix, first.withRange(reservations)),
+                        Op.get(prefix.plus("0"), first.withRange(prefix.plus("9").prefixEnd())),
                         Op.get(unseen, KEYS.withPrefix().withLimit(1)))
                 .commit()
                 .thenCompose(result -> {
@@ -127,7 +131,7 @@ final class QueueKeys {
                             .toList();
                     GetResult items = (GetResult) result.results().get(2);
                     result.get(3).findFirst().ifPresent(oldest -> dropIfOrphaned(oldest.key(), items));
-                    busyCount = reserved.size() + line.size();
+                    busyCount = reserved.size() + line.size() + foreignCount(items);
                     List<KeyValue> free = without(reserved, items);
                     if (items.more() && free.size() < line.size() + count) {
                         return read(count, wantsValue);
@@ -141,7 +145,10 @@ final class QueueKeys {
                                 free.stream().takeWhile(this::isOrderedByKey).toList());
                     }
                     return oldestLike(free.get(0), first)
-                            .thenApply(found -> without(reserved, found))
+                            .thenApply(found -> {
+                                busyCount += foreignCount(found);
+                                return without(reserved, found);
+                            })
                             .thenCompose(oldest -> oldest.isEmpty() ? read(count, wantsValue) : head.apply(oldest));
                 });
     }
@@ -162,16 +169,22 @@ final class QueueKeys {
 
     private List<KeyValue> without(Set<Bytes> reserved, GetResult items) {
         return items.pairs().stream()
-                .filter(item -> !reserved.contains(reservation(item)))
+                .filter(item -> isItem(item) && !reserved.contains(reservation(item)))
                 .toList();
+    }
+
+    private boolean isItem(KeyValue pair) {
+        return ITEM_NAME.matcher(name(pair).utf8()).matches();
+    }
+
+    private int foreignCount(GetResult found) {
+        return (int) found.pairs().stream().filter(pair -> !isItem(pair)).count();
     }
 
     /** The keys of older releases come first within a priority, but do not show their age: the server must sort. */
     private CompletableFuture<GetResult> oldestLike(KeyValue item, GetOptions first) {
-        String name = name(item).utf8();
-        Bytes priority = prefix.plus(name.substring(0, name.lastIndexOf('/') + 1));
-        Bytes end = priority.equals(prefix) ? reservations : priority.prefixEnd();
-        return client.kv().get(priority, first.withRange(end).withSort(SortTarget.CREATE, SortOrder.ASCEND));
+        Bytes priority = prefix.plus(name(item).utf8().substring(0, PRIORITY_LENGTH));
+        return client.kv().get(priority, first.withPrefix().withSort(SortTarget.CREATE, SortOrder.ASCEND));
     }
 
     /** Completes when an item may have become free since the read, and has stayed so for a time. */
@@ -186,6 +199,6 @@ final class QueueKeys {
     private boolean freesItem(WatchEvent event) {
         return event.pair().key().startsWith(reservations)
                 ? event.isDelete()
-                : event.pair().version() == 1;
+                : event.pair().version() == 1 && isItem(event.pair());
     }
 }

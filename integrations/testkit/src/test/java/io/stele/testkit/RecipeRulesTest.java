@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -102,6 +104,26 @@ final class RecipeRulesTest {
             Thread.onSpinWait();
         }
         return writer;
+    }
+
+    @Test
+    void shouldLeaveOtherKeysUnderAQueuesNameAlone(SteleClient client) {
+        List<String> nested = List.of("outer/urgent", "outer/00000", "outer/2027");
+        nested.forEach(name -> new WorkQueue(client, name).put(Bytes.of(name)).join());
+        IntStream.range(0, 20).forEach(i -> client.blocking().put("outer/00000/size/" + i, "setting"));
+        client.blocking().put("outer/config", "setting");
+        client.blocking().put("outer/00000/ff", "1");
+        WorkQueue queue = new WorkQueue(client, "outer");
+        queue.put(Bytes.of("2")).join();
+        queue.put(Bytes.of("3"), 99_999).join();
+
+        assertEquals("1", queue.take().join().utf8());
+        assertEquals("2", queue.reserve(LONG).join().item().utf8());
+        assertEquals("3", queue.take().join().utf8());
+        assertEquals(Optional.empty(), queue.poll(Duration.ZERO).join());
+        for (String name : nested) {
+            assertEquals(name, new WorkQueue(client, name).take().join().utf8());
+        }
     }
 
     @Test
