@@ -38,7 +38,8 @@ import picocli.CommandLine.Model.OptionSpec;
 /**
  * A YAML configuration file in etcd's format: flag names as keys, the TLS flags in sections, and durations as text or
  * as a number of nanoseconds. As in etcd, the case of a key does not matter and an unknown key is ignored, here with a
- * warning. The exception is a misspelt security key: ignoring it would start the member without that protection.
+ * warning. The exception is a misspelt key that protects the data: the member would start without its security
+ * setting, its backup or its data directory.
  */
 final class ConfigFile {
     /** The keys that hold several flags, each with the prefix of those flags. */
@@ -81,8 +82,8 @@ final class ConfigFile {
             "allowed-cn",
             "allowed-hostname");
 
-    private static final Pattern SECURITY_KEY =
-            Pattern.compile("security|cert|key-file|ca-file|crl|tls|cipher|allowed|auth-token$|whitelist|cors|audit");
+    private static final Pattern PROTECTIVE_KEY = Pattern.compile(
+            "security|cert|key-file|ca-file|crl|tls|cipher|allowed|auth-token$|whitelist|cors|audit|^backup|-dir$");
 
     private static final CommandLine.Model.CommandSpec KNOWN =
             CommandLine.Model.CommandSpec.forAnnotatedObject(new ServerOptions());
@@ -269,9 +270,9 @@ final class ConfigFile {
         String problem = placeOfKey(key) + ": unknown key '" + PrintableText.of(key) + "'";
         String meant = Spelling.nearest(name, candidates, Math.min(2, name.length() / 4));
         boolean isSet = value != null && !value.equals("") && !value.equals(false);
-        if (meant != null && isSet && SECURITY_KEY.matcher(meant).find() && !lines.containsKey(section + meant)) {
-            throw new ConfigException(problem + " looks like the security setting '" + meant
-                    + "', which would be off; correct or remove it");
+        if (meant != null && isSet && PROTECTIVE_KEY.matcher(meant).find() && !lines.containsKey(section + meant)) {
+            throw new ConfigException(problem + " looks like the setting '" + meant
+                    + "', which would not apply; correct or remove it");
         }
         String similar = candidates.stream()
                 .filter(candidate -> candidate.endsWith("-" + name) || name.endsWith("-" + candidate))

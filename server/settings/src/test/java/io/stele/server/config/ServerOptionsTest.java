@@ -241,15 +241,17 @@ final class ServerOptionsTest {
     }
 
     @Test
-    void shouldRefuseAMisspeltSecurityKey(@TempDir Path directory) throws IOException {
+    void shouldRefuseAMisspeltKeyThatProtectsTheData(@TempDir Path directory) throws IOException {
         Map<String, String> meant = Map.of(
                 "client-transport-security:\n  client-cert-auht: true", "client-cert-auth",
                 "peer-transport-security:\n  allowed_cn: m", "allowed-cn",
                 "peer_transport_security:\n  auto-tls: true", "peer-transport-security",
-                "tls-min-verison: TLS1.3", "tls-min-version");
+                "tls-min-verison: TLS1.3", "tls-min-version",
+                "data_dir: /mnt/stele", "data-dir",
+                "backupdir: /mnt/backup", "backup-dir");
         for (var entry : meant.entrySet()) {
             Path file = Files.writeString(directory.resolve("c.yml"), entry.getKey());
-            assertMessage("looks like the security setting '" + entry.getValue() + "'", "--config-file=" + file);
+            assertMessage("looks like the setting '" + entry.getValue() + "'", "--config-file=" + file);
         }
     }
 
