@@ -2,6 +2,7 @@ package io.stele.server.cli;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ConfigException;
+import io.stele.server.host.CaReplacement;
 import io.stele.server.host.ClusterCa;
 import io.stele.server.host.Contexts;
 import io.stele.server.host.FileAccess;
@@ -174,6 +175,9 @@ final class HostCredentialCommands {
                 description = "Instead, write ca.crt and USER.p12, with which a web browser signs in to /ui.")
         private boolean isForBrowser;
 
+        @Option(names = "--force", description = "Create a deleted user again, whose old certificates then work too.")
+        private boolean isForced;
+
         @Mixin
         private HostFile file;
 
@@ -192,6 +196,9 @@ final class HostCredentialCommands {
             }
             LocalAdmin admin = new LocalAdmin(host);
             List<MemberRecord> members = admin.list();
+            if (!isForced && !admin.users().contains(user)) {
+                requireUnusedName(host);
+            }
             ClusterCa ca = signer(host, members);
             KeptFiles kept =
                     new KeptFiles(directory, List.of("ca.crt", user + ".key", user + ".crt", user + ".p12", "context"));
@@ -214,6 +221,17 @@ final class HostCredentialCommands {
                             () -> kept.writeTo(directory))
                     .run();
             return 0;
+        }
+
+        /** A user is deleted when its key has leaked, and that key identifies any later user of the same name. */
+        private void requireUnusedName(Host host) throws IOException {
+            List<String> records = CaReplacement.of(host, file::print).reachableClients(file::warn);
+            for (ClusterCa ca : List.of(ClusterCa.load(host.directory()), ClusterCa.loadNewest(host.directory()))) {
+                if (OldClients.hasCertificate(records, user, ca.pin(), Instant.now())) {
+                    throw new IllegalStateException("the user " + user + " was deleted, and its certificate would"
+                            + " work again; choose another name, or add --force if that key is safe or revoked");
+                }
+            }
         }
 
         /** All members trust the host's present CA at every step of a replacement, but some may lack the next. */

@@ -24,6 +24,16 @@ record OldClients(Set<String> certain, Set<String> possible) {
         return pin.substring(0, PIN_LENGTH) + " " + expiry.getEpochSecond() + " " + user;
     }
 
+    /** Whether the user has a certificate that is valid now, from the CA with this pin. */
+    static boolean hasCertificate(List<String> records, String user, String pin, Instant now) {
+        return records.stream()
+                .map(RECORD::matcher)
+                .anyMatch(record -> record.matches()
+                        && record.group(3).equals(user)
+                        && pin.startsWith(record.group(1))
+                        && Long.parseLong(record.group(2)) > now.getEpochSecond());
+    }
+
     /** {@code users}: those that the cluster has now. */
     static OldClients of(List<String> records, List<String> users, String presentPin, String nextPin, Instant now) {
         Set<String> certain = new TreeSet<>();

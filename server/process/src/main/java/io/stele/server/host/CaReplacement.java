@@ -127,6 +127,20 @@ public final class CaReplacement {
                 .toList();
     }
 
+    /** Like {@link #clients}, but a host that does not answer only causes a warning. */
+    public List<String> reachableClients(Consumer<String> warnings) throws IOException {
+        List<String> lines = new ArrayList<>(directory.read("clients").lines().toList());
+        Fields request = CaStep.TRY.request(ClusterCa.load(directory).authority());
+        for (InitialMember member : others) {
+            try {
+                lines.addAll(cluster.send(member, request).text(CaStep.CLIENTS).lines().toList());
+            } catch (IOException e) {
+                warnings.accept("cannot ask " + member.name() + " which certificates it has issued: " + e.getMessage());
+            }
+        }
+        return lines;
+    }
+
     /** Returns a warning for each reason why the members may still accept certificates of other CAs. */
     public List<String> finish() throws IOException {
         ClusterCa.Authority old = ClusterCa.load(directory).withBundle();

@@ -170,7 +170,8 @@ public final class LocalAdmin implements JoinAdmission.Members {
         }
     }
 
-    private AdminConnection open() throws IOException {
+    /** Connects to the member as root. */
+    public AdminConnection open() throws IOException {
         CertificateFiles admin = host.directory().admin();
         TlsSettings tls = TlsSettings.builder()
                 .certificate(admin.certFile(), admin.keyFile())

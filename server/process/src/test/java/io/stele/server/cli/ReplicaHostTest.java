@@ -11,6 +11,8 @@ import io.stele.server.host.ClusterCa;
 import io.stele.server.host.HostDirectory;
 import io.stele.server.host.HostPorts;
 import io.stele.server.host.LocalAdmin;
+import io.stele.server.join.AdminConnection;
+import io.stele.transport.codec.AuthChange;
 import io.stele.transport.tls.CertificateSigner;
 import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.Pem;
@@ -110,6 +112,24 @@ class ReplicaHostTest {
         assertFalse(Files.exists(replica.host().directory().caKey()));
         assertFalse(Files.exists(replica.host().directory().path().resolve("admin.key")));
         assertTrue(output.contains("keeps its own backup-key-file"), output);
+    }
+
+    @Test
+    void shouldNotReviveTheCertificateOfADeletedUserOnAnyHost() throws IOException {
+        setUp(replica, "join", token("token", "--standby"), "--name=r1");
+        String out = "--out=" + path.resolve("alice");
+        run(voter, "certificate", "alice", out);
+        run(replica, "certificate", "alice", out);
+        run(voter, "certificate", "bob", out);
+        try (AdminConnection member = new LocalAdmin(voter.host()).open()) {
+            member.changeAuth(AuthChange.USER_DELETE, "bob", "");
+        }
+
+        for (ServedHost host : List.of(voter, replica)) {
+            assertTrue(host.stele("certificate", "bob", out).output().contains("was deleted"), history::toString);
+        }
+        assertFalse(new LocalAdmin(voter.host()).users().contains("bob"));
+        run(replica, "certificate", "bob", out, "--force");
     }
 
     @ParameterizedTest
