@@ -67,7 +67,8 @@ backup:
   interval: 1s
   snapshotInterval: 24h
   retention: 168h
-  retentionCount: 14
+  # 0: no limit. A limit deletes the oldest snapshots and their log before their retention time has passed.
+  retentionCount: 0
 
 # Kubernetes refuses to change these after the installation. See docs/sizing.md.
 persistence:
