@@ -3,8 +3,7 @@ package io.stele.harness;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.sun.management.ThreadMXBean;
-import java.lang.management.ManagementFactory;
+import io.stele.harness.platform.Allocation;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -34,8 +33,6 @@ public final class ParserFuzz {
                             + "|!!int |!!float |!!binary |!!set |!!omap |0x|:0|\0|\377|\177\377\377\377|\377\377\377\177"
                             + "|0\200|0\204\177\377\377\377|\360\237\230\200")
                     .split("\\|", -1));
-
-    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     private final long seed = Long.getLong("stele.seed", 1);
     private final Class<? extends Exception> refusal;
@@ -135,7 +132,7 @@ public final class ParserFuzz {
     }
 
     private long allocated(byte[] input) {
-        long before = THREADS.getCurrentThreadAllocatedBytes();
+        long before = Allocation.bytes();
         try {
             parser.parse(input);
         } catch (Exception | StackOverflowError | AssertionError e) {
@@ -146,7 +143,7 @@ public final class ParserFuzz {
                 throw failure("has no short message", input, null);
             }
         }
-        return THREADS.getCurrentThreadAllocatedBytes() - before;
+        return Allocation.bytes() - before;
     }
 
     private AssertionError failure(String what, byte[] input, Throwable cause) {
