@@ -67,6 +67,7 @@ final class CatchUpTest {
         network.apart = leader.idOf("m4");
         Member added = cluster.join("m4", network.apart);
 
+        assertNotEquals("ok", added.putNow("k", "waits until it times out"));
         Set<RequestType> served = Set.of(RequestType.STATUS, RequestType.METRICS);
         for (RequestType type : RequestType.values()) {
             Availability.Source source = type.availability().source();
@@ -80,6 +81,17 @@ final class CatchUpTest {
 
         network.apart = 0;
         cluster.untilReady(added);
+        assertEquals("v", added.getNow("k", true));
+    }
+
+    @Test
+    void shouldLetAWriteWaitForAShortCatchUp() {
+        cluster = new SimCluster(3, network);
+        Member leader = writeHistory();
+        assertEquals("ok", leader.change(MemberOperation.ADD, 0, "http://m4:2380"));
+        Member added = cluster.join("m4", leader.idOf("m4"));
+
+        assertEquals("ok", added.putNow("early", "write"));
         assertEquals("v", added.getNow("k", true));
     }
 

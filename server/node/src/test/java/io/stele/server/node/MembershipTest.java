@@ -320,7 +320,6 @@ final class MembershipTest {
         assertEquals("ok", first.putNow("a", "1"));
         assertEquals("ok", first.change(MemberOperation.ADD, 0, "http://m2:2380"));
         Member second = cluster.join("m2", first.idOf("m2"));
-        cluster.untilReady(second);
         assertEquals("ok", second.putNow("a", "2"));
         assertEquals("2", first.getNow("a", false));
         assertEquals(

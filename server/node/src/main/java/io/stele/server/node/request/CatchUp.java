@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>Requests wait for a replay and for a new cluster's first election. A member that is known to lack data refuses
- * them at once, so that their clients try another member.
+ * reads at once, so that their clients try another member. etcd's clients repeat no write, so writes wait even then,
+ * until one of them has timed out.
  */
 final class CatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
@@ -55,7 +56,7 @@ final class CatchUp {
 
     private boolean isDone;
     private boolean isReading;
-    private boolean hasReadFailed;
+    private boolean hasTimedOut;
     private long nextReadNs;
 
     CatchUp(
@@ -135,17 +136,18 @@ final class CatchUp {
 
     /** A health check never waits, and a request that needs no leader does not wait for an election. */
     private boolean mayWait(Envelope request) {
-        if (request.caller().isProbe() || !state.serves() || lacksData()) {
+        if (request.caller().isProbe() || !state.serves() || hasTimedOut) {
             return false;
         }
-        return commit.hasCaughtUp()
-                || raft.leaderId() != 0
-                || router.route(request.type(), request.buffer(), request.offset(), request.length()) != Route.LOCAL;
+        Route route = router.route(request.type(), request.buffer(), request.offset(), request.length());
+        return lacksData()
+                ? route == Route.PROPOSE
+                : commit.hasCaughtUp() || raft.leaderId() != 0 || route != Route.LOCAL;
     }
 
-    /** It waits for its first snapshot, has lost its log, or has failed to catch up within a request's timeout. */
+    /** It waits for its first snapshot, or has lost its log. */
     private boolean lacksData() {
-        return raft.membership().isEmpty() || !log.voteFloor().equals(LogEnd.EMPTY) || hasReadFailed;
+        return raft.membership().isEmpty() || !log.voteFloor().equals(LogEnd.EMPTY);
     }
 
     private int beginRead(long nowNs) {
@@ -164,8 +166,8 @@ final class CatchUp {
     }
 
     private void onRead(ErrorCode outcome) {
-        hasReadFailed = outcome != ErrorCode.OK;
-        if (hasReadFailed) {
+        hasTimedOut = outcome != ErrorCode.OK;
+        if (hasTimedOut) {
             isReading = false;
         } else {
             commit.onCaughtUp(state.machine().appliedIndex(), state.machine().appliedTerm());
@@ -183,6 +185,7 @@ final class CatchUp {
             }
             waiting.poll();
             if (isExpired) {
+                hasTimedOut |= lacksData();
                 responder.fail(oldest, raft.leaderId() == 0 ? leaderless.errorFor(oldest) : ApiError.UNHEALTHY);
             } else if (!responder.endIfAbandoned(oldest)) {
                 submit.accept(oldest);
