@@ -119,7 +119,9 @@ final class QueueKeys {
                 .then(
                         Op.get(reservations, KEYS.withPrefix()),
                         Op.get(tickets, KEYS.withPrefix()),
-                        Op.get(prefix.plus("0"), first.withRange(prefix.plus("9").prefixEnd())),
+                        Op.get(
+                                prefix.plus("0"),
+                                first.withRange(prefix.plus("9").prefixEnd())),
                         Op.get(unseen, KEYS.withPrefix().withLimit(1)))
                 .commit()
                 .thenCompose(result -> {

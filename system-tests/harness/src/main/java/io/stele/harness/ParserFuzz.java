@@ -29,7 +29,8 @@ public final class ParserFuzz {
     /** Parts of the grammars, one character for each byte. A repetition's number replaces {@code $}. */
     private static final List<String> TOKENS = List.of(
             ("0|1|9|.0|e999999999|e-999999999|-|_|a|A|1s| |\t|\n|\r\n|#|,|:|/|../|%41|%|&|=|\"|'|\\|\\u0031|\\U99999999"
-                            + "|[|]|{|}|(|null|{\"a\":|[],|\"k$\":1,|k$: 1\n|k$=1&|k$,|- |? |&a |*a |*a,|<<: *a\n|---\n"
+                            + "|[|]|{|}|(|null|{\"a\":|[],|\"k$\":1,|k$: 1\n|k$=1&|k$,"
+                            + "|- |? |&a |*a |*a,|<<: *a\n|---\n"
                             + "|!!int |!!float |!!binary |!!set |!!omap |0x|:0|\0|\377|\177\377\377\377|\377\377\377\177"
                             + "|0\200|0\204\177\377\377\377|\360\237\230\200")
                     .split("\\|", -1));

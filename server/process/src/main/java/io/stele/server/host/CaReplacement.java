@@ -133,7 +133,10 @@ public final class CaReplacement {
         Fields request = CaStep.TRY.request(ClusterCa.load(directory).authority());
         for (InitialMember member : others) {
             try {
-                lines.addAll(cluster.send(member, request).text(CaStep.CLIENTS).lines().toList());
+                lines.addAll(cluster.send(member, request)
+                        .text(CaStep.CLIENTS)
+                        .lines()
+                        .toList());
             } catch (IOException e) {
                 warnings.accept("cannot ask " + member.name() + " which certificates it has issued: " + e.getMessage());
             }

@@ -271,8 +271,8 @@ final class ConfigFile {
         String meant = Spelling.nearest(name, candidates, Math.min(2, name.length() / 4));
         boolean isSet = value != null && !value.equals("") && !value.equals(false);
         if (meant != null && isSet && PROTECTIVE_KEY.matcher(meant).find() && !lines.containsKey(section + meant)) {
-            throw new ConfigException(problem + " looks like the setting '" + meant
-                    + "', which would not apply; correct or remove it");
+            throw new ConfigException(
+                    problem + " looks like the setting '" + meant + "', which would not apply; correct or remove it");
         }
         String similar = candidates.stream()
                 .filter(candidate -> candidate.endsWith("-" + name) || name.endsWith("-" + candidate))
