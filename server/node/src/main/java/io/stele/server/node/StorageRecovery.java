@@ -30,6 +30,7 @@ import io.stele.storage.wal.WalContext;
 import io.stele.storage.wal.WalSalvage;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,13 +121,12 @@ final class StorageRecovery implements AutoCloseable {
         SetAsideStates setAside = new SetAsideStates(context.files, metadata.isDiverged());
         exchange = new SnapshotInstall(
                 files, context.files, pageSettings(context, writes), context.index, limits, setAside);
-        if (files.exists(ReplicatedLog.FORKED)) {
-            setForkAside(setAside);
-        }
+        boolean forcesNew = ForceFlag.isDue(context);
+        followSetAsideRequest(setAside, forcesNew);
         openLogAndState();
         metadata.saveOrigin(origin());
         LineageFile lineage = new LineageFile(files);
-        if (ForceFlag.isDue(context)) {
+        if (forcesNew) {
             resetBackupBookmark();
             if (wal.lastIndex() > 0 && !config.cluster().existing()) {
                 bootstrap(); // a member that began alone has no member list in its pages before its first checkpoint
@@ -142,6 +142,18 @@ final class StorageRecovery implements AutoCloseable {
         SpaceGuard space =
                 new SpaceGuard(files, reserveBytes(), ballastBytes() > 0, context.spaceListener, setAside::reclaim);
         return new Recovered(identity, metadata, lineage, wal, exchange, state, space, seedMembers, appliedIndex());
+    }
+
+    /** A later recovery cancels the request. Releases up to 0.9.0 wrote theirs without an operator's command. */
+    private void followSetAsideRequest(SetAsideStates setAside, boolean forcesNew) {
+        List<String> requests = Stream.of(ReplicatedLog.SET_ASIDE_REQUEST, "forked")
+                .filter(files::exists)
+                .toList();
+        boolean hasBegun = !requests.isEmpty() && metadata.isFenced();
+        if (hasBegun || (requests.contains(ReplicatedLog.SET_ASIDE_REQUEST) && !forcesNew)) {
+            setForkAside(setAside);
+        }
+        requests.forEach(files::delete);
     }
 
     /**
@@ -163,7 +175,6 @@ final class StorageRecovery implements AutoCloseable {
         metadata.fenceDiverged();
         setAside.keepDiverged();
         files.list().stream().filter(name -> name.startsWith("wal")).forEach(files::delete);
-        files.delete(ReplicatedLog.FORKED);
     }
 
     /** Static, because the result must not keep the first state in memory after a snapshot has replaced it. */

@@ -45,7 +45,7 @@ public final class ReplicatedLog {
     public static final int ENTRY_OVERHEAD_BYTES = 64;
 
     /** The empty file of {@link #markForked}. */
-    public static final String FORKED = "forked";
+    public static final String SET_ASIDE_REQUEST = "set-aside-request";
 
     private final FileStore files;
     private final Raft raft;
@@ -245,8 +245,8 @@ public final class ReplicatedLog {
 
     /** Makes the next start set the log and the state aside. */
     public void markForked() {
-        if (!files.exists(FORKED)) {
-            files.create(FORKED, 0).close();
+        if (!files.exists(SET_ASIDE_REQUEST)) {
+            files.create(SET_ASIDE_REQUEST, 0).close();
         }
     }
 
