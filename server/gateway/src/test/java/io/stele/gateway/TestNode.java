@@ -69,7 +69,7 @@ final class TestNode implements AutoCloseable {
             throw new IllegalStateException(agent + " failed", cause);
         };
         server = Server.launch(
-                options.toConfig(), failStop, options.launchSettings().warmUpTimeoutNs(0));
+                options.toConfig(), failStop);
     }
 
     /** A node in a directory of its own, which {@link #close} deletes. */
@@ -93,15 +93,15 @@ final class TestNode implements AutoCloseable {
     }
 
     int port() {
-        return server.clientUrls().get(0).port();
+        return URI.create(server.clientUrls().get(0)).getPort();
     }
 
     int tlsPort() {
         return server.clientUrls().stream()
-                .filter(url -> url.isTls())
+                .filter(url -> url.startsWith("https:"))
+                .map(url -> URI.create(url).getPort())
                 .findFirst()
-                .orElseThrow()
-                .port();
+                .orElseThrow();
     }
 
     ManagedChannel channel(TlsContext tls) {

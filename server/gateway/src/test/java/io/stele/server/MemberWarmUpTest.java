@@ -182,7 +182,7 @@ class MemberWarmUpTest {
         try (Server server = Server.launch(alone, failStop, FOR_EVER_NS)) {
             new Socket(
                             InetAddress.getLoopbackAddress(),
-                            server.clientUrls().get(0).port())
+                            URI.create(server.clientUrls().get(0)).getPort())
                     .close();
             assertFalse(Files.exists(leftover.getParent()));
         }

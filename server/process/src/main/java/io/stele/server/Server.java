@@ -125,18 +125,13 @@ public final class Server implements AutoCloseable {
 
     /** Starts a node and returns when it serves. When it cannot, throws with one clear line and leaves nothing open. */
     public static Server launch(ServerConfig config, FailStop failStop) {
-        return launch(config, failStop, 0);
+        return launch(config, failStop, new LaunchSettings());
     }
 
     /**
-     * Starts a node, but a member with peers first warms up for at most {@code warmUpTimeoutNs}. Its client ports may
-     * still be closed when this returns: call {@link #awaitWarmUp} on the same thread.
+     * For the {@code stele} command. With a warm-up, the client ports may still be closed when this returns: call
+     * {@link #awaitWarmUp} on the same thread.
      */
-    public static Server launch(ServerConfig config, FailStop failStop, long warmUpTimeoutNs) {
-        return launch(config, failStop, new LaunchSettings().warmUpTimeoutNs(warmUpTimeoutNs));
-    }
-
-    /** Likewise, with further settings. */
     public static Server launch(ServerConfig config, FailStop failStop, LaunchSettings settings) {
         return new Launch(config, failStop, settings, false).run();
     }
@@ -149,7 +144,7 @@ public final class Server implements AutoCloseable {
     private static ScratchMember launchScratch(ServerConfig config, FailStop failStop) {
         Server server = new Launch(config, failStop, new LaunchSettings(), true).open();
         return new ScratchMember(
-                server.node, server.link, server.clientUrls().get(0).port(), server::abandon);
+                server.node, server.link, server.listeners.clientUrls().get(0).port(), server::abandon);
     }
 
     /**
@@ -173,8 +168,8 @@ public final class Server implements AutoCloseable {
     }
 
     /** The client URLs, with the ports actually bound. */
-    public List<ListenUrl> clientUrls() {
-        return listeners.clientUrls();
+    public List<String> clientUrls() {
+        return listeners.clientUrls().stream().map(ListenUrl::toString).toList();
     }
 
     /** The HTTP-only URLs, if any. */
@@ -192,12 +187,7 @@ public final class Server implements AutoCloseable {
         return node.status();
     }
 
-    /**
-     * The node, most of which only its own thread may use.
-     *
-     * @deprecated Internal to the {@code stele} command. Use {@link #status()}, or a client.
-     */
-    @Deprecated
+    /** For the {@code stele} command. Most of the node may be used only by its own thread. */
     public Node node() {
         return node;
     }
@@ -284,7 +274,7 @@ public final class Server implements AutoCloseable {
             FileStore files = WalDirectory.attach(
                     DataDirectory.open(config.dataDirectory()),
                     config.dataDirectory(),
-                    config.optional().walDirectory(),
+                    config.walDirectory(),
                     WAL_LOW_RESERVES * (config.walSegmentBytes() + 4L * config.maxRequestBytes()));
             try {
                 tls = ServerTls.open(config);
@@ -293,7 +283,7 @@ public final class Server implements AutoCloseable {
                 throw e;
             }
             peers = new PeerNetwork(config, tls.peer());
-            listeners = new ClientListeners(config, settings, tls);
+            listeners = new ClientListeners(config, tls);
             try {
                 return Node.open(nodeContext(files));
             } catch (RuntimeException e) {
@@ -316,7 +306,7 @@ public final class Server implements AutoCloseable {
                     .lineageQuery(isScratch ? null : new LineageInquiry(peers.dialer()))
                     .recovers(settings.recovers() && !isScratch)
                     .knownRevision(others -> KnownRevision.find(config, peers.dialer(), others))
-                    .leaderPriority(settings.leaderPriority())
+                    .leaderPriority(config.leaderPriority())
                     .inviting(settings.inviting())
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)
                     .watchLimits(new WatchLimits()
@@ -332,7 +322,7 @@ public final class Server implements AutoCloseable {
         }
 
         private RequestTraces startTracing(FileStore files) {
-            TracingConfig tracing = config.optional().tracing();
+            TracingConfig tracing = config.tracing();
             if (tracing == null) {
                 return null;
             }
@@ -347,7 +337,7 @@ public final class Server implements AutoCloseable {
         }
 
         private BackupContext backupContext() {
-            BackupConfig backup = config.optional().backup();
+            BackupConfig backup = config.backup();
             return backup.isEnabled()
                     ? new BackupContext(
                             backup,
@@ -461,7 +451,7 @@ public final class Server implements AutoCloseable {
         }
 
         private KeyIndex keyIndex() {
-            long bytes = config.optional().keyIndexBytes();
+            long bytes = config.keyIndexBytes();
             return bytes == 0
                     ? new AbsentKeyIndex()
                     : new ChronicleKeyIndex(new IndexContext().bytesMax(bytes).notices(LOG::warn));

@@ -20,7 +20,7 @@ public final class NodeSettings {
 
     /** The simulator has no gateway, so of these settings only the bcrypt cost has an effect. */
     private static final FrontEndConfig CHEAP_BCRYPT =
-            new FrontEndConfig(new FaceSettings(4, false, 1, 1, 1, 1, HttpAccess.DEFAULT, false), List.of(), List.of());
+            FrontEndConfig.of(new FaceSettings(4, false, 1, 1, 1, 1, HttpAccess.DEFAULT, false));
 
     public int segmentBytes = 4096;
     public int spareSegments = 1;
@@ -75,25 +75,13 @@ public final class NodeSettings {
     }
 
     public static ServerConfig config(String name, ClusterConfig cluster, int heartbeatMs, int electionMs) {
-        ListenUrl url = ListenUrl.parse("--listen-client-urls", "http://127.0.0.1:2379");
-        return new ServerConfig(
-                name,
-                Path.of(name),
-                List.of(url),
-                List.of(url),
-                cluster,
-                heartbeatMs,
-                electionMs,
-                MAX_REQUEST_BYTES,
-                ServerConfig.MAX_TXN_OPS_DEFAULT,
-                ServerConfig.CHECKPOINT_BYTES_DEFAULT,
-                ServerConfig.WAL_SEGMENT_BYTES_DEFAULT,
-                0,
-                1,
-                ThreadingMode.INVOKER,
-                AutoCompaction.OFF,
-                ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                CHEAP_BCRYPT,
-                "off");
+        var config = new ServerConfig.Builder(name, Path.of(name), cluster);
+        config.listenClientUrls = List.of(new ListenUrl("127.0.0.1", 2379));
+        config.advertiseClientUrls = config.listenClientUrls;
+        config.heartbeatIntervalMs = heartbeatMs;
+        config.electionTimeoutMs = electionMs;
+        config.maxRequestBytes = MAX_REQUEST_BYTES;
+        config.frontEnds = CHEAP_BCRYPT;
+        return config.build();
     }
 }

@@ -24,17 +24,6 @@ public final class RequestFrame {
         return refusal(buffer, offset, length) == null;
     }
 
-    /**
-     * Returns {@link GoodbyeReason#CLOSING} for a valid frame. Release 0.5.0 of {@code stele-client-etcd} calls this.
-     *
-     * @deprecated use {@link #isValid} or {@link #refusal}
-     */
-    @Deprecated
-    public static GoodbyeReason check(DirectBuffer buffer, int offset, int length) {
-        GoodbyeReason refusal = refusal(buffer, offset, length);
-        return refusal == null ? GoodbyeReason.CLOSING : refusal;
-    }
-
     /** The reason to disconnect, or null for a valid frame. Does not allocate. */
     public static GoodbyeReason refusal(DirectBuffer buffer, int offset, int length) {
         if (length < MessageHeaderDecoder.ENCODED_LENGTH) {

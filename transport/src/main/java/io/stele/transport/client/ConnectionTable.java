@@ -59,10 +59,6 @@ final class ConnectionTable {
         slots = larger;
     }
 
-    synchronized boolean hasLocalCapacity() {
-        return localCount < localCapacity;
-    }
-
     synchronized void remove(Recipient connection) {
         int slot = slot(connection.id());
         if (slots.get(slot) == connection) {

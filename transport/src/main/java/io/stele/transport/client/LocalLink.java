@@ -11,14 +11,6 @@ public interface LocalLink {
      */
     LocalConnection connect(EventLoop eventLoop, LocalHandler handler);
 
-    /**
-     * Whether another connection may be opened. Thread-safe.
-     *
-     * @deprecated a long-lived connection is charged to its client's {@link ClientBudget.Holder} instead
-     */
-    @Deprecated(since = "0.9.0")
-    boolean hasCapacityForLongLived();
-
     /** I/O handlers for threads that take over this link's sockets: epoll or NIO, matching the link's threads. */
     IoHandlerFactory ioHandlers();
 

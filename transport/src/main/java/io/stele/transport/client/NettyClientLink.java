@@ -269,13 +269,6 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return threads.handlers(DefaultSelectStrategyFactory.INSTANCE);
     }
 
-    @Override
-    @Deprecated(since = "0.9.0")
-    @SuppressWarnings("InlineMeSuggester") // the table is private
-    public boolean hasCapacityForLongLived() {
-        return table.hasLocalCapacity();
-    }
-
     private synchronized NetworkLoop loopFor(EventLoop eventLoop) {
         NetworkLoop loop = loopOf(eventLoop);
         if (loop == null) {

@@ -74,14 +74,7 @@ public final class SimHost {
 
     /** Its cluster flags, with or without {@code --force-new-cluster}. */
     public ClusterConfig flags(boolean forcesNew) {
-        return new ClusterConfig(
-                TOKEN,
-                self.peerUrls(),
-                self.peerUrls(),
-                initialCluster,
-                joining != null,
-                MemberRules.DEFAULT,
-                forcesNew);
+        return ClusterConfig.of(TOKEN, self.peerUrls(), initialCluster, joining != null, forcesNew);
     }
 
     // The process

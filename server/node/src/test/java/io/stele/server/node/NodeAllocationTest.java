@@ -113,29 +113,12 @@ class NodeAllocationTest {
     }
 
     private Node open() {
-        ListenUrl url = new ListenUrl("127.0.0.1", 0);
         List<ListenUrl> peer = List.of(new ListenUrl("m", 2380));
-        ServerConfig config = new ServerConfig(
-                "m",
-                directory,
-                List.of(url),
-                List.of(url),
-                new ClusterConfig("alone", peer, peer, List.of(new InitialMember("m", peer)), false),
-                100,
-                1000,
-                64 * 1024,
-                ServerConfig.MAX_TXN_OPS_DEFAULT,
-                ServerConfig.CHECKPOINT_BYTES_DEFAULT,
-                LOG_SEGMENT_BYTES,
-                0,
-                1,
-                ThreadingMode.INVOKER,
-                AutoCompaction.OFF,
-                ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                FrontEndConfig.DEFAULT,
-                "error");
+        var config = new ServerConfig.Builder("m", directory, ClusterConfig.of("alone", peer, List.of(new InitialMember("m", peer))));
+        config.maxRequestBytes = 64 * 1024;
+        config.walSegmentBytes = LOG_SEGMENT_BYTES;
         return Node.open(new NodeContext()
-                .config(config)
+                .config(config.build())
                 .files(DiskFileStore.open(directory))
                 .index(() -> new ChronicleKeyIndex(new IndexContext().buildInBackground(false)))
                 .clients(identity -> client)

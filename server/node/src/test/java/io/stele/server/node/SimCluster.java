@@ -469,14 +469,8 @@ public final class SimCluster implements AutoCloseable {
     }
 
     private ServerConfig config(String name, String peerHost, ClusterConfig flags) {
-        ListenUrl client = new ListenUrl("127.0.0.1", 0);
         List<ListenUrl> peer = List.of(new ListenUrl(peerHost, 2380));
-        return new ServerConfig(
-                name,
-                Path.of(name),
-                List.of(client),
-                List.of(client),
-                new ClusterConfig(
+        ClusterConfig cluster = new ClusterConfig(
                         flags.token(),
                         peer,
                         peer,
@@ -488,20 +482,14 @@ public final class SimCluster implements AutoCloseable {
                         false,
                         !peerHost.equals(name),
                         InitialMember.parseList("--moved-members", movedMembers),
-                        ClusterConfig.REVISION_BUMP_DEFAULT),
-                electionTimeoutMs / 5,
-                electionTimeoutMs,
-                maxRequestBytes,
-                ServerConfig.MAX_TXN_OPS_DEFAULT,
-                ServerConfig.CHECKPOINT_BYTES_DEFAULT,
-                ServerConfig.WAL_SEGMENT_BYTES_DEFAULT,
-                quotaBytes,
-                1,
-                ThreadingMode.INVOKER,
-                autoCompaction,
-                ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                FrontEndConfig.DEFAULT,
-                "error");
+                        ClusterConfig.REVISION_BUMP_DEFAULT);
+        var config = new ServerConfig.Builder(name, Path.of(name), cluster);
+        config.heartbeatIntervalMs = electionTimeoutMs / 5;
+        config.electionTimeoutMs = electionTimeoutMs;
+        config.maxRequestBytes = maxRequestBytes;
+        config.quotaBackendBytes = quotaBytes;
+        config.autoCompaction = autoCompaction;
+        return config.build();
     }
 
     /** Starts a member that was added to the cluster before. */

@@ -66,7 +66,7 @@ final class CdsTrainingCommand implements Callable<Integer> {
         try (Server server = Server.launch(config, FAIL)) {
             ThreadScheduling.deferStartUpAndCompilers();
             new MemoryReturn(System.nanoTime()).poll(System.nanoTime());
-            String url = server.clientUrls().get(0).toString();
+            String url = server.clientUrls().get(0);
             fetch(url + "/health", null);
             fetch(url + "/metrics", null);
             fetch(url + "/v3/kv/put", "{\"key\":\"aw==\"}");

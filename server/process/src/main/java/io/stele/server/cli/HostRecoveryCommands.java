@@ -144,8 +144,8 @@ final class HostRecoveryCommands {
                 arguments.add("--replaces-protected");
             }
             arguments.add("--former-member=" + host.records().lineage());
-            if (host.config().optional().walDirectory() != null) {
-                arguments.add("--wal-dir=" + host.config().optional().walDirectory());
+            if (host.config().walDirectory() != null) {
+                arguments.add("--wal-dir=" + host.config().walDirectory());
             }
             Closeable lock = file.lock(host);
             try (lock) {

@@ -157,7 +157,7 @@ final class ImportCommand implements Callable<Integer> {
         }
         List<InitialMember> members = InitialMember.parseList("--initial-cluster", initialCluster);
         List<ListenUrl> own = members.get(0).peerUrls();
-        return new ClusterConfig(token, own, own, members, false);
+        return ClusterConfig.of(token, own, members);
     }
 
     private static void printLine(PrintWriter writer, String line) {

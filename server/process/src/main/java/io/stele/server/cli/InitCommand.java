@@ -111,7 +111,7 @@ final class InitCommand implements Callable<Integer> {
             }
             Host host = setup.converge();
             Path data = host.config().dataDirectory();
-            Path wal = host.config().optional().walDirectory();
+            Path wal = host.config().walDirectory();
             if (!host.hasData() || (wal != null && !Files.exists(data.resolve("separate-wal")))) {
                 SetAside.restore(data, wal, staging -> bootstrap(host, staging));
                 WalDirectory.moveTo(wal == null ? data : wal, data);

@@ -169,7 +169,7 @@ final class JoinCommand implements Callable<Integer> {
         admitted.install(directory, setup.file()::onChange);
         setup.settings().put("name", admitted.members().get(0).name());
         Host host = setup.converge();
-        SetAside.all(host.config().dataDirectory(), host.config().optional().walDirectory());
+        SetAside.all(host.config().dataDirectory(), host.config().walDirectory());
         setup.finish(host, admitted.members());
     }
 

@@ -329,7 +329,7 @@ public final class Main implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         readiness = new Readiness();
-        LaunchSettings settings = options.launchSettings()
+        LaunchSettings settings = new LaunchSettings().warmUpTimeoutNs(options.warmUpTimeoutNs())
                 .recreatesDirectory(true)
                 .onCatchingUp(readiness::onLeader)
                 .inviting(() -> pod != null && pod.isInviting());
@@ -453,10 +453,10 @@ public final class Main implements Callable<Integer> {
         try (server;
                 stopRequests) {
             if (hasPeers && pod == null && (options.host().directory() != null || readiness.isSupervised())) {
-                stopRequests.onLaunched(nodeOf(server));
+                stopRequests.onLaunched(server.node());
                 stopRequests.listen(config.dataDirectory());
             }
-            onLaunched.accept(nodeOf(server));
+            onLaunched.accept(server.node());
             try {
                 if (server.awaitWarmUp(() -> stopRequested.getCount() == 0)) {
                     announce(server);
@@ -508,11 +508,6 @@ public final class Main implements Callable<Integer> {
             halt("start-up", e);
             throw e;
         }
-    }
-
-    @SuppressWarnings("deprecation") // for applications; the host and the pod are parts of the server
-    static Node nodeOf(Server server) {
-        return server.node();
     }
 
     private static String reason(Server server) {

@@ -73,7 +73,7 @@ final class ResetCommand implements Callable<Integer> {
         file.convergence(host).system(settings, account); // before the data goes, so that no start bootstraps
         boolean hadData = host.hasData();
         Path oldData = SetAside.nextIn(host.config().dataDirectory());
-        SetAside.all(host.config().dataDirectory(), host.config().optional().walDirectory());
+        SetAside.all(host.config().dataDirectory(), host.config().walDirectory());
         if (hadData) {
             file.onChange("set the data aside in " + oldData);
         }

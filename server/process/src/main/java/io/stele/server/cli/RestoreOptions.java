@@ -176,7 +176,7 @@ final class RestoreOptions {
         List<InitialMember> members = initialCluster == null
                 ? List.of(new InitialMember(name, urls))
                 : InitialMember.parseList("--initial-cluster", initialCluster);
-        return new ClusterConfig(token, urls, urls, members, false);
+        return ClusterConfig.of(token, urls, members);
     }
 
     private boolean hasWalDirectory() {

@@ -36,7 +36,7 @@ public final class EtcdRestore {
             throw refusal(EtcdData.restoreRefusal(config, isEtcds ? directory.resolve("member") : database, database));
         }
         // An older WAL of etcd may be left from the migration: early releases ignored --wal-dir.
-        Path wal = config.optional().walDirectory();
+        Path wal = config.walDirectory();
         if (wal != null && EtcdData.isWal(wal) && EtcdData.isNewerThanLastStart(wal, directory)) {
             throw refusal(EtcdData.restoreRefusal(config, wal, null));
         }

@@ -148,7 +148,7 @@ public final class ClusterSettings {
     }
 
     static Fields addForJoin(Fields reply, Host host, JoinRole receiver) throws IOException {
-        Path backup = host.config().optional().backup().directory();
+        Path backup = host.config().backup().directory();
         Path mount = backup == null
                 ? null
                 : DirectoryStore.recordedMountPoint(backup, host.config().dataDirectory());

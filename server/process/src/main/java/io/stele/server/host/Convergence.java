@@ -194,7 +194,7 @@ public final class Convergence {
                 real -> (hasFile(real, "setup") || isUnused(real, host)) && service.takeAll(real)));
         for (Path directory : host.outputDirectories()) {
             boolean isBackup =
-                    directory.equals(host.config().optional().backup().directory());
+                    directory.equals(host.config().backup().directory());
             try {
                 writable.add(directory(
                         directory,

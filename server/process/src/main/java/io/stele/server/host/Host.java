@@ -132,7 +132,7 @@ public record Host(
 
     /** The data directory, and the WAL directory if there is one. */
     public List<Path> dataDirectories() {
-        return Stream.of(config.dataDirectory(), config.optional().walDirectory())
+        return Stream.of(config.dataDirectory(), config.walDirectory())
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -181,7 +181,7 @@ public record Host(
                 .map(Path::of)
                 .filter(file -> file.isAbsolute() && !file.startsWith("/dev") && !file.startsWith("/proc"))
                 .map(Path::getParent);
-        return Stream.concat(Stream.of(config.optional().backup().directory()), parents)
+        return Stream.concat(Stream.of(config.backup().directory()), parents)
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();

@@ -65,7 +65,7 @@ public final class HostLifecycle implements HostStop.Site {
                     StartRule.decide(SELF, new VolumeState(VolumeState.Data.NONE, false, null), survey);
             if (decision.action() == StartRule.Action.JOIN) {
                 LOG.info("the data directory is empty, and the quorum lists this host; copying the data from it");
-                Path wal = host.config().optional().walDirectory();
+                Path wal = host.config().walDirectory();
                 if (wal != null) { // it belongs to the data that is gone
                     SetAside.all(host.config().dataDirectory(), wal);
                 }
@@ -202,7 +202,7 @@ public final class HostLifecycle implements HostStop.Site {
                         survey(),
                         SELF,
                         host.config().dataDirectory(),
-                        host.config().optional().walDirectory(),
+                        host.config().walDirectory(),
                         new Roster(members, members.size()))
                 : survey();
     }

@@ -35,7 +35,7 @@ public final class ServiceTrial {
     public static void run(Host host, Launcher launcher) throws IOException {
         List<Path> written = new ArrayList<>(host.dataDirectories());
         written.add(host.directory().path());
-        BackupConfig backup = host.config().optional().backup();
+        BackupConfig backup = host.config().backup();
         if (backup.directory() != null) {
             written.add(backup.directory());
         }

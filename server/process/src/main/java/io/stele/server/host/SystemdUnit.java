@@ -277,7 +277,7 @@ public final class SystemdUnit {
         reached = Condition.RUNNING;
         await(() -> obstacleToServing(host));
         reached = Condition.HEALTHY;
-        if (host.directory() != null && host.config().optional().backup().isEnabled()) {
+        if (host.directory() != null && host.config().backup().isEnabled()) {
             backupWorkedNs = System.nanoTime();
             await(() -> obstacleToBackup(host));
             out.accept("ok: the backup can be restored");

@@ -62,12 +62,12 @@ public final class KnownRevision {
                 config.dataDirectory().toString(),
                 Level.WARN,
                 () -> StoredRevision.of(
-                        config.dataDirectory(), config.optional().walDirectory()));
+                        config.dataDirectory(), config.walDirectory()));
     }
 
     /** Adds the member's continuous backup, if it has one. {@code open} gives its destination. */
     public KnownRevision readBackup(Function<BackupStores, BackupStore> open) {
-        BackupConfig backup = config.optional().backup();
+        BackupConfig backup = config.backup();
         if (!backup.isEnabled()) {
             return this;
         }

@@ -107,14 +107,14 @@ public final class PodStart {
     private Survey withOwnLog(Survey survey, RecoveryRequest request) {
         return request != null && request.kind() != RecoveryRequest.Kind.MOVE && data.exists()
                 ? StoredMember.addTo(
-                        survey, self, volume.data(), config.optional().walDirectory(), roster)
+                        survey, self, volume.data(), config.walDirectory(), roster)
                 : survey;
     }
 
     private Data readData() throws IOException {
         if (!volume.dataFiles().equals(dataFiles)) {
             data = volume.hasData()
-                    ? StoredMember.read(volume.data(), config.optional().walDirectory(), roster, this::isHere)
+                    ? StoredMember.read(volume.data(), config.walDirectory(), roster, this::isHere)
                     : Data.NONE;
             dataFiles = volume.dataFiles();
         }

@@ -45,11 +45,11 @@ public final class ClientListeners implements AutoCloseable {
     /** A URL, and the position of its socket among those of the link. */
     private record Binding(ListenUrl url, PortUse use, int socket) {}
 
-    public ClientListeners(ServerConfig config, LaunchSettings settings, ServerTls tls) {
+    public ClientListeners(ServerConfig config, ServerTls tls) {
         this.config = config;
         this.tls = tls;
-        if (settings.clientBytesMax() > 0) {
-            context.clientBytesMax(settings.clientBytesMax());
+        if (config.clientBytesMax() > 0) {
+            context.clientBytesMax(config.clientBytesMax());
         }
         if (listensEarly()) {
             for (ListenUrl url : config.listenClientUrls()) {
@@ -84,7 +84,7 @@ public final class ClientListeners implements AutoCloseable {
                 .socketsMax(DescriptorBudget.clientSockets(
                         ClientLinkContext.CONNECTIONS_MAX,
                         !config.frontEnds().listenMetricsUrls().isEmpty()))
-                .tracing(config.optional().tracing() != null)
+                .tracing(config.tracing() != null)
                 .goodbyes(new GoodbyeLog(SystemNanoClock.INSTANCE, LOG::warn));
         addClients(config.listenClientUrls(), clientUse());
         addClients(config.frontEnds().listenHttpUrls(), PortUse.HTTP);

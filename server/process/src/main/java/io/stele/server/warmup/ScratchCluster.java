@@ -88,29 +88,22 @@ public final class ScratchCluster implements AutoCloseable {
     }
 
     private ServerConfig config(InitialMember member, List<InitialMember> initial, String token) {
-        List<ListenUrl> clientUrls = List.of(url(0, hasClientTls));
-        return new ServerConfig(
-                        member.name(),
-                        directory.resolve(member.name()),
-                        clientUrls,
-                        clientUrls,
-                        new ClusterConfig(token, member.peerUrls(), member.peerUrls(), initial, false),
-                        HEARTBEAT_MS,
-                        ELECTION_TIMEOUT_MS,
-                        REQUEST_BYTES_MAX,
-                        ServerConfig.MAX_TXN_OPS_DEFAULT,
-                        SEGMENT_BYTES,
-                        SEGMENT_BYTES,
-                        QUOTA_BYTES,
-                        Math.min(1, real.ioThreads()),
-                        ThreadingMode.SHARED,
-                        AutoCompaction.OFF,
-                        ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                        FrontEndConfig.DEFAULT,
-                        real.logLevel())
-                .with(settings -> settings.clientTls(hasClientTls ? tls : TlsSettings.NONE)
-                        .peerTls(hasPeerTls ? tls : TlsSettings.NONE)
-                        .keyIndexBytes(Math.min(KEY_INDEX_BYTES, real.optional().keyIndexBytes())));
+        var config = new ServerConfig.Builder(member.name(), directory.resolve(member.name()), ClusterConfig.of(token, member.peerUrls(), initial));
+        config.listenClientUrls = List.of(url(0, hasClientTls));
+        config.advertiseClientUrls = config.listenClientUrls;
+        config.heartbeatIntervalMs = HEARTBEAT_MS;
+        config.electionTimeoutMs = ELECTION_TIMEOUT_MS;
+        config.maxRequestBytes = REQUEST_BYTES_MAX;
+        config.checkpointBytes = SEGMENT_BYTES;
+        config.walSegmentBytes = SEGMENT_BYTES;
+        config.quotaBackendBytes = QUOTA_BYTES;
+        config.keyIndexBytes = Math.min(KEY_INDEX_BYTES, real.keyIndexBytes());
+        config.ioThreads = Math.min(1, real.ioThreads());
+        config.threadingMode = ThreadingMode.SHARED;
+        config.clientTls = hasClientTls ? tls : TlsSettings.NONE;
+        config.peerTls = hasPeerTls ? tls : TlsSettings.NONE;
+        config.logLevel = real.logLevel();
+        return config.build();
     }
 
     private static ListenUrl url(int port, boolean hasTls) {

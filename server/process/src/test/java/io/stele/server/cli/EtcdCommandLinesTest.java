@@ -98,7 +98,7 @@ class EtcdCommandLinesTest {
         assertEquals(Integer.MAX_VALUE, config.frontEnds().settings().streamsMax());
         assertEquals(0, config.cluster().rules().learnersMax());
         assertEquals(List.of(new ListenUrl("127.0.0.1", 1)), config.listenClientUrls());
-        assertNull(config.optional().walDirectory());
+        assertNull(config.walDirectory());
     }
 
     @Test
@@ -130,6 +130,6 @@ class EtcdCommandLinesTest {
                 directory.resolve("c.yml"), "---\ninitial-cluster-token: 2026-01-31\nwal-dir: /w\n---\n");
         ServerConfig config = parse("--config-file", file.toString());
         assertEquals("2026-01-31", config.cluster().token());
-        assertEquals(Path.of("/w"), config.optional().walDirectory());
+        assertEquals(Path.of("/w"), config.walDirectory());
     }
 }

@@ -109,7 +109,7 @@ class HostSeedsTest {
                 List.of(), ConfigText.read(issuer.resolve("stele.yaml")).defaults()));
         try (RunningHost running = new RunningHost(first);
                 Server server = Main.launch(first.config(), new LaunchSettings())) {
-            running.onLaunched(Main.nodeOf(server));
+            running.onLaunched(server.node());
             for (int step = 0; step < STEP_COUNT; step++) {
                 if (random.nextBoolean()) {
                     edit(step);

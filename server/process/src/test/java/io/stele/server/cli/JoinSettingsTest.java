@@ -82,7 +82,7 @@ class JoinSettingsTest {
         first = host("m1");
         running = new RunningHost(first);
         server = Main.launch(first.config(), new LaunchSettings());
-        running.onLaunched(Main.nodeOf(server));
+        running.onLaunched(server.node());
     }
 
     @AfterAll

@@ -140,7 +140,7 @@ final class KnownRevisionsTest {
         new Volume(root.resolve("pod")).saveServerFlags(List.of());
         ServerConfig config = config("pod/data");
         try (Server running = Main.launch(config, new LaunchSettings())) {
-            assertTrue(Main.nodeOf(running).status().revision() < far);
+            assertTrue(running.node().status().revision() < far);
             assertEquals(far, new KnownRevision(config).readDisks().await());
         }
     }
@@ -166,7 +166,7 @@ final class KnownRevisionsTest {
         String url = "http://127.0.0.1:" + HostPorts.free();
         long far = restore("other", " --initial-advertise-peer-urls=" + url + BUMP + FAR);
         try (Server other = Main.launch(config("other", "--listen-peer-urls=" + url), new LaunchSettings())) {
-            assertEquals(far, Main.nodeOf(other).status().revision());
+            assertEquals(far, other.node().status().revision());
             KnownRevision known = new KnownRevision(config("data", "--backup-dir=" + root.resolve("missing")))
                     .askMembers(InitialMember.parseList("", "a=" + url + ",b=http://127.0.0.1:" + HostPorts.free()));
             assertEquals("--known-revision=" + far, RestoreSourceOptions.knownRevision(known));
@@ -187,7 +187,7 @@ final class KnownRevisionsTest {
     private long revisionAfterStart(boolean isRequested) {
         try (Server server =
                 Main.launch(config("data", "--force-new-cluster"), new LaunchSettings().recovers(isRequested))) {
-            return Main.nodeOf(server).status().revision();
+            return server.node().status().revision();
         }
     }
 

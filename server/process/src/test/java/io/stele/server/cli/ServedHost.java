@@ -140,7 +140,7 @@ final class ServedHost implements SystemdUnit.Programs, AutoCloseable {
             String members = new HostLifecycle(host).awaitStart().initialCluster();
             server = Main.launch(
                     HostFile.changed(host, Map.of("initial-cluster", members)).config(), new LaunchSettings());
-            running.onLaunched(Main.nodeOf(server));
+            running.onLaunched(server.node());
         } catch (RuntimeException e) {
             history.append("\nthe member has failed: ").append(e).append('\n');
             close();

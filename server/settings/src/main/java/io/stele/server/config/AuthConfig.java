@@ -16,11 +16,6 @@ import java.util.concurrent.TimeUnit;
 public record AuthConfig(Jwt jwt, long tokenTtlNs, Path auditLog, long auditLogBytesMax, Path userLimits) {
     public static final AuthConfig DEFAULT = new AuthConfig(null, TimeUnit.MINUTES.toNanos(5), null, 100L << 20, null);
 
-    /** Without limits per user. */
-    public AuthConfig(Jwt jwt, long tokenTtlNs, Path auditLog, long auditLogBytesMax) {
-        this(jwt, tokenTtlNs, auditLog, auditLogBytesMax, null);
-    }
-
     public AuthConfig withJwt(Jwt value) {
         return new AuthConfig(value, tokenTtlNs, auditLog, auditLogBytesMax, userLimits);
     }

@@ -59,106 +59,33 @@ public record ClusterConfig(
         }
     }
 
-    /** With all members at their listed addresses, and the default bump. */
-    @SuppressWarnings("checkstyle:ParameterNumber") // released
-    public ClusterConfig(
-            String token,
-            List<ListenUrl> listenPeerUrls,
-            List<ListenUrl> advertisePeerUrls,
-            List<InitialMember> members,
-            boolean existing,
-            MemberRules rules,
-            boolean forcesNew,
-            int peerMtu,
-            boolean dialsFromAdvertised,
-            boolean isBootstrapped) {
-        this(
+    /** For the first start of a member that listens at the URLs which it advertises. */
+    public static ClusterConfig of(
+            String token, List<ListenUrl> peerUrls, List<InitialMember> members, boolean existing, boolean forcesNew) {
+        return new ClusterConfig(
                 token,
-                listenPeerUrls,
-                advertisePeerUrls,
+                peerUrls,
+                peerUrls,
                 members,
                 existing,
-                rules,
+                MemberRules.DEFAULT,
                 forcesNew,
-                peerMtu,
-                dialsFromAdvertised,
-                isBootstrapped,
+                PeerLinkContext.PATH_MTU_DEFAULT,
+                false,
+                false,
                 List.of(),
                 REVISION_BUMP_DEFAULT);
     }
 
-    /** For a first start. */
-    @SuppressWarnings("checkstyle:ParameterNumber") // released
-    public ClusterConfig(
-            String token,
-            List<ListenUrl> listenPeerUrls,
-            List<ListenUrl> advertisePeerUrls,
-            List<InitialMember> members,
-            boolean existing,
-            MemberRules rules,
-            boolean forcesNew,
-            int peerMtu,
-            boolean dialsFromAdvertised) {
-        this(
-                token,
-                listenPeerUrls,
-                advertisePeerUrls,
-                members,
-                existing,
-                rules,
-                forcesNew,
-                peerMtu,
-                dialsFromAdvertised,
-                false);
-    }
-
-    /** With the source address that the routing table prefers. */
-    public ClusterConfig(
-            String token,
-            List<ListenUrl> listenPeerUrls,
-            List<ListenUrl> advertisePeerUrls,
-            List<InitialMember> members,
-            boolean existing,
-            MemberRules rules,
-            boolean forcesNew,
-            int peerMtu) {
-        this(token, listenPeerUrls, advertisePeerUrls, members, existing, rules, forcesNew, peerMtu, false);
-    }
-
-    /** With the default MTU. */
-    public ClusterConfig(
-            String token,
-            List<ListenUrl> listenPeerUrls,
-            List<ListenUrl> advertisePeerUrls,
-            List<InitialMember> members,
-            boolean existing,
-            MemberRules rules,
-            boolean forcesNew) {
-        this(
-                token,
-                listenPeerUrls,
-                advertisePeerUrls,
-                members,
-                existing,
-                rules,
-                forcesNew,
-                PeerLinkContext.PATH_MTU_DEFAULT);
-    }
-
-    /** With the usual rules. */
-    public ClusterConfig(
-            String token,
-            List<ListenUrl> listenPeerUrls,
-            List<ListenUrl> advertisePeerUrls,
-            List<InitialMember> members,
-            boolean existing) {
-        this(token, listenPeerUrls, advertisePeerUrls, members, existing, MemberRules.DEFAULT, false);
+    /** For the bootstrap of a new cluster. */
+    public static ClusterConfig of(String token, List<ListenUrl> peerUrls, List<InitialMember> members) {
+        return of(token, peerUrls, members, false, false);
     }
 
     /** A single-member cluster, which does not listen for peers while it has none. */
     public static ClusterConfig alone(String name, String token) {
         List<ListenUrl> urls = List.of(new ListenUrl("127.0.0.1", DEFAULT_PORT));
-        return new ClusterConfig(token, urls, urls, List.of(new InitialMember(name, urls)), false);
+        return ClusterConfig.of(token, urls, List.of(new InitialMember(name, urls)));
     }
 
     /** The initial member with this name; throws if there is none. */

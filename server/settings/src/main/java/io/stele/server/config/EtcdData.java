@@ -86,8 +86,8 @@ public final class EtcdData {
         List<String> words = new ArrayList<>(List.of("stele", "snapshot", "restore"));
         words.add(database == null ? "SNAPSHOT" : absolute(database));
         words.addAll(List.of("--skip-hash-check", "--set-aside", "--data-dir", absolute(config.dataDirectory())));
-        if (config.optional().walDirectory() != null) {
-            words.addAll(List.of("--wal-dir", absolute(config.optional().walDirectory())));
+        if (config.walDirectory() != null) {
+            words.addAll(List.of("--wal-dir", absolute(config.walDirectory())));
         }
         words.addAll(List.of("--name", config.name()));
         if (!cluster.advertisePeerUrls().isEmpty()) {

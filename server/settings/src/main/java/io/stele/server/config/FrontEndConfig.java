@@ -18,22 +18,10 @@ public record FrontEndConfig(
         List<ListenUrl> listenMetricsUrls,
         SnapshotFormat snapshotFormat,
         int connectionsPerAddressMax) {
-    public static final FrontEndConfig DEFAULT = new FrontEndConfig(FaceSettings.DEFAULT, List.of(), List.of());
+    public static final FrontEndConfig DEFAULT = of(FaceSettings.DEFAULT);
 
     static final int BCRYPT_COST_MIN = 4;
     static final int BCRYPT_COST_MAX = 31;
-
-    public FrontEndConfig(FaceSettings settings, List<ListenUrl> listenHttpUrls, List<ListenUrl> listenMetricsUrls) {
-        this(settings, listenHttpUrls, listenMetricsUrls, SnapshotFormat.STELE);
-    }
-
-    public FrontEndConfig(
-            FaceSettings settings,
-            List<ListenUrl> listenHttpUrls,
-            List<ListenUrl> listenMetricsUrls,
-            SnapshotFormat snapshotFormat) {
-        this(settings, listenHttpUrls, listenMetricsUrls, snapshotFormat, Integer.MAX_VALUE);
-    }
 
     public FrontEndConfig {
         if (connectionsPerAddressMax < 1) {
@@ -47,5 +35,10 @@ public record FrontEndConfig(
             throw new ConfigException(
                     "--bcrypt-cost must be between " + BCRYPT_COST_MIN + " and " + BCRYPT_COST_MAX + ", got " + cost);
         }
+    }
+
+    /** Without further listeners or limits. */
+    public static FrontEndConfig of(FaceSettings settings) {
+        return new FrontEndConfig(settings, List.of(), List.of(), SnapshotFormat.STELE, Integer.MAX_VALUE);
     }
 }

@@ -1,15 +1,10 @@
 package io.stele.server.config;
 
-import io.stele.consensus.RaftConfig;
 import java.util.function.BooleanSupplier;
 
-/** Settings beside {@link ServerConfig}, whose records cannot gain components without gaining constructors. */
+/** What the {@code stele} command adds to one start of a member. An embedded server has none of it. */
 public final class LaunchSettings {
-    private static final long CLIENT_BYTES_MIN = 1024 * 1024;
-
     private long warmUpTimeoutNs;
-    private long clientBytesMax;
-    private int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
     private BooleanSupplier inviting = () -> false;
     private Runnable onCatchingUp = () -> {};
     private boolean recreatesDirectory;
@@ -23,32 +18,6 @@ public final class LaunchSettings {
 
     public long warmUpTimeoutNs() {
         return warmUpTimeoutNs;
-    }
-
-    /** {@code --leader-priority}. */
-    public LaunchSettings leaderPriority(int value) {
-        if (value < 0) {
-            throw new ConfigException("--leader-priority must not be negative, got " + value);
-        }
-        leaderPriority = value;
-        return this;
-    }
-
-    public int leaderPriority() {
-        return leaderPriority;
-    }
-
-    /** {@code --max-client-bytes}; 0 for five eighths of the heap limit. */
-    public LaunchSettings clientBytesMax(long value) {
-        if (value != 0 && value < CLIENT_BYTES_MIN) {
-            throw new ConfigException("--max-client-bytes must be 0 or at least 1048576 (1 MiB), got " + value);
-        }
-        clientBytesMax = value;
-        return this;
-    }
-
-    public long clientBytesMax() {
-        return clientBytesMax;
     }
 
     /** Whether the member may still add pods to the cluster that it began. It must not block. */

@@ -84,7 +84,7 @@ public final class ServerOptions {
     private int leaderPriority;
 
     @Mixin
-    private final FrontEndOptions faces = new FrontEndOptions();
+    private final FrontEndOptions frontEnds = new FrontEndOptions();
 
     @Mixin
     private final TlsOptions tls = new TlsOptions();
@@ -255,31 +255,9 @@ public final class ServerOptions {
         if (!level.matches("debug|info|warn|error")) {
             throw new ConfigException("--log-level must be one of debug, info, warn, error, got '" + logLevel + "'");
         }
-        Path dataDirectory = dataDirectory();
-        var listen = ListenUrl.parseClientList("--listen-client-urls", listenClientUrls);
-        var advertise = advertiseClientUrls == null || advertiseClientUrls.isEmpty()
-                ? listen
-                : ListenUrl.parseClientList("--advertise-client-urls", advertiseClientUrls);
-        ServerConfig config = new ServerConfig(
-                name,
-                dataDirectory,
-                listen,
-                advertise,
-                cluster.toConfig(name, Files.exists(dataDirectory.resolve("superblock"))),
-                heartbeatIntervalMs,
-                electionTimeoutMs(),
-                atMost(ServerConfig.MAX_REQUEST_BYTES_MAX, maxRequestBytes),
-                atMost(ServerConfig.MAX_TXN_OPS_MAX, maxTxnOps),
-                checkpointBytes,
-                walSegmentBytes,
-                quotaBackendBytes == 0 ? ServerConfig.QUOTA_BACKEND_BYTES_OF_ZERO : quotaBackendBytes,
-                ioThreads == null ? HostDefaults.ioThreads(threadingMode) : ioThreads,
-                threadingMode,
-                AutoCompaction.parse(autoCompactionMode, autoCompactionRetention),
-                watchProgressNotifyMs(),
-                faces.toConfig(),
-                level,
-                optionalSettings());
+        ServerConfig.Builder settings = settings();
+        settings.logLevel = level;
+        ServerConfig config = settings.build();
         if (!isSet(givenDataDirectory)) {
             EtcdData.checkDefaultDirectory(config, Path.of(name + ".etcd"));
         }
@@ -289,7 +267,7 @@ public final class ServerOptions {
 
     /** The values that etcd accepts, and that {@link #toConfig} had to change. */
     public List<String> warnings() {
-        List<String> warnings = new ArrayList<>(faces.warnings());
+        List<String> warnings = new ArrayList<>(frontEnds.warnings());
         warnings.addAll(auth.warnings());
         if (maxRequestBytes > ServerConfig.MAX_REQUEST_BYTES_MAX) {
             warnings.add("--max-request-bytes " + maxRequestBytes + " is more than Stele supports: requests over "
@@ -330,36 +308,48 @@ public final class ServerOptions {
                 : timeoutMs;
     }
 
-    private OptionalSettings optionalSettings() {
-        OptionalSettings defaults = OptionalSettings.DEFAULT;
-        return defaults.toBuilder()
-                .clientTls(tls.client())
-                .peerTls(tls.peer())
-                .auth(auth.toConfig())
-                .backup(backup.toConfig(dataDirectory()))
-                .tracing(tracing.toConfig())
-                .keyIndexBytes(keyIndexBytes == null ? HostDefaults.keyIndexBytes() : keyIndexBytes)
-                .walDirectory(isSet(walDirectory) ? walDirectory : null)
-                .featureLevelMax(featureLevelMax == null ? defaults.featureLevelMax() : featureLevelMax)
-                .warningApplyDurationNs(
-                        durationNs("--warning-apply-duration", warningApplyDuration, defaults.warningApplyDurationNs()))
-                .warningUnaryRequestDurationNs(durationNs(
-                        "--warning-unary-request-duration",
-                        warningUnaryRequestDuration,
-                        defaults.warningUnaryRequestDurationNs()))
-                .build();
+    private ServerConfig.Builder settings() {
+        Path directory = dataDirectory();
+        var listen = ListenUrl.parseClientList("--listen-client-urls", listenClientUrls);
+        var advertise = advertiseClientUrls == null || advertiseClientUrls.isEmpty()
+                ? listen
+                : ListenUrl.parseClientList("--advertise-client-urls", advertiseClientUrls);
+        var config = new ServerConfig.Builder(
+                name, directory, cluster.toConfig(name, Files.exists(directory.resolve("superblock"))));
+        config.walDirectory = isSet(walDirectory) ? walDirectory : null;
+        config.listenClientUrls = listen;
+        config.advertiseClientUrls = advertise;
+        config.heartbeatIntervalMs = heartbeatIntervalMs;
+        config.electionTimeoutMs = electionTimeoutMs();
+        config.leaderPriority = leaderPriority;
+        config.maxRequestBytes = atMost(ServerConfig.MAX_REQUEST_BYTES_MAX, maxRequestBytes);
+        config.maxTxnOps = atMost(ServerConfig.MAX_TXN_OPS_MAX, maxTxnOps);
+        config.clientBytesMax = frontEnds.clientBytesMax();
+        config.checkpointBytes = checkpointBytes;
+        config.walSegmentBytes = walSegmentBytes;
+        config.quotaBackendBytes = quotaBackendBytes == 0 ? ServerConfig.QUOTA_BACKEND_BYTES_OF_ZERO : quotaBackendBytes;
+        config.keyIndexBytes = keyIndexBytes == null ? HostDefaults.keyIndexBytes() : keyIndexBytes;
+        config.ioThreads = ioThreads == null ? HostDefaults.ioThreads(threadingMode) : ioThreads;
+        config.threadingMode = threadingMode;
+        config.autoCompaction = AutoCompaction.parse(autoCompactionMode, autoCompactionRetention);
+        config.watchProgressNotifyMs = watchProgressNotifyMs();
+        config.frontEnds = frontEnds.toConfig();
+        config.clientTls = tls.client();
+        config.peerTls = tls.peer();
+        config.auth = auth.toConfig();
+        config.backup = backup.toConfig(directory);
+        config.tracing = tracing.toConfig();
+        config.featureLevelMax = featureLevelMax == null ? config.featureLevelMax : featureLevelMax;
+        config.warningApplyDurationNs =
+                durationNs("--warning-apply-duration", warningApplyDuration, config.warningApplyDurationNs);
+        config.warningUnaryRequestDurationNs = durationNs(
+                "--warning-unary-request-duration", warningUnaryRequestDuration, config.warningUnaryRequestDurationNs);
+        return config;
     }
 
     /** Not part of {@link #toConfig}: only the {@code stele} command warms up, embedded servers do not. */
     public long warmUpTimeoutNs() {
         return durationNs("--warm-up-timeout", warmUpTimeout, 0);
-    }
-
-    public LaunchSettings launchSettings() {
-        return new LaunchSettings()
-                .warmUpTimeoutNs(warmUpTimeoutNs())
-                .leaderPriority(leaderPriority)
-                .clientBytesMax(faces.clientBytesMax());
     }
 
     /** As in etcd, 0 or less selects the default. */

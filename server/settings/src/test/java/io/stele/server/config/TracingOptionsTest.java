@@ -70,6 +70,6 @@ final class TracingOptionsTest {
         command.setDefaultValueProvider(ServerOptions.defaults(environment, arguments));
         assertEquals(
                 List.of(), EtcdFlags.ignored(command.parseArgs(EtcdFlags.today(command.getCommandSpec(), arguments))));
-        return options.toConfig().optional().tracing();
+        return options.toConfig().tracing();
     }
 }

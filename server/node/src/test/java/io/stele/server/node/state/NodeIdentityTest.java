@@ -12,7 +12,7 @@ class NodeIdentityTest {
     private static final List<InitialMember> MEMBERS = InitialMember.parseList(
             "--initial-cluster", "a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380");
     private static final ClusterConfig CLUSTER =
-            new ClusterConfig("token", MEMBERS.get(0).peerUrls(), MEMBERS.get(0).peerUrls(), MEMBERS, false);
+            ClusterConfig.of("token", MEMBERS.get(0).peerUrls(), MEMBERS);
 
     /** The restored members have the same flags, and a member of the old cluster may return with its old directory. */
     @Test
