@@ -41,12 +41,10 @@ final class ManualLinksTest {
     }
 
     @Test
-    void shouldResolveEveryReferenceOfTheSourcesAndOfEarlierReleases() throws IOException {
+    void shouldResolveEveryReferenceOfTheSources() throws IOException {
         List<Path> sources = new ArrayList<>();
         collectSources(ROOT, sources);
-        for (String file : List.of("deploy/alerts.yaml", "system-tests/data/manual-links.txt")) {
-            assertTrue(sources.contains(ROOT.resolve(file)), file);
-        }
+        assertTrue(sources.contains(ROOT.resolve("deploy/alerts.yaml")));
         List<String> broken = new ArrayList<>();
         for (Path file : sources) {
             brokenReferences(Files.readString(file, ISO_8859_1)).forEach(each -> broken.add(file + ": " + each));

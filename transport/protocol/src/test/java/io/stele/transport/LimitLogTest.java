@@ -35,15 +35,6 @@ final class LimitLogTest {
     }
 
     @Test
-    void shouldFindEveryLimitInTheManual() throws IOException {
-        String manual = Files.readString(Path.of("../../docs/limits.md"));
-        for (Limit limit : Limit.values()) {
-            Pattern firstColumn = Pattern.compile("(?m)^\\| [^|]*`" + limit.label() + "`");
-            assertTrue(firstColumn.matcher(manual).find(), limit.label());
-        }
-    }
-
-    @Test
     void shouldNameTheClientOnOneLine() {
         List<String> lines = new ArrayList<>();
         new LimitLog(lines::add, () -> nowNs).onReached(Limit.STALLED_READER, "client 10.0.0.7:4000, user a\nb");

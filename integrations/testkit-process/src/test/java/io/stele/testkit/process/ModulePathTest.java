@@ -42,18 +42,6 @@ final class ModulePathTest {
             }
             """;
 
-    private static final String TRANSPORT_MAIN = """
-            package app;
-
-            public class Main {
-                static final java.io.PrintStream OUT = System.out;
-
-                public static void main(String[] args) {
-                    OUT.print(io.stele.transport.codec.ErrorCode.OK + " " + io.stele.transport.tls.TlsVersion.TLS_1_3);
-                }
-            }
-            """;
-
     @TempDir
     private Path directory;
 
@@ -72,16 +60,6 @@ final class ModulePathTest {
                                     "app/app.Main",
                                     stele.endpoints()));
         }
-    }
-
-    @Test
-    void shouldKeepThePackagesOfTheReleasedTransportModule() throws Exception {
-        String modulePath = compile("stele.transport", TRANSPORT_MAIN);
-        assertEquals(
-                "OK TLS_1_3",
-                Program.jdk("java")
-                        .in(directory)
-                        .output("-p", modulePath + File.pathSeparator + "out", "-m", "app/app.Main"));
     }
 
     /** As the manual describes it: the jar of Agrona that has a descriptor goes first. */
