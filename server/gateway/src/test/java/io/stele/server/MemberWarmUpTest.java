@@ -1,4 +1,5 @@
 package io.stele.server;
+import io.stele.server.config.LaunchSettings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -105,7 +106,7 @@ class MemberWarmUpTest {
     @Test
     void shouldNotWarmUpInANewCluster() throws Exception {
         CompletableFuture<Server> other = CompletableFuture.supplyAsync(() -> Server.launch(member(0), failStop));
-        try (Server cold = Server.launch(member(1), failStop, FOR_EVER_NS);
+        try (Server cold = Server.launch(member(1), failStop, new LaunchSettings().warmUpTimeoutNs(FOR_EVER_NS));
                 Server warm = other.join()) {
             post(warm, "put", "{\"key\":\"aw==\"}"); // a client of the first member does not start it
 
@@ -127,15 +128,15 @@ class MemberWarmUpTest {
         try (Server first = others.get(0).join();
                 Server second = others.get(1).join()) {
             Server.launch(member(2, 3), failStop).close();
-            try (Server restarted = Server.launch(member(2, 3), failStop, FOR_EVER_NS)) {
+            try (Server restarted = Server.launch(member(2, 3), failStop, new LaunchSettings().warmUpTimeoutNs(FOR_EVER_NS))) {
                 assertTrue(restarted.awaitWarmUp(() -> false));
                 assertEquals(List.of(), lines());
             }
             assertTrue(post(first, "put", "{\"key\":\"aw==\"}").contains("\"revision\":\"2\""));
 
-            try (Server cold = Server.launch(member(2, 3), failStop, FOR_EVER_NS)) {
+            try (Server cold = Server.launch(member(2, 3), failStop, new LaunchSettings().warmUpTimeoutNs(FOR_EVER_NS))) {
                 assertFalse(cold.awaitWarmUp(() -> lines().stream().anyMatch(line -> line.startsWith(BEGUN))));
-                int port = cold.clientUrls().get(0).port();
+                int port = URI.create(cold.clientUrls().get(0)).getPort();
                 assertThrows(ConnectException.class, () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
                 assertEquals(200, httpStatus(cold, "/livez"));
                 assertEquals(503, httpStatus(cold, "/readyz"));
@@ -162,11 +163,11 @@ class MemberWarmUpTest {
     @Test
     void shouldOpenItsPortsAtTheTimeout() throws IOException {
         CompletableFuture<Server> other = CompletableFuture.supplyAsync(() -> Server.launch(member(0), failStop));
-        try (Server cold = Server.launch(member(1), failStop, 1);
+        try (Server cold = Server.launch(member(1), failStop, new LaunchSettings().warmUpTimeoutNs(1));
                 Server warm = other.join()) {
             new Socket(
                             InetAddress.getLoopbackAddress(),
-                            cold.clientUrls().get(0).port())
+                            URI.create(cold.clientUrls().get(0)).getPort())
                     .close();
             assertTrue(warm.status().led());
         }
@@ -179,7 +180,7 @@ class MemberWarmUpTest {
         Path leftover = Files.createDirectories(
                 alone.dataDirectory().resolve(WarmUp.DIRECTORY).resolve("m1"));
 
-        try (Server server = Server.launch(alone, failStop, FOR_EVER_NS)) {
+        try (Server server = Server.launch(alone, failStop, new LaunchSettings().warmUpTimeoutNs(FOR_EVER_NS))) {
             new Socket(
                             InetAddress.getLoopbackAddress(),
                             URI.create(server.clientUrls().get(0)).getPort())

@@ -1,4 +1,5 @@
 package io.stele.systemtests.responses;
+import java.net.URI;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -93,7 +94,7 @@ final class LongResponsesTest {
                 .toList();
         for (CompletableFuture<Server> server : starting) {
             servers.add(server.get());
-            clients.add(new Client(server.get().clientUrls().get(0).port()));
+            clients.add(new Client(URI.create(server.get().clientUrls().get(0)).getPort()));
         }
     }
 

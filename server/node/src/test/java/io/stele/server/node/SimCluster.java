@@ -178,7 +178,7 @@ public final class SimCluster implements AutoCloseable {
             incarnation++;
             return new NodeContext()
                     .config(config(name, peerHost, host.flags(forcesNew))
-                            .with(builder -> builder.featureLevelMax(featureLevelMax)))
+                            .withFeatureLevelMax(featureLevelMax))
                     .featureLevel(featureLevel)
                     .machine(limits)
                     .leaseCheckpointMs(leaseCheckpointMs)

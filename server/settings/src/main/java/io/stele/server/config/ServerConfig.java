@@ -187,6 +187,12 @@ public final class ServerConfig {
         return values.copy();
     }
 
+    public ServerConfig withFeatureLevelMax(int level) {
+        Builder changed = toBuilder();
+        changed.featureLevelMax = level;
+        return changed.build();
+    }
+
     public String name() {
         return values.name;
     }

@@ -216,8 +216,8 @@ final class ClusterWorld {
     ServerConfig config(SimMember member, boolean forcesNew) {
         ClusterConfig cluster = member.host.flags(forcesNew);
         return NodeSettings.config(member.name, cluster, options.heartbeatMs, ports.electionMs(options.electionMs))
-                .with(builder -> builder.featureLevelMax(
-                        ports.featureLevelMax(member.build().reportedLevel())));
+                .withFeatureLevelMax(
+                        ports.featureLevelMax(member.build().reportedLevel()));
     }
 
     // Events from members

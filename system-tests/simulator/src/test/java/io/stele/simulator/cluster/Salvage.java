@@ -34,7 +34,7 @@ final class Salvage {
     SimHost force(int featureLevel, long seed) {
         NodeContext context = member.settings
                 .tune(new NodeContext())
-                .config(world.config(member, true).with(builder -> builder.featureLevelMax(featureLevel)))
+                .config(world.config(member, true).withFeatureLevelMax(featureLevel))
                 .featureLevel(featureLevel)
                 .walRetainedBytes(world.options.walRetainedBytes)
                 .clock(world.time)
