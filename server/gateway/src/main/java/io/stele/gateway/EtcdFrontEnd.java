@@ -1,4 +1,5 @@
 package io.stele.gateway;
+import java.util.function.BooleanSupplier;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -38,6 +39,7 @@ public final class EtcdFrontEnd implements FrontEnd {
     private GatewayThreads threads;
     private CompletableFuture<Gateway> opening;
     private boolean isClosed;
+    private volatile BooleanSupplier lacksState = () -> false;
 
     public EtcdFrontEnd() {
         this(task -> new DefaultThreadFactory("stele-etcd-start", true)
@@ -57,8 +59,14 @@ public final class EtcdFrontEnd implements FrontEnd {
 
     @Override
     public List<PortProtocol> protocols(PortUse use) {
-        Http2Protocol http2 = new Http2Protocol((channel, received) ->
-                move(channel, received, (gateway, moved, bytes) -> gateway.adoptHttp2(moved, bytes, use)));
+        Http2Protocol http2 = new Http2Protocol((channel, received) -> {
+            // etcd's clients use every member that they can connect to, and repeat no refused write elsewhere.
+            if (use != PortUse.METRICS && lacksState.getAsBoolean()) {
+                refuse(channel, received);
+            } else {
+                move(channel, received, (gateway, moved, bytes) -> gateway.adoptHttp2(moved, bytes, use));
+            }
+        });
         return switch (use) {
             case CLIENTS, HTTP -> List.of(http2, http);
             case CLIENTS_WITHOUT_HTTP -> List.of(http2);
@@ -71,6 +79,7 @@ public final class EtcdFrontEnd implements FrontEnd {
     public synchronized void start(FrontEndContext context) {
         GatewayThreads started = new GatewayThreads(context.link());
         threads = started;
+        lacksState = context.lacksState();
         started.start();
         opening = CompletableFuture.supplyAsync(
                 () -> {

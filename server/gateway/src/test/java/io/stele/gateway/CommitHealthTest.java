@@ -55,7 +55,7 @@ final class CommitHealthTest implements ClientHandler {
 
     @BeforeEach
     void start() {
-        frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}, List::of, List.of()));
+        frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}, List::of, List.of(), () -> false));
     }
 
     @AfterEach

@@ -42,7 +42,7 @@ class EtcdFrontEndTest {
         EtcdFrontEnd frontEnd = new EtcdFrontEnd(loads::add);
         NettyClientLink link = new NettyClientLink(
                 new ClientLinkContext().address(anyPort, PortUse.CLIENTS, frontEnd.protocols(PortUse.CLIENTS)));
-        frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.6.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}, List::of, List.of()));
+        frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.6.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}, List::of, List.of(), () -> false));
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", link.ports()[0])
                 .usePlaintext()
                 .build();

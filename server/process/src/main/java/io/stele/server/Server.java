@@ -259,6 +259,7 @@ public final class Server implements AutoCloseable {
         private ClientListeners listeners;
         private NettyClientLink link;
         private ParkingIdleStrategy idle;
+        private volatile Node opened;
         private volatile boolean failed;
 
         Launch(ServerConfig config, FailStop failStop, LaunchSettings settings, boolean isScratch) {
@@ -368,6 +369,7 @@ public final class Server implements AutoCloseable {
         Server open() {
             boolean dedicated = config.threadingMode() == ThreadingMode.DEDICATED;
             Node node = openNode();
+            opened = node;
             if (warmUpTimeoutNs > 0 && !node.others().isEmpty()) {
                 link.closeClientPorts(); // the cluster may have grown since its flags were written
             }
@@ -467,7 +469,7 @@ public final class Server implements AutoCloseable {
             if ((warmUpTimeoutNs > 0 && !listeners.listensEarly()) || isScratch) {
                 link.closeClientPorts(); // opening them first has shown that they are free
             }
-            listeners.start(link, identity.clusterId(), identity.memberId());
+            listeners.start(link, identity.clusterId(), identity.memberId(), () -> opened != null && opened.status().lacksState());
             return link;
         }
     }

@@ -1,4 +1,5 @@
 package io.stele.transport.frontend;
+import java.util.function.BooleanSupplier;
 
 import io.stele.transport.client.FaceSettings;
 import io.stele.transport.client.LocalLink;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  * @param log writes one line to the server's log
  * @param certificates the TLS certificates that are in use now
  * @param advertisedUrls the client URLs that the member advertises
+ * @param lacksState whether the member refuses clients until it has caught up; any thread may ask
  */
 public record FrontEndContext(
         LocalLink link,
@@ -33,4 +35,5 @@ public record FrontEndContext(
         FaceSettings settings,
         Consumer<String> log,
         Supplier<List<CertificateExpiry>> certificates,
-        List<String> advertisedUrls) {}
+        List<String> advertisedUrls,
+        BooleanSupplier lacksState) {}

@@ -120,7 +120,7 @@ public final class NodeAgent implements Agent {
 
     private boolean hasSentHeartbeat;
     private long sleepNs;
-    private volatile NodeStatus status = new NodeStatus(false, 0, 0, false, false, false, false);
+    private volatile NodeStatus status = new NodeStatus(false, false, 0, 0, false, false, false, false);
     private volatile boolean isPublished;
 
     NodeAgent(Owners owners, MemberMetadata metadata, SnapshotReceiver receiver, NanoClock cpuClock) {
@@ -393,6 +393,7 @@ public final class NodeAgent implements Agent {
                 && appliedIndex >= raft.commitIndex();
         status = new NodeStatus(
                 ready,
+                pipeline.lacksState(),
                 state.machine().revision(),
                 appliedIndex,
                 led,

@@ -4,6 +4,7 @@ package io.stele.server.node;
  * A node's status as of some duty cycle, for other threads.
  *
  * @param ready whether it serves: it has caught up, knows a leader and has applied all that it knows to be committed
+ * @param lacksState whether it refuses clients until its cluster has given it a state
  * @param revision newest revision of its key space
  * @param appliedIndex last log entry applied
  * @param led whether it leads or knows the leader
@@ -13,6 +14,7 @@ package io.stele.server.node;
  */
 public record NodeStatus(
         boolean ready,
+        boolean lacksState,
         long revision,
         long appliedIndex,
         boolean led,

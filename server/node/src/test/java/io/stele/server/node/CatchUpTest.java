@@ -78,9 +78,11 @@ final class CatchUpTest {
             }
         }
         assertEquals(UNHEALTHY, added.getNow("k", true));
+        assertTrue(added.node.status().lacksState());
 
         network.apart = 0;
         cluster.untilReady(added);
+        assertFalse(added.node.status().lacksState());
         assertEquals("v", added.getNow("k", true));
     }
 

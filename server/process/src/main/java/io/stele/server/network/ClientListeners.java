@@ -1,4 +1,5 @@
 package io.stele.server.network;
+import java.util.function.BooleanSupplier;
 
 import io.stele.server.config.LaunchSettings;
 import io.stele.server.config.ListenUrl;
@@ -98,7 +99,7 @@ public final class ClientListeners implements AutoCloseable {
     }
 
     /** Starts the front ends, once the link listens. */
-    public void start(NettyClientLink link, long clusterId, long memberId) {
+    public void start(NettyClientLink link, long clusterId, long memberId, BooleanSupplier lacksState) {
         ports = link.ports();
         for (FrontEnd frontEnd : frontEnds) {
             frontEnd.start(new FrontEndContext(
@@ -114,7 +115,8 @@ public final class ClientListeners implements AutoCloseable {
                     tls::expiries,
                     config.advertiseClientUrls().stream()
                             .map(ListenUrl::toString)
-                            .toList()));
+                            .toList(),
+                    lacksState));
         }
     }
 

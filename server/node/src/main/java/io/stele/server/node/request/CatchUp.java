@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>Requests wait for a replay and for a new cluster's first election. A member that is known to lack data refuses
- * reads at once, so that their clients try another member. etcd's clients repeat no write, so writes wait even then,
+ * reads at once, so that their clients try another member. Few clients repeat a write, so writes wait even then,
  * until one of them has timed out.
  */
 final class CatchUp {
@@ -84,6 +84,11 @@ final class CatchUp {
     /** Once true, it stays so. */
     boolean isDone() {
         return isDone;
+    }
+
+    /** Whether clients should use another member, instead of waiting for this one. */
+    boolean lacksState() {
+        return !isDone && (hasTimedOut || lacksData());
     }
 
     /** Whether the request, which has a type, must not be served yet. */

@@ -535,6 +535,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return catchUp.isDone();
     }
 
+    /** See {@link CatchUp#lacksState}. */
+    public boolean lacksState() {
+        return catchUp.lacksState();
+    }
+
     /** See {@link ReplicaLag}. */
     public boolean isBehind() {
         return replica.isBehind();
