@@ -44,7 +44,8 @@ final class ForeignPageTest {
             421 | POST /v3/kv/range | site.example:2379 | Origin: http://site.example:2379
             421 | POST /v3/kv/range | site.example:2379 | Origin: http://site.example:2379; Stele-Page: 1
             421 | POST /v3/kv/range | localhost.site.example:2379 | Origin: http://localhost.site.example:2379
-            421 | GET /v2/keys | site.example:2379 | User-Agent: curl
+            421 | GET /v2/keys | site.example:2379 | User-Agent: curl; Accept-Language: en
+            421 | GET /v2/keys | site.example:2379 | User-Agent: Mozilla/5.0
             421 | GET /ui/data | site.example:2379 | X-Forwarded-Proto: https
             # The member's own page, and links to it
             200 | POST /v3/kv/range | 127.0.0.1:2379 | Origin: http://127.0.0.1:2379
@@ -62,11 +63,13 @@ final class ForeignPageTest {
             200 | GET /ui/data | ui.example:8443 | Sec-Fetch-Site: same-origin
             200 | POST /v3/kv/range | ui.example | Origin: https://ui.example
             200 | GET /ui/data | ui.example | X-Forwarded-For: 10.0.0.1
+            200 | GET /ui/data | ui.example:8080 | X-Forwarded-For: 10.0.0.1
             403 | POST /v3/kv/range | ui.example | Origin: https://site.example; Sec-Fetch-Site: cross-site
             # Other clients
             200 | POST /v3/kv/range | alias.example:2379 | Sec-Fetch-Mode: cors
             200 | GET /readyz | alias.example:2379 | User-Agent: kube-probe/1.33
-            200 | GET /v2/keys | stele.example:2379 | User-Agent: curl
+            200 | GET /v2/keys | alias.example:2379 | User-Agent: Go-http-client/1.1
+            200 | GET /health | alias.example:2379 | User-Agent: Mozilla/5.0 PowerShell/7.4
             """)
     void shouldRefuseOnlyOtherSites(int expected, String request, String host, String headers) throws IOException {
         assertEquals(expected, status(node.port(), request, host, headers, "{\"key\":\"YQ==\"}"));
@@ -77,7 +80,7 @@ final class ForeignPageTest {
             403 | GET /ui/data | 127.0.0.1:2381 | Origin: http://site.example
             403 | GET /metrics | 127.0.0.1:2381 | Sec-Fetch-Site: cross-site
             421 | GET /ui/data | site.example:2381 | Accept: */*
-            421 | GET /metrics | site.example:2381 | User-Agent: Mozilla/5.0
+            421 | GET /metrics | site.example:2381 | Accept-Language: en
             200 | GET /metrics | alias.example:2381 | User-Agent: Prometheus/3.5.0
             200 | GET /ui/data | localhost:2381 | Sec-Fetch-Site: same-origin
             """)
@@ -110,7 +113,7 @@ final class ForeignPageTest {
         String text = request + " HTTP/1.1\r\nHost: " + host + "\r\n" + headers.replace("; ", "\r\n")
                 + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.getOutputStream().write(text.getBytes(UTF_8));
+            socket.getOutputStream().write(text.replace("site.example:2379", "site.example:" + port).getBytes(UTF_8));
             String line = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
             return Integer.parseInt(line.split(" ", -1)[1]);
         }

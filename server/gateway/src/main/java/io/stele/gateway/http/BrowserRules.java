@@ -65,11 +65,11 @@ final class BrowserRules {
     }
 
     /** Whether a plaintext request may come from a site that has pointed its own name at this address. */
-    boolean mayBeRebound(HttpRequest request, String path) {
+    boolean mayBeRebound(HttpRequest request, String path, int port) {
         HttpHeaders headers = request.headers();
         return !isKnown(lowerCase(host(headers.get(HttpHeaderNames.HOST, ""))))
                 && mayBeBrowser(request, path)
-                && !isProxied(headers);
+                && !isProxied(headers, port);
     }
 
     private boolean isKnown(String host) {
@@ -81,7 +81,7 @@ final class BrowserRules {
                 || configuredHosts.contains(host);
     }
 
-    /** A script can change its user agent in some browsers, so that header decides only where no keys are at stake. */
+    /** A script can change the languages that its browser accepts, and in some browsers the user agent, but remove neither. */
     private static boolean mayBeBrowser(HttpRequest request, String path) {
         HttpHeaders headers = request.headers();
         if (headers.contains(HttpHeaderNames.ORIGIN)) {
@@ -89,22 +89,24 @@ final class BrowserRules {
         }
         boolean isGet =
                 request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
-        boolean showsKeys = path.startsWith("/v2") || path.startsWith("/ui");
+        boolean isMozilla = headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/");
         return isGet
-                && (showsKeys || headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/"));
+                && (path.startsWith("/ui")
+                        || headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE)
+                        || (isMozilla && path.startsWith("/v2")));
     }
 
     /**
-     * Whether a proxy has kept the browser's Host header. Either the browser has used https, or a default port, on
-     * which a proxy listens. A proxy's header alone proves nothing, because a script can add it to a request of its own
+     * Whether a proxy has kept the browser's Host header. Either the browser has used https, or another port than
+     * this listener's. A proxy's header alone proves nothing, because a script can add it to a request of its own
      * origin.
      */
-    private static boolean isProxied(HttpHeaders headers) {
+    private static boolean isProxied(HttpHeaders headers, int port) {
         String origin = headers.get(HttpHeaderNames.ORIGIN, "");
         if (headers.contains(FETCH_SITE) && !origin.startsWith("http:")) {
             return true;
         }
-        return !headers.get(HttpHeaderNames.HOST, "").contains(":")
+        return !headers.get(HttpHeaderNames.HOST, "").endsWith(":" + port)
                 && (origin.startsWith("https:") || PROXY_HEADERS.stream().anyMatch(headers::contains));
     }
 

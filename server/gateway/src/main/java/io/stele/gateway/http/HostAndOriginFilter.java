@@ -63,9 +63,9 @@ final class HostAndOriginFilter extends ChannelOutboundHandlerAdapter {
         if (!access.hosts().isEmpty() && (access.knowsHost(host) || !isMetricsListener)) {
             return access.knowsHost(host);
         }
-        boolean isLoopback = channel.localAddress() instanceof InetSocketAddress local
-                && local.getAddress().isLoopbackAddress();
-        return !isLoopback || !browsers.mayBeRebound(request, path);
+        return !(channel.localAddress() instanceof InetSocketAddress local
+                && local.getAddress().isLoopbackAddress()
+                && browsers.mayBeRebound(request, path, local.getPort()));
     }
 
     private static String unknownHostText(String host) {
