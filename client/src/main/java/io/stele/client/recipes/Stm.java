@@ -9,7 +9,6 @@ import io.stele.client.Op;
 import io.stele.client.PutOptions;
 import io.stele.client.Scheduler;
 import io.stele.client.SteleException;
-import io.stele.client.TxnResult;
 import io.stele.client.internal.ConflictBackoff;
 import io.stele.transport.ApiError;
 import io.stele.transport.ErrorTexts;
@@ -28,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
  * Software transactional memory. A function's writes are buffered and committed in one transaction. On a conflict the
@@ -168,27 +166,33 @@ public final class Stm {
         return pair;
     }
 
-    /** The keys that are put and have a lease to keep, if any. Those that the function has not read are looked up. */
-    private Set<Bytes> replacedKeys() {
-        Set<Bytes> replaced = new HashSet<>();
-        List<Bytes> unread = new ArrayList<>();
+    /**
+     * Whether each key that is put exists, and so may have a lease to keep. Those that the function has not read are
+     * looked up. The result lacks a key that was deleted first, or that the user may only write.
+     */
+    private Map<Bytes, Boolean> existence() {
+        Map<Bytes, CompletableFuture<Boolean>> lookups = new TreeMap<>();
         for (Bytes key : written.keySet()) {
-            if (!deleted.contains(key) && read.get(key) != null) {
-                replaced.add(key);
-            } else if (!deleted.contains(key) && !read.containsKey(key)) {
-                unread.add(key);
+            if (!deleted.contains(key)) {
+                lookups.put(key, read.containsKey(key) ? CompletableFuture.completedFuture(read.get(key) != null) : exists(key));
             }
         }
-        if (!unread.isEmpty()) {
-            List<Op> counts = unread.stream()
-                    .<Op>map(key -> Op.get(key, GetOptions.DEFAULT.withCountOnly()))
-                    .toList();
-            TxnResult found = await(client.kv().commit(new Op.Txn(List.of(), counts, List.of())));
-            IntStream.range(0, unread.size())
-                    .filter(i -> found.get(i).count() > 0)
-                    .forEach(i -> replaced.add(unread.get(i)));
-        }
-        return replaced;
+        Map<Bytes, Boolean> found = new HashMap<>();
+        lookups.forEach((key, lookup) -> found.compute(key, (same, none) -> await(lookup)));
+        return found;
+    }
+
+    /** Completes with null if the user may not read the key. */
+    private CompletableFuture<Boolean> exists(Bytes key) {
+        return client.kv()
+                .txn()
+                .then(Op.get(key, GetOptions.DEFAULT.withCountOnly()))
+                .commit()
+                .thenApply(result -> result.get(0).count() > 0)
+                .exceptionallyCompose(failure ->
+                        Failures.cause(failure) instanceof SteleException e && e.code() == ErrorCode.PERMISSION_DENIED
+                                ? CompletableFuture.completedFuture(null)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     private static Op write(Bytes key, Bytes value, boolean isReplaced) {
@@ -211,11 +215,11 @@ public final class Stm {
         if (written.isEmpty() && (compares.size() <= 1 || isolation != Isolation.REPEATABLE_READS)) {
             return true; // the reads came from one revision
         }
-        Set<Bytes> replaced = replacedKeys();
+        Map<Bytes, Boolean> exists = existence();
         List<Op> writes = new ArrayList<>();
         written.forEach((key, value) -> {
-            writes.add(write(key, value, replaced.contains(key)));
-            boolean isCreated = !replaced.contains(key) && !deleted.contains(key);
+            writes.add(write(key, value, exists.getOrDefault(key, false)));
+            boolean isCreated = !exists.getOrDefault(key, true);
             if (isCreated && isolation == Isolation.SERIALIZABLE_SNAPSHOT && snapshot == 0) {
                 compares.add(Compare.absent(key)); // another client may create it on a lease
             }

@@ -1,4 +1,6 @@
 package io.stele.gateway;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -63,6 +65,26 @@ class EtcdFrontEndTest {
             channel.shutdownNow();
             frontEnd.close();
             link.close();
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldCloseAnHttp2ConnectionWhileTheMemberLacksItsState() throws Exception {
+        AtomicBoolean lacksState = new AtomicBoolean(true);
+        EtcdFrontEnd frontEnd = new EtcdFrontEnd(Runnable::run);
+        try (NettyClientLink link = new NettyClientLink(new ClientLinkContext().address(anyPort, PortUse.CLIENTS, frontEnd.protocols(PortUse.CLIENTS))); frontEnd) {
+            frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.6.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}, List::of, List.of(), lacksState::get));
+            assertEquals(-1, answerToPreface(link.ports()[0]));
+            lacksState.set(false);
+            assertNotEquals(-1, answerToPreface(link.ports()[0]));
+        }
+    }
+
+    private static int answerToPreface(int port) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            return socket.getInputStream().read();
         }
     }
 

@@ -1,4 +1,7 @@
 package io.stele.systemtests.endtoend;
+import io.stele.client.recipes.Stm;
+import io.stele.client.ClientContext;
+import io.stele.client.Bytes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -57,6 +60,31 @@ class UsersAndRolesTest {
             auth.deleteUser("u").join();
             auth.disable().join();
             assertEquals(List.of("certified"), auth.users().join().names());
+        }
+    }
+
+    @Test
+    void shouldLetStmPutAKeyThatTheUserMayOnlyWrite(@TempDir Path directory) {
+        try (EmbeddedStele server = SmallNode.start(directory);
+                SteleClient client = server.connect()) {
+            AuthClient auth = client.auth();
+            for (String name : List.of("root", "writer")) {
+                auth.addUser(name, "secret").join();
+                auth.addRole(name).join();
+                auth.grantRole(name, name).join();
+            }
+            auth.grantPermission("writer", new Permission(Permission.Type.WRITE, "k".getBytes(UTF_8), "l".getBytes(UTF_8)))
+                    .join();
+            auth.enable().join();
+            ClientContext context = new ClientContext().endpoints(server.endpoints());
+            try (SteleClient writer = SteleClient.connect(context.credentials("writer", "secret"))) {
+                for (Stm.Isolation isolation : Stm.Isolation.values()) {
+                    assertEquals("done", Stm.run(writer, isolation, 1, stm -> {
+                        stm.put(Bytes.of("k"), Bytes.of(isolation.name()));
+                        return "done";
+                    }));
+                }
+            }
         }
     }
 
