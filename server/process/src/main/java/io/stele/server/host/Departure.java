@@ -63,7 +63,20 @@ public final class Departure {
             throw new IOException("this host cannot act as root in the cluster; run 'stelectl member remove "
                     + Long.toHexString(own.memberId()) + "', and then this command again");
         }
+        if (members.stream().allMatch(member -> member.equals(own) || isKeyless(host, member))) {
+            throw new IOException("no other member has the CA's key, so none could renew its certificate; join a voter"
+                    + " or a standby first");
+        }
         new LocalAdmin(host, other.name(), ListenUrl.parse("client URL", url.get())).remove(own.memberId());
         return true;
+    }
+
+    private static boolean isKeyless(Host host, MemberRecord member) {
+        try (JoinConnection connection =
+                JoinConnection.openAsMember(Host.joinUrl(MemberLists.url(member)), host.directory())) {
+            return connection.isWithKeyless();
+        } catch (IOException e) {
+            return member.isReplica(); // a silent voter has the key, unless it was promoted
+        }
     }
 }

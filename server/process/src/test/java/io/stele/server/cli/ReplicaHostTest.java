@@ -132,6 +132,14 @@ class ReplicaHostTest {
         run(replica, "certificate", "bob", out, "--force");
     }
 
+    @Test
+    void shouldKeepTheLastHostWithTheKeyInTheCluster() throws IOException {
+        setUp(replica, "join", token("token", "--replica"), "--name=r1");
+
+        assertTrue(voter.stele("reset").output().contains("no other member has the CA's key"), history::toString);
+        assertTrue(Files.exists(voter.host().directory().caKey()));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldStayAReplicaWhenItJoinsARestoredCluster(boolean hasData) throws IOException {
