@@ -39,7 +39,7 @@
 
   RANGE: any number of frames of one correlationId. All but the last are flagged `partial`. The pairs of all of
   them, in order, are the result, all at one revision. `count` and `more` are valid only in the last one, which
-  from release 0.5.0 on also has the last pair.
+  also has the last pair.
         | RangeRequest                                   ====> |
         | <====  RangeReply{partial, kvCount=n} KeyValue * n   |
         | <====  RangeReply{partial, kvCount=n} KeyValue * n   |
@@ -80,8 +80,8 @@
       `fragment`: more of the last revision in the frame are to come for these watches, until a frame without the flag
       (which may be empty), or one that begins with a later revision, ends it. A client that needs whole revisions waits for that.
 
-  LINEARIZABLE READS IN ONE ROUND TRIP (version 4). After a read has begun, the client probes the member that it reads
-  from, the leader, and enough voters for a quorum. io.stele.transport.ReadQuorum decides whether the result stands.
+  LINEARIZABLE READS IN ONE ROUND TRIP. After a read has begun, the client probes the leader, from which it reads, and
+  enough voters for a quorum. io.stele.transport.ReadConfirmation decides whether the result stands.
 
       | ProbeRequest                                   ====> |   answered before the next request is looked at
       | RangeRequest{serializable, committed}          ====> |   so it reads at that probe's commitIndex, or later
@@ -109,7 +109,7 @@
   if it has changed a key or else notApplied. Below feature level 7 such a reply is not rebuilt: the repetition gets
   ErrorReply{ABORTED, applied}, which does not say whether a transaction's comparisons held.
 
-  AUTHENTICATION (version 2). A connection has one token at a time: ClientHello.credentials, until SetCredentials replaces
+  AUTHENTICATION. A connection has one token at a time: ClientHello.credentials, until SetCredentials replaces
   it for the requests that follow. Without a token, the common name of a verified client certificate is the user.
         | AuthenticateRequest{name, password}            ====> |
         | <====  AuthenticateReply{token}                      |   valid on every member
@@ -120,8 +120,8 @@
   WatchCreateRequest gets an ErrorReply. An open watch outlives its token, but ends with WatchCanceledReply when its user
   loses read permission.
 
-  LABEL INDEXES (version 2, feature level 2). A server of version 1 ends the connection at these messages: check
-  ServerHello.wireVersion first. The index is not named in a query: it is the one whose prefix contains the whole range.
+  LABEL INDEXES (feature level 2). The index is not named in a query: it is the one whose prefix contains the whole
+  range.
 
       | IndexCreateRequest, IndexDropRequest           ====> |
       | <====  IndexReply{indexCount=1} IndexItem            |   the index as created, or as it was before the drop
@@ -139,11 +139,11 @@
   REPLIES all start alike: correlationId, revision, raftTerm, flags. `revision` is the key space's revision when the
   reply was made, 0 where it does not apply.
 
-  TRACING (version 3). A request frame may end with one TraceContext, after all parts of the request. It counts towards
+  TRACING. A request frame may end with one TraceContext, after all parts of the request. It counts towards
   the frame limit. The network layer removes it, so it is never replicated. Its block never grows.
         | PutRequest TraceContext{traceId, spanId}       ====> |
 
-  DEADLINES (version 6). A connection has one timeout at a time, at first none. It counts from when the server reads a
+  DEADLINES. A connection has one timeout at a time, at first none. It counts from when the server reads a
   request, or would have read it if it had not paused the connection. So that the server can tell that time, the client
   repeats SetTimeout before a request if the last one is older than a 32nd of the timeout. A member does not begin a
   read or a write that it would finish too late.
@@ -154,11 +154,12 @@
         | <====  Busy                                          |   unasked: the requests wait their turn, so stay
 
   TEXTS are for people, and may change in any release. Only etcd's error texts are fixed, because they identify errors in
-  etcd's API. Version 5 adds the codes that were missing, to StatusReply, WatchCanceledReply and Goodbye.
+  etcd's API.
 
   CHANGES. Fields are appended to blocks with sinceVersion; nothing is moved or removed. Receivers skip what they do
   not know at the end of a block. New messages are sent only to a peer whose hello has a high enough version.
-  ServerHello.wireVersion is the lower of the two sides' versions. A message's semanticType says where it may appear; see
+  ServerHello.wireVersion is the lower of the two sides' versions, and both sides refuse one below 6. The WAL and the stored
+  replies of sessions still hold messages of lower versions. A message's semanticType says where it may appear; see
   io.stele.transport.MessageTable, which reads this file.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
@@ -221,7 +222,7 @@
             <validValue name="UNSUPPORTED_VERSION" description="No common wire version">10</validValue>
             <validValue name="OVERLOADED" description="The server has no memory left for unfinished frames">11</validValue>
             <validValue name="UNAUTHENTICATED" description="The credentials were refused">12</validValue>
-            <validValue name="TLS_REQUIRED" description="Plaintext reached a TLS port; before version 5 that was BAD_PREFACE">13</validValue>
+            <validValue name="TLS_REQUIRED" description="Plaintext reached a TLS port">13</validValue>
         </enum>
         <enum name="MemberProblem" encodingType="uint8" description="Why writes through a member fail">
             <validValue name="NONE">0</validValue>
@@ -861,8 +862,8 @@
         <field name="keyCount" id="12" type="int64" description="Live keys"/>
         <field name="downgradeMajor" id="16" type="uint8" description="Major version of a downgrade's target; 0: none"/>
         <field name="downgradeMinor" id="17" type="uint8" description="Its minor version"/>
-        <field name="memberFeatureLevel" id="18" type="uint16" sinceVersion="2" description="Highest feature level of this member; absent: 1"/>
-        <field name="clusterFeatureLevel" id="19" type="uint16" sinceVersion="2" description="Feature level of the cluster; absent: 1"/>
+        <field name="memberFeatureLevel" id="18" type="uint16" sinceVersion="2" description="Highest feature level of this member"/>
+        <field name="clusterFeatureLevel" id="19" type="uint16" sinceVersion="2" description="Feature level of the cluster"/>
         <field name="durableTerm" id="20" type="int64" sinceVersion="4" description="Term of the last entry on the member's disk"/>
         <field name="durableIndex" id="21" type="int64" sinceVersion="4" description="Log index of that entry"/>
         <field name="fenced" id="22" type="uint8" sinceVersion="4" description="1: the member's state is damaged or has diverged"/>
@@ -928,7 +929,7 @@
     </sbe:message>
     <sbe:message name="MoveLeaderReply" id="132" semanticType="REPLY" description="The other member leads now">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
-        <field name="revision" id="2" type="int64" description="Newest revision; 0 up to release 0.6.0"/>
+        <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
     </sbe:message>

@@ -15,9 +15,6 @@ import java.util.function.Supplier;
  * requests fail on one token, there is one login. Connections stay open, and so do watches and sessions.
  */
 final class Authenticator {
-    /** The first schema version with authentication. Older servers close the connection on these messages. */
-    static final int SCHEMA_VERSION_MIN = 2;
-
     /** A request or watch fails after this many new tokens were rejected in a row. */
     static final int REFRESHES_MAX = 8;
 

@@ -21,10 +21,6 @@ final class ConnectionToken {
         return presented;
     }
 
-    boolean isSupported() {
-        return connection.wireVersion() >= Authenticator.SCHEMA_VERSION_MIN;
-    }
-
     /** Call before each request. Returns a {@link SendResult}. */
     int present() {
         return presented == authenticator.token() ? SendResult.QUEUED : replace();
@@ -32,9 +28,7 @@ final class ConnectionToken {
 
     private synchronized int replace() {
         Authenticator.Token current = authenticator.token();
-        int result = isSupported() && !current.text.equals(presented.text)
-                ? connection.setCredentials(current.text)
-                : SendResult.QUEUED;
+        int result = current.text.equals(presented.text) ? SendResult.QUEUED : connection.setCredentials(current.text);
         if (result == SendResult.QUEUED) {
             presented = current;
         }

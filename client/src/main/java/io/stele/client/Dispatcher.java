@@ -174,16 +174,6 @@ final class Dispatcher {
                 request.fail(error.code(), Outcome.NOT_APPLIED, error.text());
                 return SendResult.QUEUED;
             }
-            if (request.is(Trait.LOGIN) && !connection.supportsAuth()) {
-                ApiError error = ApiError.AUTH_NOT_ENABLED;
-                request.fail(error.code(), Outcome.NOT_APPLIED, error.text());
-                return SendResult.QUEUED;
-            }
-            if ((request.is(Trait.NEEDS_INDEXES) || request.body.hasSelector()) && !connection.supportsIndexes()) {
-                request.fail(
-                        ErrorCode.UNIMPLEMENTED, Outcome.NOT_APPLIED, IndexFrames.unsupported(connection.identity()));
-                return SendResult.QUEUED;
-            }
             if (request.body.isWrite() && !request.is(Trait.PRIORITY) && slot.awaitsEarlierWrites()) {
                 return SendResult.BACK_PRESSURED;
             }

@@ -47,7 +47,6 @@ final class EventBuffer implements WatchListener {
     private boolean isClosed;
     private volatile boolean isReady;
     private volatile WatchEnd end;
-    private volatile SteleException refusal;
 
     EventBuffer(
             IntConsumer readiness,
@@ -141,11 +140,6 @@ final class EventBuffer implements WatchListener {
     }
 
     @Override
-    public void onRefused(SteleException value) {
-        refusal = value;
-    }
-
-    @Override
     public synchronized void onEnd(WatchEnd value) {
         end = value;
         ready(true);
@@ -158,7 +152,7 @@ final class EventBuffer implements WatchListener {
 
     /** The {@link #end} as an exception. */
     SteleException failure() {
-        return refusal == null ? end.toException() : refusal;
+        return end.toException();
     }
 
     /** The first revision of which {@link #take} has not returned all events. */

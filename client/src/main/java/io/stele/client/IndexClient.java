@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.Request.Trait;
 import io.stele.transport.ApiError;
 import java.time.Duration;
 import java.util.List;
@@ -88,7 +87,6 @@ public final class IndexClient {
     private CompletableFuture<IndexResult> start(byte[] request, boolean isWrite) {
         Call<IndexResult> call =
                 Call.of(client, request, isWrite, (reader, reply) -> IndexFrames.read(reader, reply, namespace));
-        call.request.mark(Trait.NEEDS_INDEXES);
         return client.start(call, callOptions);
     }
 }

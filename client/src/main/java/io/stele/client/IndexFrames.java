@@ -4,23 +4,12 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.IndexItemDecoder;
 import io.stele.transport.codec.IndexReplyDecoder;
 import io.stele.transport.codec.IndexState;
-import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Reads the replies about label indexes. */
 final class IndexFrames {
-    /** The first schema version with indexes and selectors. Older servers close the connection on these messages. */
-    static final int SCHEMA_VERSION_MIN = 2;
-
-    private static final String UNSUPPORTED = "stele: the server does not support label indexes and selectors";
-
     private IndexFrames() {}
-
-    static String unsupported(ServerIdentity server) {
-        return UNSUPPORTED + ": member " + Long.toHexString(server.memberId()) + " runs release "
-                + server.serverVersion() + "; upgrade it to 0.2.0 or newer";
-    }
 
     /** Keeps the indexes inside the namespace, and strips it from their prefixes. */
     static IndexResult read(ReplyReader reader, MessageSequence reply, Bytes namespace) {

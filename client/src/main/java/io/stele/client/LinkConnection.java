@@ -21,7 +21,6 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
     private final boolean isEtcd;
     private boolean isBatchOpen;
     private volatile Network.Link link;
-    private volatile int wireVersion;
     private volatile boolean isClosed;
 
     LinkConnection(EventLoop loop, Scheduler scheduler, ServerHandler handler, boolean isEtcd) {
@@ -48,7 +47,6 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
     @Override
     public void onOpen(Network.Link opened, Network.Server server) {
         link = opened;
-        wireVersion = server.wireVersion();
         handler.onConnected(
                 this,
                 new ServerIdentity(
@@ -147,11 +145,6 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
         } else {
             link.send(frame, parent.toString());
         }
-    }
-
-    @Override
-    public int wireVersion() {
-        return wireVersion;
     }
 
     @Override

@@ -26,8 +26,6 @@ import org.agrona.DirectBuffer;
  * wait.
  */
 final class MemberConnection implements ServerHandler {
-    private static final int PROBES_SCHEMA_VERSION_MIN = 4;
-
     final RequestTimeouts timeouts;
     final RawPuts rawPuts = new RawPuts(this);
 
@@ -144,18 +142,6 @@ final class MemberConnection implements ServerHandler {
 
     ServerIdentity identity() {
         return identity;
-    }
-
-    boolean supportsAuth() {
-        return credentials.isSupported();
-    }
-
-    boolean supportsIndexes() {
-        return connection.wireVersion() >= IndexFrames.SCHEMA_VERSION_MIN;
-    }
-
-    boolean supportsProbes() {
-        return !isEtcd() && connection.wireVersion() >= PROBES_SCHEMA_VERSION_MIN;
     }
 
     /** Whether the request is within the server's frame limit. */

@@ -38,7 +38,6 @@ final class OperationWriter extends RequestEncoder<Void> {
     private boolean hasOnlySingleKeys = true;
     private boolean hasLinearizable;
     private boolean hasSerializable;
-    private boolean hasSelector;
     private boolean hasPrevious;
 
     OperationWriter(PooledBuffer memory) {
@@ -62,7 +61,6 @@ final class OperationWriter extends RequestEncoder<Void> {
         hasOnlySingleKeys = true;
         hasLinearizable = false;
         hasSerializable = false;
-        hasSelector = false;
         hasPrevious = false;
     }
 
@@ -95,10 +93,6 @@ final class OperationWriter extends RequestEncoder<Void> {
 
     boolean returnsPairs() {
         return hasSerializable || hasLinearizable || hasPrevious;
-    }
-
-    boolean hasSelector() {
-        return hasSelector;
     }
 
     void deferValue(Bytes value) {
@@ -221,7 +215,7 @@ final class OperationWriter extends RequestEncoder<Void> {
     }
 
     void get(DirectBuffer key, int offset, int length, GetOptions options) {
-        hasSelector = options.selector() != null;
+        boolean hasSelector = options.selector() != null;
         hasOnlySingleKeys &= options.range() == KeyRange.ONE && !hasSelector;
         hasSerializable |= options.serializable();
         hasLinearizable |= !options.serializable();

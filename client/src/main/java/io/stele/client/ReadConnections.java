@@ -40,7 +40,7 @@ final class ReadConnections {
         if (isClosed || main == null || !slot.isDirect()) {
             return;
         }
-        Map<Endpoint, Long> known = main.supportsProbes() ? slot.endpoints().memberIds() : Map.of();
+        Map<Endpoint, Long> known = main.isEtcd() ? Map.of() : slot.endpoints().memberIds();
         for (Link link : List.copyOf(links.values())) {
             if (!known.containsKey(link.endpoint)) {
                 links.remove(link.endpoint);
@@ -113,7 +113,7 @@ final class ReadConnections {
                 memberId = opened.identity().memberId();
                 if (opened != connection
                         || main == null
-                        || !opened.supportsProbes()
+                        || opened.isEtcd()
                         || !isOtherMember(opened, main)
                         || isConnected(memberId)) {
                     opened.close();

@@ -39,7 +39,7 @@ final class ReadRouter {
 
     /** Call before the slot's new connection carries requests. */
     void onConnection(MemberConnection leader) {
-        if (leader.supportsProbes() && leader.confirmer() == null) {
+        if (!leader.isEtcd() && leader.confirmer() == null) {
             leader.confirmReadsWith(new ReadConfirmer(leader, connections));
         }
         revisionMin = 0;

@@ -193,12 +193,11 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
 
     VersionResult version(MessageSequence reply) {
         var decoder = decode(reply, StatusReplyDecoder.TEMPLATE_ID, new StatusReplyDecoder()::wrap);
-        boolean hasLevels = reply.version() >= StatusReplyDecoder.memberFeatureLevelSinceVersion();
         return new VersionResult(
                 header(decoder.revision(), decoder.raftTerm()),
                 decoder.serverVersion(),
-                hasLevels ? decoder.memberFeatureLevel() : 1,
-                hasLevels ? decoder.clusterFeatureLevel() : 1);
+                decoder.memberFeatureLevel(),
+                decoder.clusterFeatureLevel());
     }
 
     String token(MessageSequence reply) {

@@ -54,8 +54,6 @@ final class Request implements ReplyHandler {
         LOGIN,
         /** It only keeps an earlier write in its deduplication slot from being applied. */
         FENCE,
-        /** A server without label indexes must not get it. */
-        NEEDS_INDEXES,
         /** The application gets each chunk as it arrives, and the client keeps none. */
         STREAMED
     }

@@ -26,7 +26,6 @@ final class RequestBody {
     private boolean isPointRead;
     private boolean isSerializable;
     private boolean returnsPairs;
-    private boolean hasSelector;
 
     RequestBody(RequestPool pool) {
         writer = new OperationWriter(new PooledBuffer(pool));
@@ -50,7 +49,6 @@ final class RequestBody {
         isPointRead = writer.isPointRead();
         isSerializable = writer.isSerializable();
         returnsPairs = writer.returnsPairs();
-        hasSelector = writer.hasSelector();
     }
 
     /** Timings describe the leader's own confirmation too, so the client does not confirm a timed get. */
@@ -82,7 +80,6 @@ final class RequestBody {
         isPointRead = false;
         isSerializable = false;
         returnsPairs = false;
-        hasSelector = false;
         if (writer != null) {
             writer.reset();
         }
@@ -125,10 +122,6 @@ final class RequestBody {
             }
         }
         return false;
-    }
-
-    boolean hasSelector() {
-        return hasSelector;
     }
 
     /** For example {@code DeleteRange}. */

@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.client.SteleException.Status;
 import io.stele.client.internal.GuardedFuture;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.dial.DialerContext;
@@ -24,7 +25,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 public final class WatchClient implements AutoCloseable {
     static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
-    private static final WatchEnd CLOSED = new WatchEnd(WatchEnd.Cause.CLOSED, SteleClient.CLOSED, 0);
+    private static final WatchEnd CLOSED =
+            new WatchEnd(WatchEnd.Cause.CLOSED, Status.CANCELLED, SteleClient.CLOSED, 0);
     private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(1);
     private static final System.Logger LOG = System.getLogger(WatchClient.class.getName());
@@ -200,7 +202,7 @@ public final class WatchClient implements AutoCloseable {
         runUnlessClosed(() -> {
             if (watch.state != Watch.State.ENDED) {
                 forget(watch);
-                end(watch, new WatchEnd(WatchEnd.Cause.CANCELED, "etcdserver: watch canceled", 0));
+                end(watch, new WatchEnd(WatchEnd.Cause.CANCELED, Status.CANCELLED, "etcdserver: watch canceled", 0));
             }
         });
     }
@@ -290,7 +292,7 @@ public final class WatchClient implements AutoCloseable {
             return false;
         }
         forget(watch);
-        end(watch, new WatchEnd(WatchEnd.Cause.COMPACTED, Timeline.RESTORED, 0));
+        end(watch, new WatchEnd(WatchEnd.Cause.COMPACTED, Status.OUT_OF_RANGE, Timeline.RESTORED, 0));
         return true;
     }
 
@@ -531,7 +533,7 @@ public final class WatchClient implements AutoCloseable {
     }
 
     void refuse(Watch watch, SteleException refusal) {
-        end(watch, new WatchEnd(WatchEnd.Cause.REFUSED, refusal.getMessage(), 0), refusal);
+        end(watch, new WatchEnd(WatchEnd.Cause.REFUSED, refusal.status(), refusal.getMessage(), 0), refusal);
     }
 
     void end(Watch watch, WatchEnd end) {
@@ -560,7 +562,7 @@ public final class WatchClient implements AutoCloseable {
                 e);
         if (watch.state != Watch.State.ENDED) {
             forget(watch);
-            end(watch, new WatchEnd(WatchEnd.Cause.CANCELED, "the listener threw " + e, 0));
+            end(watch, new WatchEnd(WatchEnd.Cause.CANCELED, Status.CANCELLED, "the listener threw " + e, 0));
         }
     }
 

@@ -154,7 +154,7 @@ final class WatchConnection implements ServerHandler {
             Request next = queued.peek();
             byte[] request = encode(next);
             SteleException refusal =
-                    request != null && next instanceof Create create ? refusal(create.watch, request.length) : null;
+                    request != null && next instanceof Create ? refusal(request.length) : null;
             if (refusal != null) {
                 // Later, because the caller may be iterating over the watches.
                 connection.schedule(() -> refuse((Create) next, refusal), 0);
@@ -181,10 +181,7 @@ final class WatchConnection implements ServerHandler {
     }
 
     /** The reason to refuse a watch locally, or null. The server would close the connection that all watches share. */
-    private SteleException refusal(Watch watch, int length) {
-        if (watch.options.selector() != null && connection.wireVersion() < IndexFrames.SCHEMA_VERSION_MIN) {
-            return refused(Status.UNIMPLEMENTED, IndexFrames.unsupported(server));
-        }
+    private SteleException refusal(int length) {
         return length > server.frameLengthMax()
                 ? refused(Status.INVALID_ARGUMENT, ApiError.REQUEST_TOO_LARGE.text())
                 : null;
@@ -336,8 +333,11 @@ final class WatchConnection implements ServerHandler {
             return;
         }
         if (compactRevision > 0) {
-            client.end(watch, new WatchEnd(WatchEnd.Cause.COMPACTED, WatchClient.COMPACTED, compactRevision));
-        } else if (ErrorTexts.watchCancelCause(canceled.cause(), reason) == WatchCancelCause.INDEX_DROPPED) {
+            client.end(
+                    watch,
+                    new WatchEnd(
+                            WatchEnd.Cause.COMPACTED, Status.OUT_OF_RANGE, WatchClient.COMPACTED, compactRevision));
+        } else if (canceled.cause() == WatchCancelCause.INDEX_DROPPED) {
             client.onRefused(watch, refused(Status.FAILED_PRECONDITION, reason));
         } else if (isPushed && !Authenticator.isDenial(reason)) {
             watch.onLost();

@@ -1,17 +1,17 @@
 package io.stele.client;
 
 import io.stele.client.SteleException.Status;
-import io.stele.transport.ErrorTexts;
 
 /**
  * Why a watch ended.
  *
+ * @param status the kind of failure; for {@link Cause#REFUSED}, the one that the server has sent
  * @param text a one-line description
  * @param compactRevision for {@link Cause#COMPACTED}, the oldest revision that can still be watched; 0 after a
  *     restore
  * @since 0.1.0
  */
-public record WatchEnd(Cause cause, String text, long compactRevision) {
+public record WatchEnd(Cause cause, Status status, String text, long compactRevision) {
     /**
      * The category of the reason.
      *
@@ -40,18 +40,8 @@ public record WatchEnd(Cause cause, String text, long compactRevision) {
         return cause == Cause.COMPACTED && compactRevision == 0;
     }
 
-    /**
-     * Returns the reason as an exception with the matching error code. A refusal's code is inferred from its text;
-     * {@link WatchListener#onRefused} has the server's own.
-     *
-     * @since 0.3.0
-     */
+    /** Returns the reason as an exception. */
     public SteleException toException() {
-        Status status = switch (cause) {
-            case CANCELED, CLOSED -> Status.CANCELLED;
-            case COMPACTED -> Status.OUT_OF_RANGE;
-            case REFUSED -> Status.of(ErrorTexts.watchRefusalCode(text));
-        };
         return SteleException.of(status, Outcome.NOT_APPLIED, text);
     }
 }

@@ -259,21 +259,9 @@ final class GetsTest {
         connect(cluster.context().spreadReads(false));
         client = SteleClient.connect(cluster.context());
         get(LINEARIZABLE);
-        client.close();
-        cluster.leader.wireVersion = 3;
-        connect(cluster.context());
 
         assertEquals(0, cluster.nodes.get(2).dialCount);
         assertEquals(0, probeCount());
-    }
-
-    @Test
-    void shouldNotProbeAnOldMember() {
-        cluster.nodes.get(1).wireVersion = 3;
-        connect(cluster.context());
-
-        assertEquals(20 * MS, durationNs(LINEARIZABLE));
-        assertEquals(0, cluster.nodes.get(1).probeCount + cluster.readIndexCount);
     }
 
     @Test

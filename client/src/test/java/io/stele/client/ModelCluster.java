@@ -56,7 +56,6 @@ final class ModelCluster implements Scheduler {
         long delayNs = 10 * MS;
         long peerDelayNs = 10 * MS;
 
-        int wireVersion = MessageHeaderEncoder.SCHEMA_VERSION;
         int leaderId = 1;
         boolean lags;
         boolean isMute;
@@ -261,7 +260,7 @@ final class ModelCluster implements Scheduler {
             after(2 * node.delayNs + node.handshakeNs, () -> {
                 Wire wire = new Wire(node, receiver);
                 wires.add(wire);
-                receiver.onOpen(wire, new Network.Server(7, node.id, "model", "0", node.wireVersion, 1 << 20));
+                receiver.onOpen(wire, new Network.Server(7, node.id, "model", "0", 1 << 20));
             });
         }
 

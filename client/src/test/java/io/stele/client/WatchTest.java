@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.client.SteleException.Status;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.WatchEventEncoder;
@@ -120,8 +121,8 @@ final class WatchTest {
             return false;
         });
         try {
-            watch.listener.onEnd(new WatchEnd(WatchEnd.Cause.CANCELED, "closed", 0));
-            WatchEnd compacted = new WatchEnd(WatchEnd.Cause.COMPACTED, WatchClient.COMPACTED, 5);
+            watch.listener.onEnd(new WatchEnd(WatchEnd.Cause.CANCELED, Status.CANCELLED, "closed", 0));
+            WatchEnd compacted = new WatchEnd(WatchEnd.Cause.COMPACTED, Status.OUT_OF_RANGE, WatchClient.COMPACTED, 5);
             watch.onEnd(compacted, compacted.toException());
         } finally {
             logger.setFilter(null);

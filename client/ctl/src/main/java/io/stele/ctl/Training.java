@@ -13,6 +13,7 @@ import io.stele.transport.codec.PutReplyEncoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.RangeReplyEncoder;
 import io.stele.transport.codec.ServerHelloEncoder;
+import io.stele.transport.codec.SetTimeoutDecoder;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -91,6 +92,9 @@ final class Training {
         send(out, hello());
         while (true) {
             UnsafeBuffer request = readFrame(in);
+            if (RequestFrame.templateId(request, 0) == SetTimeoutDecoder.TEMPLATE_ID) {
+                continue;
+            }
             long correlationId = ReplySplitter.correlationId(request, 0);
             send(
                     out,
@@ -116,7 +120,7 @@ final class Training {
 
     private int hello() {
         ServerHelloEncoder hello = new ServerHelloEncoder().wrapAndApplyHeader(buffer, Integer.BYTES, header);
-        hello.wireVersion(1)
+        hello.wireVersion(ServerHelloEncoder.SCHEMA_VERSION)
                 .clusterId(1)
                 .memberId(1)
                 .frameLengthMax(FRAME_LENGTH_MAX)

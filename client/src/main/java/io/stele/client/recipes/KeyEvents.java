@@ -3,7 +3,6 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.GetOptions;
-import io.stele.client.SteleException;
 import io.stele.client.Watch;
 import io.stele.client.WatchEnd;
 import io.stele.client.WatchEvent;
@@ -85,8 +84,6 @@ final class KeyEvents {
             Consumer<List<WatchEvent>> onEvents) {
         CompletableFuture<Watch> started = new CompletableFuture<>();
         WatchListener listener = new WatchListener() {
-            private SteleException failure;
-
             private AtomicBoolean isDisconnected = new AtomicBoolean();
 
             @Override
@@ -109,16 +106,11 @@ final class KeyEvents {
             }
 
             @Override
-            public void onRefused(SteleException refusal) {
-                failure = refusal;
-            }
-
-            @Override
             public void onEnd(WatchEnd end) {
                 if (end.cause() == WatchEnd.Cause.COMPACTED) {
                     Internals.scheduler(client).complete(happened, false);
                 } else if (!happened.isDone()) {
-                    Internals.scheduler(client).fail(happened, failure == null ? end.toException() : failure);
+                    Internals.scheduler(client).fail(happened, end.toException());
                 }
             }
         };

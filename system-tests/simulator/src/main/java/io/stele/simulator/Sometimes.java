@@ -154,8 +154,6 @@ public enum Sometimes implements Goal {
     HIT_WITHIN_APPLY(Scope.CLUSTER),
     APPLY_WITHIN_HIT(Scope.CLUSTER),
     READ_STOOD_AT_LEADER(Scope.CLUSTER),
-    READ_STOOD_AT_FOLLOWER(Scope.CLUSTER),
-    READING_MEMBER_WAS_BEHIND(Scope.CLUSTER),
     DEPOSED_LEADER_PROBED(Scope.CLUSTER, Rate.UNCOMMON),
 
     // UnfitSeedsTest must reach each of these.

@@ -1,22 +1,14 @@
 package io.stele.transport;
 
-import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.GoodbyeReason;
-import io.stele.transport.codec.WatchCancelCause;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
  * The one place that turns the text of an error into a code. All other code decides by codes, so that Stele's messages
- * can be reworded. Two kinds of text have no code beside them:
- *
- * <ul>
- *   <li>etcd's errors. In etcd's API the exact text identifies an error, and Stele sends the same texts.
- *   <li>The messages of releases up to 0.7.0. The copies here are frozen, and apply only to a reply that has no code.
- * </ul>
+ * can be reworded. Only etcd's errors have no code beside them: in etcd's API the exact text identifies an error, and
+ * Stele sends the same texts.
  */
 public final class ErrorTexts {
     private static final Map<String, ApiError> ETCD_ERRORS = etcdErrors();
@@ -26,18 +18,6 @@ public final class ErrorTexts {
             Set.of("context canceled", "context deadline exceeded", "not a primary lessor", "raft: stopped");
 
     private static final Pattern ETCD_STATUS_PREFIX = Pattern.compile("^rpc error: code = \\w+ desc = ");
-
-    // The texts of the releases up to 0.7.0 begin with these words. Never change them.
-    private static final String OLD_TLS_REQUIRED = "this port requires TLS";
-    private static final String OLD_JOIN_TOKEN = "the join token ";
-    private static final String OLD_INDEX_DROPPED = "stele: the index was dropped";
-    private static final List<String> OLD_FAILED_PRECONDITIONS = List.of(
-            OLD_INDEX_DROPPED,
-            "stele: no index covers the key range",
-            "stele: the cluster's feature level is too low for this request");
-    private static final List<String> OLD_UNIMPLEMENTED = List.of(
-            "stele: the server does not support label indexes and selectors",
-            "stele: etcd does not support label indexes and selectors");
 
     private ErrorTexts() {}
 
@@ -68,42 +48,6 @@ public final class ErrorTexts {
     /** The error's own text in the reason for which etcd has cancelled a watch. */
     public static String etcdCancelText(String reason) {
         return ETCD_STATUS_PREFIX.matcher(reason).replaceFirst("");
-    }
-
-    /** Whether a member that sends no code with its refusal of a join has refused the token. */
-    public static boolean isOldJoinTokenRefusal(String text) {
-        return text.startsWith(OLD_JOIN_TOKEN);
-    }
-
-    /** Why a server has ended a connection. An old one has no code of its own for a port that requires TLS. */
-    public static GoodbyeReason goodbyeReason(GoodbyeReason sent, String text) {
-        return sent == GoodbyeReason.BAD_PREFACE && text.startsWith(OLD_TLS_REQUIRED)
-                ? GoodbyeReason.TLS_REQUIRED
-                : sent;
-    }
-
-    /** Why a server has ended a watch: the cause in its reply, or the one in its text if it is too old to send one. */
-    public static WatchCancelCause watchCancelCause(WatchCancelCause sent, String reason) {
-        if (sent != WatchCancelCause.NULL_VAL) {
-            return sent;
-        }
-        return reason.startsWith(OLD_INDEX_DROPPED) ? WatchCancelCause.INDEX_DROPPED : WatchCancelCause.OTHER;
-    }
-
-    /** The code of a watch's refusal that has only a text, as in the client's released {@code WatchEnd}. */
-    public static ErrorCode watchRefusalCode(String text) {
-        if (text == null) {
-            return ErrorCode.INVALID_ARGUMENT;
-        }
-        if (etcdError(text) == ApiError.PERMISSION_DENIED) {
-            return ErrorCode.PERMISSION_DENIED;
-        }
-        if (OLD_FAILED_PRECONDITIONS.stream().anyMatch(text::startsWith)) {
-            return ErrorCode.FAILED_PRECONDITION;
-        }
-        return OLD_UNIMPLEMENTED.stream().anyMatch(text::startsWith)
-                ? ErrorCode.UNIMPLEMENTED
-                : ErrorCode.INVALID_ARGUMENT;
     }
 
     private static Map<String, ApiError> etcdErrors() {

@@ -8,9 +8,6 @@ import org.agrona.DirectBuffer;
 
 /** A request frame that ends with a {@code TraceContext} message. */
 public final class TracedFrame {
-    /** A server of an older version ends the connection at such a frame. */
-    public static final int SCHEMA_VERSION_MIN = 3;
-
     public static final int CONTEXT_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + TraceContextEncoder.BLOCK_LENGTH;
 
     private TracedFrame() {}

@@ -64,6 +64,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private static final long LINGER_CLOSING_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int SNIFFED_LENGTH_MAX = 64;
     private static final String UNSUPPORTED_VERSION = "the client's version of the native protocol is not supported";
+    private static final String CLIENT_TOO_OLD =
+            "the client is older than release 0.9.0; upgrade the Java client, stelectl or stele to 0.9.0 or newer";
 
     /** Reading stops when this many ping replies are unsent because the client does not read. */
     static final int UNSENT_PONGS_MAX = 64;
@@ -114,7 +116,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private long callerSpentNs;
 
     private final SocketWait socketWait = new SocketWait();
-    private boolean knowsBusy;
 
     private int clientFrameLengthMax;
     private ByteBuf collected;
@@ -385,13 +386,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             goodbye(GoodbyeReason.UNKNOWN_MESSAGE, "the first message must be a ClientHello");
             return true;
         }
-        if (hello.wireVersion() < FrameDescriptor.WIRE_VERSION) {
-            goodbye(GoodbyeReason.UNSUPPORTED_VERSION, UNSUPPORTED_VERSION);
+        if (hello.wireVersion() < FrameDescriptor.SCHEMA_VERSION_MIN) {
+            goodbye(GoodbyeReason.UNSUPPORTED_VERSION, CLIENT_TOO_OLD);
             return true;
         }
         clientFrameLengthMax = (int) Math.min(hello.frameLengthMax(), FrameDescriptor.FRAME_LENGTH_CEILING);
-        int wireVersion = Math.min(hello.wireVersion(), ClientHelloDecoder.SCHEMA_VERSION);
-        knowsBusy = wireVersion >= CallerTimeouts.SCHEMA_VERSION_MIN;
         socketWait.onOpened(lastReadNs);
         hello.skipClientName();
         if (!useToken(Handshakes.token(hello))) {
@@ -411,7 +410,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         state = State.OPEN;
         isRegistered = true;
         loop.enqueued();
-        channel.writeAndFlush(loop.handshakes().serverHello(channel.alloc(), wireVersion));
+        channel.writeAndFlush(loop.handshakes().serverHello(channel.alloc()));
         return true;
     }
 
@@ -725,7 +724,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
      */
     void reportBusy(long sweptNs) {
         if (state == State.OPEN
-                && knowsBusy
                 && socketWait.wasPausedSince(sweptNs)
                 && hasSeveralRequests()
                 && !isWriting()

@@ -73,9 +73,9 @@ final class Handshakes {
                 : timeoutDecoder.wrapAndApplyHeader(frame, 0, headerDecoder);
     }
 
-    ByteBuf serverHello(ByteBufAllocator allocator, int wireVersion) {
+    ByteBuf serverHello(ByteBufAllocator allocator) {
         ServerHelloEncoder encoder = new ServerHelloEncoder().wrapAndApplyHeader(buffer, 0, headerEncoder);
-        encoder.wireVersion(wireVersion)
+        encoder.wireVersion(ServerHelloEncoder.SCHEMA_VERSION)
                 .clusterId(context.clusterId)
                 .memberId(context.memberId)
                 .frameLengthMax(context.frameLengthMax())

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandler;
 import io.stele.transport.SendResult;
-import io.stele.transport.socket.CallerTimeouts;
 import io.stele.transport.socket.ReusedBuffer;
 import io.stele.transport.socket.RunFlag;
 import java.util.concurrent.RejectedExecutionException;
@@ -32,7 +31,6 @@ final class ChannelConnection implements ServerConnection, Runnable {
     /** The wait strategy of the channel's thread. Set before the channel. */
     private ReplyWait replyWait;
 
-    private volatile int wireVersion;
     /** The task that was passed to {@link #execute} last, or null. */
     private Dialer.Guarded last;
 
@@ -59,9 +57,7 @@ final class ChannelConnection implements ServerConnection, Runnable {
 
     @Override
     public int send(DirectBuffer request, int offset, int length, long correlationId, long timeoutNs, long spentNs) {
-        return wireVersion < CallerTimeouts.SCHEMA_VERSION_MIN
-                ? send(request, offset, length, correlationId)
-                : wakeIfQueued(queue.offer(request, offset, length, correlationId, timeoutNs, spentNs));
+        return wakeIfQueued(queue.offer(request, offset, length, correlationId, timeoutNs, spentNs));
     }
 
     private int wakeIfQueued(int result) {
@@ -69,11 +65,6 @@ final class ChannelConnection implements ServerConnection, Runnable {
             batch.wake(wakeUp);
         }
         return result;
-    }
-
-    @Override
-    public int wireVersion() {
-        return wireVersion;
     }
 
     @Override
@@ -155,8 +146,7 @@ final class ChannelConnection implements ServerConnection, Runnable {
         return reader;
     }
 
-    void open(ServerIdentity server, int agreedVersion) {
-        wireVersion = agreedVersion;
+    void open(ServerIdentity server) {
         isOpen = true;
         channel.pipeline().remove(progress);
         channel.eventLoop().execute(() -> NativeRecords.takeOver(channel));

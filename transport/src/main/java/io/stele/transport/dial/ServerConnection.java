@@ -9,15 +9,12 @@ public interface ServerConnection {
     /** Sends one request frame with this correlation id. Returns a SendResult. */
     int send(DirectBuffer request, int offset, int length, long correlationId);
 
-    /**
-     * Likewise for a request whose caller waits {@code timeoutNs} longer, and has waited {@code spentNs} already. The
-     * server is told if it supports that.
-     */
+    /** Likewise for a request whose caller waits {@code timeoutNs} longer, and has waited {@code spentNs} already. */
     default int send(DirectBuffer request, int offset, int length, long correlationId, long timeoutNs, long spentNs) {
         return send(request, offset, length, correlationId);
     }
 
-    /** Likewise for a request that continues a span. A server that is too old for that gets the request alone. */
+    /** Likewise for a request that continues a span. */
     default int send(
             DirectBuffer request,
             int offset,
@@ -26,15 +23,9 @@ public interface ServerConnection {
             long timeoutNs,
             long spentNs,
             TraceParent parent) {
-        if (wireVersion() < TracedFrame.SCHEMA_VERSION_MIN) {
-            return send(request, offset, length, correlationId, timeoutNs, spentNs);
-        }
         DirectBuffer frame = TracedFrame.of(request, offset, length, parent);
         return send(frame, 0, frame.capacity(), correlationId, timeoutNs, spentNs);
     }
-
-    /** The schema version that both ends support; 1 has no authentication. */
-    int wireVersion();
 
     /** Replaces the token for the requests that are sent after this call. Returns a SendResult. */
     int setCredentials(String token);

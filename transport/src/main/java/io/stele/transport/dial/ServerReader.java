@@ -7,7 +7,6 @@ import static io.stele.transport.socket.FrameDescriptor.LENGTH_LENGTH;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.stele.transport.ErrorTexts;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
@@ -199,7 +198,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         if (templateId == GoodbyeDecoder.TEMPLATE_ID) {
             GoodbyeDecoder goodbye = new GoodbyeDecoder().wrapAndApplyHeader(view, 0, headerDecoder);
             String text = goodbye.text();
-            GoodbyeReason reason = ErrorTexts.goodbyeReason(goodbye.reason(), text);
+            GoodbyeReason reason = goodbye.reason();
             isRejected = false;
             isTlsFailure = !isOpen && reason == GoodbyeReason.TLS_REQUIRED;
             ending = isTlsFailure ? text : reason + ": " + text;
@@ -220,12 +219,12 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
             }
             handler.onReply(view, 0, length);
         } else {
-            hello(templateId);
+            hello(channelContext, templateId);
         }
         return true;
     }
 
-    private void hello(int templateId) {
+    private void hello(ChannelHandlerContext channelContext, int templateId) {
         if (templateId != ServerHelloDecoder.TEMPLATE_ID) {
             throw new MalformedMessageException("message " + templateId + " instead of a hello");
         }
@@ -236,10 +235,12 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         int inFlightMax = (int) Math.min(hello.inFlightMax(), Integer.MAX_VALUE);
         String version = hello.serverVersion();
         String name = hello.memberName();
+        if (hello.wireVersion() < FrameDescriptor.SCHEMA_VERSION_MIN) {
+            fail(channelContext, FrameDescriptor.serverTooOld(version), false);
+            return;
+        }
         isOpen = true;
-        connection.open(
-                new ServerIdentity(clusterId, memberId, name, version, frameLengthMax, inFlightMax),
-                hello.wireVersion());
+        connection.open(new ServerIdentity(clusterId, memberId, name, version, frameLengthMax, inFlightMax));
     }
 
     private void fail(ChannelHandlerContext channelContext, String text, boolean isRejection) {

@@ -3,6 +3,7 @@ package io.stele.transport.socket;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.transport.HeapBuffer;
+import io.stele.transport.PrintableText;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
 
@@ -25,8 +26,11 @@ import org.agrona.DirectBuffer;
  * </pre>
  */
 public final class FrameDescriptor {
-    /** The text of the Goodbye for plaintext on a TLS port. Clients of 0.4.0 to 0.7.0 recognize these words. */
+    /** The text of the Goodbye for plaintext on a TLS port. */
     public static final String TLS_REQUIRED = "this port requires TLS: use an https:// endpoint";
+
+    /** The oldest version of the messages that a client or a server may have. It is that of release 0.9.0. */
+    public static final int SCHEMA_VERSION_MIN = 6;
 
     public static final int WIRE_VERSION = 1;
     public static final int PREFACE_LENGTH = 8;
@@ -46,6 +50,11 @@ public final class FrameDescriptor {
     /** The client's first bytes. Read only. */
     public static DirectBuffer preface() {
         return PREFACE;
+    }
+
+    /** Why a client leaves a server of this release, whose version is below {@link #SCHEMA_VERSION_MIN}. */
+    public static String serverTooOld(String release) {
+        return "the member runs release " + PrintableText.of(release) + "; upgrade it to 0.9.0 or newer";
     }
 
     /** The payload length of the frame at {@code offset}, as the peer states it: not yet validated. */

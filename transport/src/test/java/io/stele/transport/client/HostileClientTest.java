@@ -208,6 +208,9 @@ class HostileClientTest {
         SocketPeer future = peer();
         future.write(new byte[] {'S', 'T', 'E', 'L', 'E', 0, 2, '\n'});
         assertGoodbye(GoodbyeReason.UNSUPPORTED_VERSION, future);
+        SocketPeer old = peer();
+        old.write(SocketPeer.hello(1 << 20, 5));
+        assertGoodbye(GoodbyeReason.UNSUPPORTED_VERSION, old);
         SocketPeer impatient = peer();
         impatient.write(Arrays.copyOf(SocketPeer.hello(1), 8));
         impatient.send(buffer, 0, Requests.put(buffer, 0, 1, "key", new byte[1]));

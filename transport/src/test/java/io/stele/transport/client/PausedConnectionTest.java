@@ -10,7 +10,6 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.Requests;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.BusyDecoder;
-import io.stele.transport.codec.ClientHelloDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.dial.Dialer;
@@ -159,7 +158,7 @@ class PausedConnectionTest {
     @Test
     void shouldSendBusyIfTheMemberHasReadBeyondTheFirstRequest() {
         SocketPeer peer = new SocketPeer(link.ports()[0]);
-        peer.write(SocketPeer.hello(1 << 20, ClientHelloDecoder.SCHEMA_VERSION));
+        peer.write(SocketPeer.hello(1 << 20));
         assertNotNull(peer.receive());
         link.holdBack(true);
         byte[] frame = SocketPeer.framed(put, 0, putLength);

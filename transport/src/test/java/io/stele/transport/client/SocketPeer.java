@@ -4,6 +4,7 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.GoodbyeDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.socket.FrameDescriptor;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,7 +33,7 @@ final class SocketPeer implements ClientLinkContract.Peer {
     }
 
     static byte[] hello(int frameLengthMax) {
-        return hello(frameLengthMax, 1);
+        return hello(frameLengthMax, FrameDescriptor.SCHEMA_VERSION_MIN);
     }
 
     static byte[] hello(int frameLengthMax, int wireVersion) {

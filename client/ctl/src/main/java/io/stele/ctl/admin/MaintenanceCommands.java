@@ -12,7 +12,6 @@ import io.stele.ctl.format.OutputFormat;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.Octets;
-import io.stele.transport.ApiError;
 import io.stele.transport.codec.DowngradeAction;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.snapshot.SnapshotReader;
@@ -218,12 +217,7 @@ public final class MaintenanceCommands {
 
     private static int downgrade(Invocation invocation, DowngradeAction action, String verb, String target) {
         OutputFormat format = invocation.format();
-        MaintenanceClient member = invocation.client().maintenance();
-        if (action != DowngradeAction.CANCEL && await(member.version()).memberFeatureLevel() == 1) {
-            // Release 0.1.0 would report success without being able to downgrade.
-            throw new CliException(CliException.ERROR, ApiError.DOWNGRADE_UNSUPPORTED.text());
-        }
-        DowngradeResult reply = await(member.downgrade(action.value(), target));
+        DowngradeResult reply = await(invocation.client().maintenance().downgrade(action.value(), target));
         format.downgraded(
                 reply, "Downgrade " + verb + " success, cluster version " + Octets.utf8(reply.clusterVersion()));
         return 0;

@@ -90,8 +90,7 @@ public final class TopCommand {
             throw new CliException(
                     CliException.ERROR, "cannot read the response of " + endpoint + ": " + e.getMessage());
         }
-        throw new CliException(
-                CliException.ERROR, endpoint + " does not count usage: top needs release 0.3.0 or later");
+        throw new CliException(CliException.ERROR, "the response of " + endpoint + " has no usage counts");
     }
 
     private static TopCommand parseTop(JsonObject json) {

@@ -30,7 +30,6 @@ import io.stele.transport.codec.LeaseRevokeRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.MemberChangeRequestDecoder;
 import io.stele.transport.codec.MemberListRequestDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MoveLeaderRequestDecoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
 import io.stele.transport.codec.PingReplyEncoder;
@@ -165,13 +164,7 @@ final class EtcdLink implements Network.Link {
         connections.use(connections.current(), header.getClusterId());
         receiver.onOpen(
                 this,
-                new Network.Server(
-                        header.getClusterId(),
-                        header.getMemberId(),
-                        "",
-                        version.text(),
-                        MessageHeaderDecoder.SCHEMA_VERSION,
-                        FRAME_LENGTH_MAX));
+                new Network.Server(header.getClusterId(), header.getMemberId(), "", version.text(), FRAME_LENGTH_MAX));
     }
 
     void onServerStopping() {

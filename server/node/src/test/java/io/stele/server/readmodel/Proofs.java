@@ -4,10 +4,8 @@ import io.stele.consensus.RaftStatus;
 import io.stele.consensus.quorum.Quorum;
 import io.stele.membership.Membership;
 import io.stele.transport.ReadConfirmation;
-import io.stele.transport.ReadQuorum;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -19,15 +17,12 @@ final class Proofs {
     /** A read that may see no more than {@code readIndex} entries stands on the views with these numbers. */
     record Proof(int readIndex, List<Integer> views) {}
 
-    private record Answer(long id, long origin, long term, long commit, boolean confirms, UnsafeBuffer voters) {}
+    private record Answer(long id, long origin, long term, boolean confirms, UnsafeBuffer voters) {}
 
     private final Scenario scenario;
     private final Flaw flaw;
     private final List<View> views;
     private final List<Answer> answers;
-    private final ReadQuorum rule = new ReadQuorum();
-    private final int[] chosen = new int[ANSWERS_MAX];
-    private final int[] handles = new int[ANSWERS_MAX];
     private final List<Proof> proofs = new ArrayList<>();
 
     private Proofs(Scenario scenario, Flaw flaw, List<View> views) {
@@ -80,13 +75,6 @@ final class Proofs {
         }
     }
 
-    /** The client of 0.7.0 may read at any member. Tries every choice of answers, and each as the reading member's. */
-    static List<Proof> ofRounds(Scenario scenario, Flaw flaw, List<View> views) {
-        Proofs all = new Proofs(scenario, flaw, views);
-        all.extend(0);
-        return all.proofs;
-    }
-
     /** A follower's request reaches only a leader of its own term and origin. */
     static List<Proof> ofFollowers(Scenario scenario, Flaw flaw, List<View> views) {
         List<Proof> proofs = new ArrayList<>();
@@ -108,27 +96,6 @@ final class Proofs {
         return proofs;
     }
 
-    private void extend(int count) {
-        rule.reset();
-        for (int i = 0; i < count; i++) {
-            Answer answer = answers.get(chosen[i]);
-            long id = flaw == Flaw.MEMBER_COUNTS_TWICE ? i + 1L : answer.id;
-            handles[i] = rule.add(id, answer.origin, answer.term, answer.commit, answer.confirms, answer.voters);
-        }
-        for (int i = 0; i < count; i++) {
-            if (rule.verdict(handles[i]) == ReadQuorum.Verdict.STANDS) {
-                View reader = views.get(chosen[i]);
-                proofs.add(new Proof(
-                        reader.hasOtherData() ? 0 : reader.commit(),
-                        Arrays.stream(chosen, 0, count).boxed().toList()));
-            }
-        }
-        for (int view = count == 0 ? 0 : chosen[count - 1]; view < views.size() && count < ANSWERS_MAX; view++) {
-            chosen[count] = view;
-            extend(count + 1);
-        }
-    }
-
     private Answer answer(View view) {
         RaftStatus raft = view.raft(scenario);
         Membership membership = voters(view, raft);
@@ -142,13 +109,12 @@ final class Proofs {
                 flaw == Flaw.REMOVED_LEADER_COUNTS && isRemoved ? ids[0] : view.id(),
                 flaw == Flaw.ANY_ORIGIN_COUNTS ? 1 : view.origin(),
                 flaw == Flaw.ANY_TERM_COUNTS ? 1 : view.term(),
-                flaw == Flaw.READER_MAY_LAG ? 1 : view.commit(),
                 confirms(view, raft),
                 voters);
     }
 
     private boolean confirms(View view, RaftStatus raft) {
-        if (flaw == Flaw.EARLIER_COMMIT_COUNTS || flaw == Flaw.LEADER_NEED_NOT_HAVE_COMMITTED) {
+        if (flaw == Flaw.LEADER_NEED_NOT_HAVE_COMMITTED) {
             return view.hasLeader();
         }
         return flaw == Flaw.STORED_TERM_COUNTS ? view.isCommitOfTerm() : raft.confirmsReads();

@@ -31,18 +31,13 @@ final class ReadModelTest {
     @EnumSource
     void shouldFindAStaleReadForEachFlaw(Flaw flaw) {
         Search search = new Search(flaw.scenario, flaw);
-        for (Flaw.Rule rule : flaw.rules()) {
-            assertTrue(
-                    search.staleRead(proofs(rule, flaw.scenario, flaw, search.views()))
-                            .isPresent(),
-                    rule.name());
-        }
+        assertTrue(search.staleRead(proofs(flaw.rule, flaw.scenario, flaw, search.views()))
+                .isPresent());
     }
 
     private static List<Proof> proofs(Flaw.Rule rule, Scenario scenario, Flaw flaw, List<View> views) {
         return switch (rule) {
             case CLIENT -> Proofs.ofClients(scenario, flaw, views);
-            case ROUND -> Proofs.ofRounds(scenario, flaw, views);
             case FOLLOWER -> Proofs.ofFollowers(scenario, flaw, views);
         };
     }

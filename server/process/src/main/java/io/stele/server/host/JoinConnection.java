@@ -1,7 +1,6 @@
 package io.stele.server.host;
 
 import io.stele.server.config.ListenUrl;
-import io.stele.transport.ErrorTexts;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.Certificates;
@@ -26,7 +25,7 @@ import javax.net.ssl.X509TrustManager;
 
 /**
  * A TLS 1.3 connection to or from a join port. Each message is {@link Fields} of less than 64 KiB, after its length. A
- * reply with the field {@code refused} ends the connection. From 0.8.0 on it also has {@code about-token}.
+ * reply with the field {@code refused} ends the connection. It also has {@code about-token}.
  */
 final class JoinConnection implements Closeable {
     static final int CONNECT_TIMEOUT_MS = 5_000;
@@ -121,10 +120,7 @@ final class JoinConnection implements Closeable {
             throw new IOException("the member closed the connection; read its log, and run the command again");
         }
         if (!reply.text("refused").isEmpty()) {
-            String refusal = reply.text("refused");
-            boolean hasCode = !reply.text("about-token").isEmpty();
-            throw new JoinRefusedException(
-                    refusal, hasCode ? reply.flag("about-token") : ErrorTexts.isOldJoinTokenRefusal(refusal));
+            throw new JoinRefusedException(reply.text("refused"), reply.flag("about-token"));
         }
         return reply;
     }

@@ -60,7 +60,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** A blocking connection to a member's peer or client port, for the few requests that concern membership. */
 public final class AdminConnection implements AutoCloseable {
-    private static final int LINEAGE_SCHEMA_VERSION = 4;
     private static final int FRAME_LENGTH_MAX = 16 * 1024 * 1024;
 
     /**
@@ -91,7 +90,6 @@ public final class AdminConnection implements AutoCloseable {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final int wireVersion;
     private final long clusterId;
     private final long memberId;
     private final String memberName;
@@ -108,7 +106,9 @@ public final class AdminConnection implements AutoCloseable {
         hello.clientName("stele/" + Version.NUMBER).putCredentials(new byte[0], 0, 0);
         ServerHelloDecoder reply = new ServerHelloDecoder()
                 .wrapAndApplyHeader(call(hello.limit(), ServerHelloDecoder.TEMPLATE_ID), 0, header);
-        wireVersion = reply.wireVersion();
+        if (reply.wireVersion() < FrameDescriptor.SCHEMA_VERSION_MIN) {
+            throw new IOException(FrameDescriptor.serverTooOld(reply.serverVersion()));
+        }
         clusterId = reply.clusterId();
         memberId = reply.memberId();
         reply.skipServerVersion();
@@ -151,15 +151,11 @@ public final class AdminConnection implements AutoCloseable {
                 .correlationId(++correlationId);
         StatusReplyDecoder reply = new StatusReplyDecoder()
                 .wrapAndApplyHeader(call(request.limit(), StatusReplyDecoder.TEMPLATE_ID), 0, header);
-        Survivor survivor = header.version() >= StatusReplyDecoder.durableTermSinceVersion()
-                ? new Survivor(
-                        origin(reply.originId(), reply.originStatus()),
-                        new LogEnd(reply.durableTerm(), reply.durableIndex()),
-                        reply.fenced() != 0)
-                : null;
-        boolean awaitsLostWrites =
-                header.version() >= StatusReplyDecoder.lostWritesLineSinceVersion() && reply.lostWritesLine() != 0;
-        return new Status(survivor, reply.flags().more(), awaitsLostWrites, reply.revision());
+        Survivor survivor = new Survivor(
+                origin(reply.originId(), reply.originStatus()),
+                new LogEnd(reply.durableTerm(), reply.durableIndex()),
+                reply.fenced() != 0);
+        return new Status(survivor, reply.flags().more(), reply.lostWritesLine() != 0, reply.revision());
     }
 
     /** The origin that another process has reported. */
@@ -171,7 +167,7 @@ public final class AdminConnection implements AutoCloseable {
         }
     }
 
-    /** The part of a member's status that a survey needs. Releases up to 0.6.0 report no survivor. */
+    /** The part of a member's status that a survey needs. */
     public record Status(Survivor survivor, boolean isInviting, boolean awaitsLostWrites, long revision) {}
 
     /** With {@code linearizable}, a quorum must confirm the list. */
@@ -188,11 +184,8 @@ public final class AdminConnection implements AutoCloseable {
         }
     }
 
-    /** Needs the peer port. An older release is sent no request. */
+    /** Needs the peer port. */
     public LineageReport lineage(MemberTimeline sender) throws IOException {
-        if (wireVersion < LINEAGE_SCHEMA_VERSION) {
-            return LineageReport.ofOlderRelease(clusterId, memberId);
-        }
         int limit = LineageRequestDescriptor.encode(buffer, Integer.BYTES, ++correlationId, sender);
         UnsafeBuffer frame = call(limit, LineageReplyDecoder.TEMPLATE_ID);
         try {

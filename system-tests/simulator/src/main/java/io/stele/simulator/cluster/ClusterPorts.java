@@ -3,7 +3,7 @@ package io.stele.simulator.cluster;
 import io.stele.server.node.Node;
 import io.stele.simulator.Ports;
 import io.stele.storage.file.sim.SimDisk;
-import io.stele.transport.ReadQuorum;
+import io.stele.transport.ReadConfirmation;
 import io.stele.transport.peer.PeerLink;
 import org.agrona.concurrent.NanoClock;
 
@@ -46,8 +46,8 @@ public interface ClusterPorts {
     }
 
     /** Whether a client takes a read with this verdict for linearizable. */
-    default boolean letsReadStand(ReadQuorum.Verdict verdict) {
-        return verdict == ReadQuorum.Verdict.STANDS;
+    default boolean letsReadStand(ReadConfirmation.Verdict verdict) {
+        return verdict == ReadConfirmation.Verdict.STANDS;
     }
 
     /** Whether exactly-once clients send their sequence numbers. */

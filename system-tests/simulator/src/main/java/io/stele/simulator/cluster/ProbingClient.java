@@ -12,7 +12,6 @@ import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Workload;
 import io.stele.transport.ReadConfirmation;
-import io.stele.transport.ReadQuorum;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.ProbeReplyDecoder;
 import java.util.ArrayList;
@@ -25,9 +24,9 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A client that confirms its own reads by two rules: {@link ReadConfirmation}, as the Java client does, and {@link
- * ReadQuorum}, as its release 0.7.0 does. A read stands by either. Unlike those clients, it reads at any member,
- * however unfit, and accepts a result that is older than one it has seen. So it tests the rules alone.
+ * A client that confirms its own reads by {@link ReadConfirmation}, as the Java client does. Unlike that client, it
+ * reads at any member, however unfit, and accepts a result that is older than one it has seen. So it tests the rule
+ * alone.
  * Each probe arrives after its own delay. The client also writes the keys that it reads. While there is a deposed
  * leader, it writes through the new leader and often reads at the deposed one.
  */
@@ -116,11 +115,8 @@ final class ProbingClient {
     private final class Round {
         private final SimMember reader;
         private final Call call;
-        private final ReadQuorum quorum = new ReadQuorum();
         private final long number = ++roundCount;
         private Link readersLink;
-        private int readersAnswer;
-        private boolean isAtLeader;
 
         Round(SimMember reader) {
             this.reader = reader;
@@ -157,11 +153,7 @@ final class ProbingClient {
             UnsafeBuffer voters = new UnsafeBuffer(new byte[0]);
             reply.wrapVoters(voters);
             boolean confirms = reply.confirms() != 0;
-            int answer = quorum.add(
-                    reply.memberId(), reply.origin(), reply.raftTerm(), reply.commitIndex(), confirms, voters);
             if (member == reader) {
-                readersAnswer = answer;
-                isAtLeader = voters.capacity() > 0;
                 call.leastIndex = confirms ? reply.commitIndex() : 0;
             }
             if (voters.capacity() > 0 && reply.commitIndex() < call.invokedAtIndex) {
@@ -192,14 +184,10 @@ final class ProbingClient {
             if (call.outcome != Call.Outcome.ANSWERED || call.wasRefused || call.isConfirmed) {
                 return;
             }
-            ReadQuorum.Verdict verdict = quorum.verdict(readersAnswer);
-            if (world.ports.letsReadStand(verdict)
-                    || readersLink.confirmation.verdict(number) == ReadConfirmation.Verdict.STANDS) {
+            if (world.ports.letsReadStand(readersLink.confirmation.verdict(number))) {
                 call.returnedNs = world.time.nanoTime();
                 world.answers.onConfirmed(call);
-                world.coverage.note(isAtLeader ? Sometimes.READ_STOOD_AT_LEADER : Sometimes.READ_STOOD_AT_FOLLOWER);
-            } else if (verdict == ReadQuorum.Verdict.BEHIND) {
-                world.coverage.note(Sometimes.READING_MEMBER_WAS_BEHIND);
+                world.coverage.note(Sometimes.READ_STOOD_AT_LEADER);
             }
         }
     }

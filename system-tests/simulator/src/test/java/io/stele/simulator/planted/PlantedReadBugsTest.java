@@ -10,7 +10,7 @@ import io.stele.simulator.InterceptedReader;
 import io.stele.simulator.Ports;
 import io.stele.simulator.cluster.ClusterPorts;
 import io.stele.simulator.workload.Identity;
-import io.stele.transport.ReadQuorum;
+import io.stele.transport.ReadConfirmation;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientLink;
@@ -64,8 +64,8 @@ class PlantedReadBugsTest {
     void shouldFindThatAClientAcceptsALaggingFollower() {
         searchFirstSeeds("real time").inCluster(() -> new ClusterPorts() {
             @Override
-            public boolean letsReadStand(ReadQuorum.Verdict verdict) {
-                return verdict != ReadQuorum.Verdict.UNCONFIRMED;
+            public boolean letsReadStand(ReadConfirmation.Verdict verdict) {
+                return verdict != ReadConfirmation.Verdict.OPEN;
             }
         });
     }

@@ -24,7 +24,7 @@ final class PublishedView {
      * @param refusesReadIndex whether it is an ordinary learner, or a read replica that is behind
      */
     record Standing(long term, long origin, boolean confirms, Membership voters, boolean refusesReadIndex) {
-        /** Whether this member's answer to a probe would alone confirm a read, by the rule of {@code ReadQuorum}. */
+        /** Whether this member's answer to a probe would alone confirm a read. */
         boolean isOwnQuorum(long memberId) {
             return confirms && voters != null && voters.isSoleVoter(memberId);
         }
