@@ -156,12 +156,6 @@ podSecurityContext:
   seccompProfile:
     type: RuntimeDefault
 
-# For subcharts: whether the Services and the disruption budget select only pods with the label stele.io/cluster=NAME.
-# Two subcharts of one release need that, but the pods of chart 0.5.0 lack the label. true, false, or auto:
-#   with Helm                       true, unless a pod without the label exists
-#   with `helm template`, Argo CD   true for a subchart with an alias and a fullnameOverride, except in the headless Service
-selectByName: auto
-
 # These two are part of the peer URLs. Decide before the installation.
 fullnameOverride: ""
 clusterDomain: cluster.local

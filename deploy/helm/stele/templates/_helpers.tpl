@@ -38,28 +38,6 @@ app.kubernetes.io/managed-by: {{ (first .).Release.Service }}
 
 {{- define "stele.isSubchart" -}}{{ if contains "/charts/" .Template.BasePath }}true{{ end }}{{- end }}
 
-{{/*
-Selects the members, for a list of the root context and "clients" or "peers". The pods of chart 0.5.0 lack the label
-stele.io/cluster, and would lose their DNS names if the headless Service asked for it too early.
-*/}}
-{{- define "stele.memberSelector" -}}
-{{- $root := first . -}}
-{{- $byName := $root.Values.selectByName -}}
-{{- if and (include "stele.isSubchart" $root) (not (kindIs "bool" $byName)) -}}
-{{- if include "stele.hasHistory" $root -}}
-{{- $byName = true -}}
-{{- range (lookup "v1" "Pod" $root.Release.Namespace "").items -}}
-{{- if and (regexMatch (printf "^%s-[0-6]$" (include "stele.name" $root)) .metadata.name) (not (dig "labels" "stele.io/cluster" "" .metadata)) -}}
-{{- $byName = false -}}
-{{- end -}}
-{{- end -}}
-{{- else -}}
-{{- $byName = and (eq (last .) "clients") (ne $root.Chart.Name "stele") $root.Values.fullnameOverride -}}
-{{- end -}}
-{{- end -}}
-{{- include (ternary "stele.ownSelector" "stele.selector" (not (not $byName))) (list $root "member") -}}
-{{- end }}
-
 {{/* Refuses subcharts that would share their pods. They meet in .Release, the one object that Helm gives to all. */}}
 {{- define "stele.checkSiblings" -}}
 {{- $name := include "stele.name" . -}}
@@ -67,11 +45,7 @@ stele.io/cluster, and would lose their DNS names if the headless Service asked f
 {{- if hasKey $all $name -}}
 {{- fail (printf "two Stele subcharts are named %q: give each its own fullnameOverride" $name) -}}
 {{- end -}}
-{{- $isSettled := or (kindIs "bool" .Values.selectByName) (contains "stele.io/cluster" (include "stele.memberSelector" (list . "clients"))) -}}
-{{- $_ := set .Release "steleClusters" (set $all $name $isSettled) -}}
-{{- if and (gt (len $all) 1) (has false (values $all)) -}}
-{{- fail "a Service would lead to the pods of two Stele subcharts: set selectByName=true in each; if pods of chart 0.5.0 or older run, first upgrade once with selectByName=false" -}}
-{{- end -}}
+{{- $_ := set .Release "steleClusters" (set $all $name true) -}}
 {{- end }}
 
 {{/* What all pods have in common. Service links are off, because the server reads STELE_* variables as flags. */}}

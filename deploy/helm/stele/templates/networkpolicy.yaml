@@ -1,6 +1,6 @@
 {{- /* With --reuse-values, an upgrade from an older chart lacks the value. */ -}}
 {{- $wanted := dig "enabled" "auto" (default dict .Values.networkPolicy) -}}
-{{- $own := include "stele.memberSelector" (list . "peers") | fromYaml -}}
+{{- $own := include "stele.ownSelector" (list . "member") | fromYaml -}}
 {{- $peers := omit $own "app.kubernetes.io/component" -}}
 {{- range $component := list "member" "replica" }}
 {{- $name := printf "%s-%s-peer-port" (include "stele.name" $) $component }}

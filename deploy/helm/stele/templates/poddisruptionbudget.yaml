@@ -8,5 +8,5 @@ metadata:
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {{- include "stele.memberSelector" (list . "clients") | nindent 6 }}
+    matchLabels: {{- include "stele.ownSelector" (list . "member") | nindent 6 }}
 {{- end }}

@@ -9,7 +9,7 @@ spec:
   clusterIP: None
   # Members must find each other before they are ready.
   publishNotReadyAddresses: true
-  selector: {{- include "stele.memberSelector" (list . "peers") | nindent 4 }}
+  selector: {{- include "stele.ownSelector" (list . "member") | nindent 4 }}
   ports:
     - {name: client, port: 2379, protocol: TCP}
     - {name: peer, port: 2380, protocol: TCP}
@@ -27,6 +27,6 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
-  selector: {{- include "stele.memberSelector" (list . "clients") | nindent 4 }}
+  selector: {{- include "stele.ownSelector" (list . "member") | nindent 4 }}
   ports:
     - {name: client, port: 2379, protocol: TCP}

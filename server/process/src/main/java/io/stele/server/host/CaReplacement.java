@@ -190,8 +190,6 @@ public final class CaReplacement {
                     reply = tryFor(member, next);
                 }
                 replies.put(member.name(), reply);
-            } catch (JoinRefusedException e) {
-                replies.put(member.name(), tryFor(member, next));
             } catch (IOException e) {
                 throw notTaken(member, e);
             }
@@ -205,7 +203,7 @@ public final class CaReplacement {
         });
     }
 
-    /** A keyless host and release 0.7.0 make no trial, so this host tries the CA with that member's names. */
+    /** A keyless host makes no trial, so this host tries the CA with that member's names. */
     private Fields tryFor(InitialMember member, ClusterCa.Authority next) throws IOException {
         try (Scratch scratch = Scratch.create();
                 JoinConnection connection = JoinConnection.openAsMember(

@@ -15,18 +15,18 @@ import java.util.stream.Stream;
 
 /** One host's part of a {@link CaReplacement}. Every step can be repeated. The names are sent between members. */
 enum CaStep {
-    /** Change nothing, and report whether the member would work under the next CA alone. Since 0.8.0. */
+    /** Change nothing, and report whether the member would work under the next CA alone. */
     TRY,
     /** Trust the next CA too. */
     TRUST,
     /** Sign the host's own certificates with it. */
     SWITCH,
-    /** Sign them with the previous CA again. Since 0.8.0. */
+    /** Sign them with the previous CA again. */
     SWITCH_BACK,
     /** Trust no other CA, and erase the keys of the others. */
     RETIRE;
 
-    /** In a reply: why the replacement cannot go on. A refusal of {@link #TRY} means an older release instead. */
+    /** In a reply: why the replacement cannot go on. */
     static final String PROBLEM = "problem";
 
     /** In a reply: whether the host was in a replacement before the step. */
@@ -35,7 +35,7 @@ enum CaStep {
     /** In a reply: the further CAs in the bundles that are the operator's own. */
     static final String ALSO_TRUSTED = "also-trusted";
 
-    /** In the reply to {@link #TRY}: the host's record of its clients' certificates. Since 0.9.0. */
+    /** In the reply to {@link #TRY}: the host's record of its clients' certificates. */
     static final String CLIENTS = "clients";
 
     /** In the reply to {@link #TRY}: whether the host lacks the CA's key, and gets no key. Since 0.10.0. */

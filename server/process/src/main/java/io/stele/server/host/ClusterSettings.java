@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Reports and compares the values of the flags in {@link FlagClass#CLUSTER}. A report has these fields:
  *
  * <pre>
- *  settings       the names of the flags; release 0.7.0 sends none, and only a few values
+ *  settings       the names of the flags
  *  setting.FLAG   the value, with absolute paths
  *  digest.NAME    the SHA-256 of a {@link SettingFile}; empty if the member cannot read it
  * </pre>
@@ -37,8 +37,8 @@ public final class ClusterSettings {
     static final String MODE = "auto-compaction-mode";
     static final String RETENTION = "auto-compaction-retention";
     static final String BACKUP = "backup-dir";
-    static final List<String> OF_RELEASE_0_7 =
-            List.of(NAMES, MODE, RETENTION, "quota-backend-bytes", "max-request-bytes", "max-txn-ops");
+    /** A flag in every report. Release 0.9.0 expects it, and earlier releases lack it. */
+    static final String IS_CURRENT = "has-budgets";
 
     /** Stands for the bundle in each member's host directory. */
     static final String HOST_CA = "the CA of --host-dir";
@@ -71,7 +71,7 @@ public final class ClusterSettings {
         return of(host, host.flag(NAMES));
     }
 
-    /** Release 0.7.0 compares its settings as text, so those have one spelling. */
+    /** Each number and duration below has one spelling, so that a joining host can compare the text. */
     private static Map<String, String> of(Host host, String names) {
         ServerConfig config = host.config();
         AutoCompaction compaction = config.autoCompaction();
@@ -138,7 +138,7 @@ public final class ClusterSettings {
                 .toList();
         flags.forEach(flag -> reply.with(PREFIX + flag, values.get(flag)));
         files(host, receiver).forEach(file -> reply.with(DIGEST_PREFIX + file.name(), file.digest()));
-        return reply.with("has-budgets", true).with(FLAGS, String.join(",", flags));
+        return reply.with(IS_CURRENT, true).with(FLAGS, String.join(",", flags));
     }
 
     /** A plain replica's host can neither read, change or delete the backup, nor sign a JWT. */
@@ -165,20 +165,8 @@ public final class ClusterSettings {
                 .toList();
     }
 
-    static boolean isComplete(Fields report) {
-        return !report.text(FLAGS).isEmpty();
-    }
-
     static List<String> reportedIn(Fields report) {
-        if (isComplete(report)) {
-            // Release 0.8.0 reports its default, which the operator has not chosen and which would become a fixed limit
-            // here.
-            String old = report.flag("has-budgets") ? "" : "max-connections-per-address=7500";
-            return Host.items(report.text(FLAGS)).stream()
-                    .filter(flag -> !old.equals(flag + "=" + valueIn(report, flag)))
-                    .toList();
-        }
-        return valueIn(report, MODE).isEmpty() ? List.of() : OF_RELEASE_0_7;
+        return Host.items(report.text(FLAGS));
     }
 
     static String valueIn(Fields report, String flag) {
@@ -234,7 +222,6 @@ public final class ClusterSettings {
         }));
     }
 
-    /** Uses a request that release 0.6.0 knows too, so that such a member logs no refusal. */
     private static Fields ask(Host host, InitialMember member) {
         ListenUrl url = Host.joinUrl(member.peerUrls().get(0));
         HostDirectory directory = host.directory();

@@ -131,11 +131,6 @@ public final class HostLifecycle implements HostStop.Site {
         return surveyor(host, host.isSetUp() ? host.directory().members() : members);
     }
 
-    @Override
-    public boolean takeLease() throws IOException {
-        return !host.hasCa() || new LocalAdmin(host).grantLease(HostStop.LEASE_ID, HostStop.LEASE_SECONDS);
-    }
-
     /** Throws unless this host may begin a new cluster now. */
     public void check(RecoveryRequest.Kind kind, List<String> lost) {
         if (host.isKeyless()) {

@@ -18,6 +18,15 @@ import java.util.stream.Collectors;
 
 /** Gives a joining host the {@link ClusterSettings} that it does not set itself, or says what it lacks. */
 public final class Inheritance {
+    /** No value of these keeps a member from starting or from joining. */
+    private static final List<String> HARMLESS = List.of(
+            ClusterSettings.NAMES,
+            ClusterSettings.MODE,
+            ClusterSettings.RETENTION,
+            "quota-backend-bytes",
+            "max-request-bytes",
+            "max-txn-ops");
+
     /** Each of these means nothing without the other, so a host that sets one inherits neither. */
     private static final List<List<String>> PAIRS = List.of(
             List.of(ClusterSettings.MODE, ClusterSettings.RETENTION),
@@ -77,11 +86,6 @@ public final class Inheritance {
                 taken.add(flag);
             }
         }
-        if (!ClusterSettings.isComplete(cluster)) {
-            warnings.accept("this host may lack the cluster's backup, TLS and authentication settings, because the"
-                    + " token's member runs a release before 0.8.0; compare the two stele.yaml, copy the files that"
-                    + " they name, and use 'stele configure --set'");
-        }
         if (cluster.flag(ClusterSettings.OWN_CERTIFICATE) && !ClusterSettings.hasOwnCertificate(host)) {
             warnings.accept("this host lacks a certificate like the one that you gave the token's member for its"
                     + " clients; issue one, and set cert-file and key-file");
@@ -90,7 +94,7 @@ public final class Inheritance {
 
     /** Whether a setting was taken with which the member might not start, or its peers might refuse it. */
     public boolean needsTrial() {
-        return !ClusterSettings.OF_RELEASE_0_7.containsAll(taken);
+        return !HARMLESS.containsAll(taken);
     }
 
     /** Creates the files that the settings now name. The host directory must exist. */

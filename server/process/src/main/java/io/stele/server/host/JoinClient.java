@@ -66,11 +66,14 @@ public final class JoinClient {
                 .with("host-id", host.directory().hostId())
                 .with("name", host.config().name())
                 .with("name-is-fixed", isNameFixed)
-                .with("takes-all-settings", true)
+                .with("takes-all-settings", true) // without it, release 0.9.0 logs a warning
                 .with("replica", isReplica)
                 .with("was-replica", wasReplica)
                 .with("peer-url", host.peerUrl());
         plan = call("plan");
+        if (!plan.flag(ClusterSettings.IS_CURRENT)) {
+            throw new JoinRefusedException("the token's issuer runs a release before 0.9.0; upgrade the cluster first");
+        }
         if ((isReplica || wasReplica) && plan.text("role").isEmpty()) {
             throw new JoinRefusedException(
                     "the token's issuer runs a release before 0.10.0, which would give this replica a vote or the"
@@ -123,7 +126,7 @@ public final class JoinClient {
         }
     }
 
-    /** False only if the issuer says that no member is replaced, which release 0.6.0 never does. */
+    /** False only if the issuer says that no member is replaced. */
     public boolean mayReplace() {
         return !plan.flag("only-adds");
     }

@@ -87,6 +87,9 @@ final class JoinRequests {
     }
 
     private static JoinAdmission.Applicant applicant(Fields request, ListenUrl peerUrl) throws IOException {
+        if (request.text("replica").isEmpty()) { // which every later release sends
+            throw new JoinRefusedException("this host runs a release before 0.9.0; install release " + Version.NUMBER);
+        }
         if (!request.text("name").matches(Host.NAME_PATTERN) || !peerUrl.isTls()) {
             throw new JoinRefusedException("a new member needs a valid name and an https:// peer URL");
         }
@@ -162,12 +165,6 @@ final class JoinRequests {
                 plan.name(),
                 applicant.peerUrl(),
                 Long.toHexString(plan.added().memberId()));
-        if (!request.flag("takes-all-settings")) {
-            LOG.warn(
-                    "host {} runs a release before 0.8.0, so it gets no backup, TLS or authentication settings;"
-                            + " copy them from this host's stele.yaml",
-                    plan.name());
-        }
         InitialMember added = new InitialMember(plan.name(), List.of(applicant.peerUrl()));
         return reply.with("members", MemberLists.format(MemberLists.of(added, plan.others())));
     }

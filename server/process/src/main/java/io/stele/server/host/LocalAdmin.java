@@ -107,11 +107,6 @@ public final class LocalAdmin implements JoinAdmission.Members {
         return call(AdminConnection::users);
     }
 
-    /** False if the lease exists. */
-    boolean grantLease(long leaseId, long ttlSeconds) throws IOException {
-        return change(member -> member.grantLease(leaseId, ttlSeconds), ApiError.LEASE_EXISTS);
-    }
-
     /** Creates the user, without a password, unless it exists. Changes nothing if a role is unknown. */
     public void addUser(String user, List<String> roles) throws IOException {
         for (String role : roles) {

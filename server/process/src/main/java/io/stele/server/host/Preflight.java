@@ -306,13 +306,9 @@ public final class Preflight {
 
     /**
      * A member refuses a peer whose certificate does not cover the address that it connects from. So the check uses the
-     * addresses to which that member resolves this host's name. Release 0.6.0 does not report them, and on this host
-     * the name may resolve to a loopback address.
+     * addresses to which that member resolves this host's name.
      */
-    private void checkSource(String member, String source, List<String> resolvedThere) {
-        List<String> addresses = resolvedThere.isEmpty() && !host.peerUrl().isLoopback()
-                ? addressesOf(host.peerUrl().host())
-                : resolvedThere;
+    private void checkSource(String member, String source, List<String> addresses) {
         if (!source.isEmpty() && !addresses.isEmpty() && !addresses.contains(source)) {
             fail(
                     "address",

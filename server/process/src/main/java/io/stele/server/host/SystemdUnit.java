@@ -142,7 +142,7 @@ public final class SystemdUnit {
         return isManaged && host.isSetUp() && isActive(state()) && !MemberStatus.isCurrent(host.directory(), settings);
     }
 
-    /** A member that was installed by hand, or is of release 0.6.0, writes no status. */
+    /** A member that was installed by hand writes no status. */
     Condition condition(Host host) throws IOException {
         if (!isManaged || !isActive(state())) {
             return Condition.DOWN;

@@ -26,8 +26,6 @@ import io.stele.transport.codec.AuthenticateRequestEncoder;
 import io.stele.transport.codec.ClientHelloEncoder;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyDecoder;
-import io.stele.transport.codec.LeaseGrantReplyDecoder;
-import io.stele.transport.codec.LeaseGrantRequestEncoder;
 import io.stele.transport.codec.LineageReplyDecoder;
 import io.stele.transport.codec.MemberChangeRequestEncoder;
 import io.stele.transport.codec.MemberItemDecoder;
@@ -294,18 +292,6 @@ public final class AdminConnection implements AutoCloseable {
             names.add(new String(name, UTF_8));
         }
         return names;
-    }
-
-    /** Is refused if a lease has this ID. Needs the client port. */
-    public void grantLease(long leaseId, long ttlSeconds) throws IOException {
-        LeaseGrantRequestEncoder request = new LeaseGrantRequestEncoder()
-                .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
-                .correlationId(++correlationId)
-                .sessionId(0)
-                .sequence(0)
-                .leaseId(leaseId)
-                .ttl(ttlSeconds);
-        call(request.limit(), LeaseGrantReplyDecoder.TEMPLATE_ID);
     }
 
     private AuthReplyDecoder readAuth(AuthQuestion question, String name) throws IOException {

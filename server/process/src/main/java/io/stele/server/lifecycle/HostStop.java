@@ -12,19 +12,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * Waits until {@link StopRule} lets a host's member stop.
- *
- * <p>On a host, a member of a release up to 0.8.0 cannot be put into the stop queue. While one runs, a stop also needs
- * a lease with a fixed ID, which only one host can create at a time. Nobody renews or revokes that lease. It outlasts
- * the member's stop, after which the survey shows that the member is missing.
- */
+/** Waits until {@link StopRule} lets a host's member stop. */
 public final class HostStop {
-    /** "STELSTOP" in ASCII. */
-    public static final long LEASE_ID = 0x5354454c53544f50L;
-
-    public static final long LEASE_SECONDS = 20;
-
     /** How long a wait lasts in which nothing changes. The restart of another member has to fit into it. */
     public static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -53,13 +42,10 @@ public final class HostStop {
         }
     }
 
-    /** What the host knows, and may do. */
+    /** What the host knows. */
     public interface Site {
         /** For the members as they are now, with the host's own first. */
         Surveyor surveyor() throws IOException;
-
-        /** Creates the lease. False if it exists; true if the host has no credentials. */
-        boolean takeLease() throws IOException;
     }
 
     /**
@@ -76,7 +62,6 @@ public final class HostStop {
     private final Site site;
     private final StopTurn turn;
     private final Consumer<String> progress;
-    private long leaseEndNs = System.nanoTime();
     private boolean hasSeenTurn;
 
     public HostStop(Path dataDirectory, Site site, Consumer<String> progress) {
@@ -112,17 +97,11 @@ public final class HostStop {
             }
             int voterCount = quorum == null ? 0 : quorum.voterCount();
             ledNs = quorum == null ? ledNs : nowNs;
-            hasSeenTurn |= StopRule.isVoterAhead(round.survey(), round.place()) || hasOlderRelease(round.survey());
+            hasSeenTurn |= StopRule.isVoterAhead(round.survey(), round.place());
             Survey survey = new Survey(round.survey().pods(), Survey.UNPLANNED);
             String obstacle = StopRule.obstacle(SELF, survey, round.place());
             if (quorum == null && survey.pod(SELF).state() == PodStatus.State.SILENT) {
                 obstacle = "no member has answered in time";
-            }
-            if (obstacle == null && needsLease(survey) && nowNs - leaseEndNs >= 0) {
-                obstacle = takeLease();
-                if (obstacle == null) {
-                    continue; // only a survey that has begun under the lease counts
-                }
             }
             if (obstacle == null || nowNs - ledNs >= LEADERLESS_NS) {
                 return new Outcome(null, voterCount);
@@ -144,35 +123,6 @@ public final class HostStop {
                         voterCount);
             }
             round.pause();
-        }
-    }
-
-    private static boolean needsLease(Survey survey) {
-        PodStatus quorum = survey.quorum();
-        return quorum != null
-                && quorum.voterCount() > 2
-                && quorum.listedAt(SELF) != null
-                && quorum.listedAt(SELF).isVoter()
-                && survey.pod(SELF).state() != PodStatus.State.NO_QUORUM
-                && survey.pod(SELF).state() != PodStatus.State.NO_MEMBER
-                && hasOlderRelease(survey);
-    }
-
-    private static boolean hasOlderRelease(Survey survey) {
-        return survey.pods().stream().anyMatch(pod -> pod.state() == PodStatus.State.QUORUM && pod.linkedIds() == null);
-    }
-
-    /** Returns the obstacle, or null. The survey may use half of the lease's time, and the stop has the rest. */
-    private String takeLease() {
-        long askedNs = System.nanoTime();
-        try {
-            if (site.takeLease()) {
-                leaseEndNs = askedNs + TimeUnit.SECONDS.toNanos(LEASE_SECONDS) / 2;
-                return null;
-            }
-            return "it is the turn of another host";
-        } catch (IOException e) {
-            return "cannot take turns with members of an older release: " + e.getMessage();
         }
     }
 }

@@ -5,7 +5,6 @@ import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.node.lineage.LineageReport;
 import io.stele.server.node.lineage.LineageRule;
 import io.stele.server.node.lineage.MemberTimeline;
-import io.stele.storage.wal.ClusterOrigin;
 import java.io.IOException;
 import java.util.function.LongUnaryOperator;
 
@@ -19,8 +18,7 @@ final class Replacement {
 
     /**
      * Whether the quorum has another timeline, which only an operator's recovery or restore begins, or has removed the
-     * member. Releases up to 0.8.0 tell of no removal, so their member list has to do. A provisional member has no
-     * write to lose.
+     * member. A provisional member has no write to lose.
      *
      * @param remembered the highest incarnation number that the member has seen of a peer
      */
@@ -29,8 +27,6 @@ final class Replacement {
         if (own.origin().isProvisional() || !LineageRule.mayShareTimeline(own, timeline(survey.quorum()))) {
             return true;
         }
-        boolean isDenied = false;
-        boolean hasOlderRelease = false;
         for (int pod = 0; pod < survey.pods().size(); pod++) {
             if (survey.pod(pod).state() == PodStatus.State.QUORUM
                     && survey.pod(pod).listedAt(pod).isVoter()) {
@@ -39,17 +35,13 @@ final class Replacement {
                         own, answer, remembered.applyAsLong(answer.member().memberId()))) {
                     return true;
                 }
-                isDenied |= answer.facts() != null;
-                hasOlderRelease |= answer.facts() == null;
             }
         }
-        return hasOlderRelease && !isDenied;
+        return false;
     }
 
     /** Of a pod whose member has answered. */
     static MemberTimeline timeline(PodStatus pod) {
-        ClusterOrigin origin =
-                pod.survivor() == null ? ClusterOrigin.UNDRAWN : pod.survivor().origin();
-        return MemberTimeline.of(pod.clusterId(), origin, pod.memberId());
+        return MemberTimeline.of(pod.clusterId(), pod.survivor().origin(), pod.memberId());
     }
 }

@@ -233,7 +233,7 @@ public final class Surveyor {
                 null,
                 status.isInviting(),
                 lostWrites,
-                facts == null ? null : facts.linkedIds());
+                facts == null ? List.of() : facts.linkedIds());
     }
 
     /** A fenced member refuses any list, and one without a quorum refuses a linearizable list or does not reply. */

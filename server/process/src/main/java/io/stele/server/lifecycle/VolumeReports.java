@@ -4,7 +4,6 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.VolumeReport;
-import io.stele.storage.wal.ClusterOrigin;
 import io.stele.transport.PrintableText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -140,8 +139,6 @@ final class VolumeReports implements AutoCloseable {
                 in.readLong(),
                 in.readLong(),
                 voters,
-                in.available() == 0
-                        ? ClusterOrigin.UNDRAWN
-                        : AdminConnection.origin(in.readLong(), in.readUnsignedByte()));
+                AdminConnection.origin(in.readLong(), in.readUnsignedByte()));
     }
 }

@@ -69,30 +69,6 @@ class InheritanceTest {
     }
 
     @Test
-    void shouldSayWhatAnOlderReleaseDoesNotReport() throws IOException {
-        inherit(new Fields(), Owner.CALLER); // 0.6.0
-        assertEquals(Map.of(), settings.text().values());
-        Fields old = new Fields();
-        ClusterSettings.OF_RELEASE_0_7.forEach(flag -> old.with("setting." + flag, report.text("setting." + flag)));
-        assertEquals(List.of(), ClusterSettings.differences(report, old, "m1"));
-        inherit(old.with("setting.max-txn-ops", 7), Owner.CALLER);
-        assertEquals(Map.of("max-txn-ops", "7"), settings.text().values());
-        assertEquals(
-                2, warnings.stream().filter(line -> line.contains("may lack")).count());
-    }
-
-    @Test
-    void shouldIgnoreTheDefaultLimitPerAddressOfAnOlderRelease() throws IOException {
-        String flag = "max-connections-per-address";
-        Fields old = new Fields().with("settings", flag).with("setting." + flag, 7500);
-        assertEquals(List.of(), ClusterSettings.differences(report, old, "m1"));
-        inherit(old, Owner.CALLER);
-        assertEquals("", settings.value(flag));
-        inherit(report.with("setting." + flag, 7500), Owner.CALLER);
-        assertEquals("7500", settings.value(flag));
-    }
-
-    @Test
     void shouldSayWhatCannotBeCopied() throws IOException {
         inherit(
                 report.with("settings", "backup-dir,newer-flag")

@@ -27,11 +27,8 @@ public record BootstrapPermit(long round, List<Long> bootIds, List<Boolean> conf
 
     /** Why a Job that starts now, with this value from the chart, must not open a permit; null if it may. */
     public static String refusalOfJob(String grant, Instant now) {
-        if (grant == null || grant.isEmpty()) {
+        if (grant == null || !grant.matches("until-[0-9]{1,12}")) {
             return "there is no permit, as after a rollback or an installation without hooks";
-        }
-        if (!grant.matches("until-[0-9]{1,12}")) {
-            return null; // earlier charts set no time
         }
         Instant end = Instant.ofEpochSecond(Long.parseLong(grant.substring("until-".length())));
         return now.isBefore(end) ? null : "the permit expired at " + end + ", before this Job started";

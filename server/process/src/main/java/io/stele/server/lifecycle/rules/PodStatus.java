@@ -13,8 +13,8 @@ import java.util.List;
  * @param failure why the pod is {@link State#SILENT}, for messages
  * @param volume what the pod reports while it waits; null if it did not answer, or was not asked
  * @param isInviting whether the member began its cluster, and may still add pods to it
- * @param lostWrites {@link LostWrites#NONE} under a leader, and from releases up to 0.7.0
- * @param linkedIds the members with which it exchanges frames; null from releases up to 0.8.0, and without a list
+ * @param lostWrites {@link LostWrites#NONE} under a leader
+ * @param linkedIds the members with which it exchanges frames; empty if it has no list
  */
 public record PodStatus(
         String name,
@@ -46,31 +46,21 @@ public record PodStatus(
         members = List.copyOf(members);
     }
 
-    public PodStatus(
-            String name,
-            State state,
-            long clusterId,
-            long memberId,
-            Survivor survivor,
-            List<ListedMember> members,
-            String failure) {
-        this(name, state, clusterId, memberId, survivor, members, failure, null, false, LostWrites.NONE, null);
-    }
-
     /** A pod that refused the connection, with its report if it gave one. */
     public static PodStatus waiting(String name, VolumeReport volume) {
-        return new PodStatus(name, State.NO_MEMBER, 0, 0, null, List.of(), "", volume, false, LostWrites.NONE, null);
+        return new PodStatus(
+                name, State.NO_MEMBER, 0, 0, null, List.of(), "", volume, false, LostWrites.NONE, List.of());
     }
 
     /** A pod in which no member answered. */
     public static PodStatus without(String name, State state, String failure) {
-        return new PodStatus(name, state, 0, 0, null, List.of(), failure);
+        return new PodStatus(name, state, 0, 0, null, List.of(), failure, null, false, LostWrites.NONE, List.of());
     }
 
     /** This pod, whose member is stopped, with what its own disk shows. */
     public PodStatus withStored(long storedClusterId, Survivor stored, boolean hasVoteFloor) {
         LostWrites lost = new LostWrites(hasVoteFloor, List.of());
-        return new PodStatus(name, state, storedClusterId, 0, stored, members, failure, volume, false, lost, null);
+        return new PodStatus(name, state, storedClusterId, 0, stored, members, failure, volume, false, lost, List.of());
     }
 
     public boolean hasMember() {
@@ -110,9 +100,8 @@ public record PodStatus(
         return false;
     }
 
-    /** A member that does not report its links is taken to have all. */
     boolean isLinkedTo(PodStatus other) {
-        return linkedIds == null || linkedIds.contains(other.memberId);
+        return linkedIds.contains(other.memberId);
     }
 
     public int voterCount() {

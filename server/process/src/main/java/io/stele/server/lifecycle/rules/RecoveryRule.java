@@ -163,13 +163,6 @@ public final class RecoveryRule {
 
         List<PodStatus> all = new ArrayList<>(others);
         all.add(0, own);
-        List<PodStatus> unknown =
-                all.stream().filter(pod -> pod.survivor() == null).toList();
-        if (!unknown.isEmpty()) {
-            return "the logs cannot be compared, because an older release runs on " + Survey.describe(unknown)
-                    + "; upgrade it, or compare them with 'stele check' and name the older members in --lost";
-        }
-
         ClusterOrigin origin = own.survivor().origin();
         all.removeIf(pod -> addsNothing(origin, pod.survivor().origin()));
         for (PodStatus pod : all) {

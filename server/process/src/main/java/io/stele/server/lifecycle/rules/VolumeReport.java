@@ -10,7 +10,7 @@ import java.util.List;
  * @param peerUrl where the volume's own member list has the member
  * @param lastTerm of the last intact entry in its log, as is the index
  * @param voters of the volume's own member list
- * @param origin {@link ClusterOrigin#UNDRAWN} from releases up to 0.6.0, which report none
+ * @param origin {@link ClusterOrigin#UNDRAWN} if the volume stores none
  */
 public record VolumeReport(
         long clusterId,

@@ -38,8 +38,6 @@ class RulesTest {
         assertNull(StopRule.obstacle(0, linked("23", "13", "12"), StopPlace.ALONE));
         assertNotNull(StopRule.obstacle(0, linked("23", "1", "1"), StopPlace.ALONE));
         assertNotNull(StopRule.obstacle(0, linked("23", "13", "1"), StopPlace.ALONE));
-        assertNotNull(StopRule.obstacle(0, linked("23", null, "1"), StopPlace.ALONE));
-        assertNull(StopRule.obstacle(0, linked("23", null, "12"), StopPlace.ALONE));
         assertNotNull(StopRule.obstacle(0, linked("2345", "13", "12", "15", "14"), StopPlace.ALONE));
         assertNull(StopRule.obstacle(0, linked("2345", "134", "12", "12", "1"), StopPlace.ALONE));
     }
@@ -54,20 +52,19 @@ class RulesTest {
             List<PodStatus> pods = IntStream.range(0, 4)
                     .mapToObj(pod -> pod == 2
                             ? PodStatus.without("p2", State.NO_MEMBER, "")
-                            : new PodStatus("p" + pod, State.QUORUM, 9, pod + 1, log(1, pod), members, ""))
+                            : answering("p" + pod, State.QUORUM, 9, pod + 1, log(1, pod), members))
                     .toList();
             assertEquals(count < 3, StopRule.obstacle(0, new Survey(pods, Survey.UNPLANNED), StopPlace.ALONE) == null);
         }
     }
 
-    /** Serving voters, each with the digits of the IDs that it is linked to. Null stands for an older release. */
+    /** Serving voters, each with the digits of the IDs that it is linked to. */
     private static Survey linked(String... links) {
         List<PodStatus> pods = survey("Q".repeat(links.length)).pods().stream()
                 .map(pod -> {
                     String own = links[(int) pod.memberId() - 1];
-                    List<Long> ids = own == null
-                            ? null
-                            : own.chars().mapToObj(digit -> (long) digit - '0').toList();
+                    List<Long> ids =
+                            own.chars().mapToObj(digit -> (long) digit - '0').toList();
                     return new PodStatus(
                             pod.name(),
                             pod.state(),
@@ -98,7 +95,7 @@ class RulesTest {
     void shouldNotLetAJobBootstrapThatIsCreatedAgainLater() {
         Instant now = Instant.ofEpochSecond(1_000);
         assertNull(BootstrapPermit.refusalOfJob("until-1001", now));
-        assertNull(BootstrapPermit.refusalOfJob("granted", now));
+        assertTrue(BootstrapPermit.refusalOfJob("granted", now).contains("no permit"));
         assertTrue(BootstrapPermit.refusalOfJob("until-1000", now).contains("expired"));
         assertTrue(BootstrapPermit.refusalOfJob(null, now).contains("no permit"));
     }
@@ -162,7 +159,7 @@ class RulesTest {
         members.add(new ListedMember(4, pod, !isReplica, true, "r", isReplica));
         List<PodStatus> statuses = survey(pods).pods().stream()
                 .map(each -> each.hasMember()
-                        ? new PodStatus(each.name(), each.state(), 9, each.memberId(), each.survivor(), members, "")
+                        ? answering(each.name(), each.state(), 9, each.memberId(), each.survivor(), members)
                         : each)
                 .toList();
         return new Survey(statuses, 3, new ReplicaPods(3, wantedCount));
@@ -233,11 +230,19 @@ class RulesTest {
         }
     }
 
+    /** A member that is linked to all in its list. */
+    private static PodStatus answering(
+            String name, State state, long clusterId, long memberId, Survivor survivor, List<ListedMember> members) {
+        List<Long> ids = members.stream().map(ListedMember::id).toList();
+        return new PodStatus(
+                name, state, clusterId, memberId, survivor, members, "", null, false, LostWrites.NONE, ids);
+    }
+
     private static Survey alone(LostWrites lostWrites) {
         List<ListedMember> members = List.of(new ListedMember(1, 0, true, true));
         return new Survey(
                 List.of(new PodStatus(
-                        "p0", State.NO_QUORUM, 9, 1, log(0, 0), members, "", null, false, lostWrites, null)),
+                        "p0", State.NO_QUORUM, 9, 1, log(0, 0), members, "", null, false, lostWrites, List.of())),
                 1);
     }
 
@@ -247,7 +252,6 @@ class RulesTest {
             assertNull(recoveryWithLogs(pods, log(3, 50), log(2, 90)));
             assertNull(recoveryWithLogs(pods, log(3, 50), log(3, 50)));
             assertTrue(recoveryWithLogs(pods, log(2, 90), log(3, 50)).startsWith("p4 has newer data"));
-            assertTrue(recoveryWithLogs(pods, log(3, 50), null).contains("an older release runs on p4"));
 
             Survivor fenced = new Survivor(ORIGIN, new LogEnd(3, 51), true);
             assertNull(recoveryWithLogs(pods, log(3, 51), fenced));
@@ -274,8 +278,8 @@ class RulesTest {
         assertNull(recoveryWithLogs("eeemm", log(3, 50), provisional));
         assertNotNull(recoveryWithLogs("eeemm", provisional, log(3, 50)));
 
-        PodStatus olderRelease = copy(2, 3, 51, ClusterOrigin.UNDRAWN);
-        Survey mixed = new Survey(List.of(copy(0, 3, 50), copy(1, 3, 50), olderRelease), 3);
+        PodStatus withoutOrigin = copy(2, 3, 51, ClusterOrigin.UNDRAWN);
+        Survey mixed = new Survey(List.of(copy(0, 3, 50), copy(1, 3, 50), withoutOrigin), 3);
         assertTrue(refusal(Kind.MOVE, 0, mixed).startsWith("p2 has newer data"));
     }
 
@@ -288,7 +292,7 @@ class RulesTest {
 
         List<ListedMember> members = List.of(
                 new ListedMember(1, 0, true, true), new ListedMember(2, ListedMember.NO_POD, true, true, "old"));
-        Survey survey = new Survey(List.of(new PodStatus("p0", State.NO_QUORUM, 9, 1, log(1, 0), members, "")), 1);
+        Survey survey = new Survey(List.of(answering("p0", State.NO_QUORUM, 9, 1, log(1, 0), members)), 1);
         assertTrue(refusal(Kind.RESTORE, 0, survey).contains("old (not in the roster)"));
         assertNull(refusal(Kind.RESTORE, 0, survey, "old"));
     }
@@ -334,7 +338,7 @@ class RulesTest {
         List<ListedMember> members = List.of(
                 new ListedMember(1, 0, true, true), new ListedMember(0xab, ListedMember.NO_POD, true, true, "old"));
         ResizeRule.Step step = ResizeRule.decide(
-                new Survey(List.of(new PodStatus("p0", State.QUORUM, 9, 1, log(1, 0), members, "")), 1), 1, false);
+                new Survey(List.of(answering("p0", State.QUORUM, 9, 1, log(1, 0), members)), 1), 1, false);
         assertEquals(ResizeRule.Action.WAIT, step.action());
         assertTrue(step.reason().matches("member old .* member remove ab'.*"), step.reason());
     }
@@ -347,7 +351,7 @@ class RulesTest {
     private static String recoveryWithLogs(String pods, Survivor own, Survivor other) {
         List<PodStatus> all = new ArrayList<>(survey(pods).pods());
         all.set(3, all.get(3).withStored(9, own, false));
-        all.set(4, new PodStatus("p4", State.NO_QUORUM, 9, 5, other, all.get(4).members(), ""));
+        all.set(4, answering("p4", State.NO_QUORUM, 9, 5, other, all.get(4).members()));
         return refusal(Kind.RECOVER, 3, new Survey(all, all.size()));
     }
 
@@ -385,8 +389,8 @@ class RulesTest {
                 .toList();
         List<PodStatus> statuses = IntStream.range(0, pods.length())
                 .mapToObj(pod -> switch (pods.charAt(pod)) {
-                    case 'Q' -> new PodStatus("p" + pod, State.QUORUM, 9, pod + 1, log(1, pod), members, "");
-                    case 'm' -> new PodStatus("p" + pod, State.NO_QUORUM, 9, pod + 1, log(1, pod), members, "");
+                    case 'Q' -> answering("p" + pod, State.QUORUM, 9, pod + 1, log(1, pod), members);
+                    case 'm' -> answering("p" + pod, State.NO_QUORUM, 9, pod + 1, log(1, pod), members);
                     case '-' -> PodStatus.without("p" + pod, State.NO_MEMBER, "");
                     case 'e' -> PodStatus.waiting("p" + pod, VolumeReport.EMPTY);
                     case 'x' -> PodStatus.without("p" + pod, State.NO_ADDRESS, "");

@@ -157,7 +157,7 @@ final class Steps {
                 pod.volume(),
                 pod.isInviting(),
                 pod.lostWrites(),
-                null);
+                pod.linkedIds());
     }
 
     private Action action(World world, int self, Survey survey) {

@@ -413,7 +413,7 @@ final class World {
                 null,
                 pod.invites,
                 LostWrites.NONE,
-                null);
+                members.stream().map(ListedMember::id).toList());
     }
 
     /** Equal for two states if they are the same, except in the values of boot IDs and rounds. */

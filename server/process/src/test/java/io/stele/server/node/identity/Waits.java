@@ -211,7 +211,7 @@ final class Waits {
                 null,
                 false,
                 lostWrites,
-                null);
+                List.of());
     }
 
     private static Survivor survivor(Host host) {
