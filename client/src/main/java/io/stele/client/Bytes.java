@@ -68,20 +68,6 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.length == 0;
     }
 
-    /**
-     * Reads eight bytes at the offset as a big-endian number.
-     *
-     * @deprecated Internal to the benchmarks. Use a {@link Codec}.
-     */
-    @Deprecated
-    public long int64(int offset) {
-        long number = 0;
-        for (int i = offset; i < offset + Long.BYTES; i++) {
-            number = (number << Byte.SIZE) | (bytes[i] & 0xFF);
-        }
-        return number;
-    }
-
     /** Returns a copy that the caller may modify. */
     public byte[] toArray() {
         return bytes.clone();

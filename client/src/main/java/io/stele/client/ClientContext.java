@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.internal.Network;
+import io.stele.client.internal.Scheduler;
 import io.stele.transport.HostAndPort;
 import io.stele.transport.Secrets;
 import io.stele.transport.dial.Dialer;

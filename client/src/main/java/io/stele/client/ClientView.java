@@ -1,7 +1,6 @@
 package io.stele.client;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Access to the whole key space or to a namespace of it. Recipes accept either.
@@ -61,39 +60,12 @@ public interface ClientView {
     }
 
     /**
-     * For recipes that must delete their keys before the connections close. If {@link SteleClient#close} is called
-     * before {@code finished} completes, it runs {@code stop} on a background thread, perhaps more than once, and
-     * serves requests for up to two more seconds while it waits for {@code finished}.
-     *
-     * <p>The client may not wait for work that registers after the close has begun. So a recipe registers first, and
-     * then acquires nothing if {@link #isClosed} is true.
-     *
-     * @since 0.4.0
-     * @deprecated Internal to the recipes. Finish your own work before you close the client.
-     */
-    @Deprecated
-    default void beforeClose(Runnable stop, CompletableFuture<?> finished) {
-        lease().owner().releases.add(stop, finished);
-    }
-
-    /**
      * Returns the client's {@link ClientContext#requestTimeout}.
      *
      * @since 0.6.0
      */
     default Duration requestTimeout() {
         return lease().owner().requestTimeout();
-    }
-
-    /**
-     * For recipes: the client's clock, timers and background threads.
-     *
-     * @since 0.5.0
-     * @deprecated Internal to the recipes. Use an executor of your own.
-     */
-    @Deprecated
-    default Scheduler scheduler() {
-        return lease().owner().scheduler();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.client.internal.Scheduler;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.codec.ErrorCode;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.Scheduler;
 import io.stele.transport.ApiError;
 import io.stele.transport.ErrorTexts;
 import io.stele.transport.HeapBuffer;

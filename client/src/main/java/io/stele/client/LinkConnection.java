@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.client.internal.EventLoop;
 import io.stele.client.internal.Network;
+import io.stele.client.internal.Scheduler;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.SendResult;
 import io.stele.transport.TraceParent;

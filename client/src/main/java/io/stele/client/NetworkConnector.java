@@ -2,6 +2,7 @@ package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.internal.Network;
+import io.stele.client.internal.Scheduler;
 import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.ServerHandler;
 

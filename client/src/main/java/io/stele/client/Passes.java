@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.internal.Scheduler;
+
 /**
  * The turns that one thread has had in the {@link CapacityQueue} and has not used yet. Not thread-safe.
  *

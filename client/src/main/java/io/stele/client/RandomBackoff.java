@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.internal.Scheduler;
+
 /**
  * Delays that double from a first ceiling to a last one. Each is random in the upper half, so that clients spread out.
  */

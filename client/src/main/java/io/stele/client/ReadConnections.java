@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.client.internal.Scheduler;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

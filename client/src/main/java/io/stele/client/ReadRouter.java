@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.Scheduler;
 import io.stele.transport.SendResult;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.Scheduler;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** The work that a closing client stops, and then lets delete its keys. See {@link ClientView#beforeClose}. */
+/** The work that a closing client stops, and then lets delete its keys. See {@link ClientAccess#beforeClose}. */
 final class Releases {
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);

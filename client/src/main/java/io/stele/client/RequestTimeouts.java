@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.Scheduler;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.codec.ErrorCode;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.stele.client;
 
 import io.stele.client.Request.Trait;
 import io.stele.client.internal.GuardedFuture;
+import io.stele.client.internal.RecipeAccess;
+import io.stele.client.internal.Scheduler;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.dial.DialerContext;
 import java.time.Duration;
@@ -46,6 +48,10 @@ public final class SteleClient implements ClientView, AutoCloseable {
         System.getProperties().putIfAbsent("io.netty.machineId", "02:00:00:00:00:01");
         // The JDK's flight recorder would keep Netty's listener, and with it the application's class loader.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+    }
+
+    static {
+        RecipeAccess.INSTANCE.set(new ClientAccess());
     }
 
     final ClientContext context;
@@ -381,9 +387,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return Duration.ofNanos(context.requestTimeoutNs);
     }
 
-    @Override
-    @SuppressWarnings("deprecation") // the client's own classes use it
-    public Scheduler scheduler() {
+    Scheduler scheduler() {
         return context.scheduler;
     }
 

@@ -114,8 +114,6 @@ public class SteleException extends RuntimeException {
 
     private final ErrorCode code;
     private final Outcome outcome;
-
-    /** Null in an exception that a release before 0.8.0 has serialized. */
     private final Reason reason;
 
     /** The reason is that of etcd's error with this message, or {@link Reason#OTHER}. */
@@ -174,7 +172,7 @@ public class SteleException extends RuntimeException {
      * @since 0.8.0
      */
     public Reason reason() {
-        return reason == null ? Reason.ofServerError(getMessage()) : reason;
+        return reason;
     }
 
     /** Returns whether a failed write took effect. */

@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.internal.Background;
+import io.stele.client.internal.Scheduler;
 import io.stele.client.internal.Signal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -78,14 +78,8 @@ public final class Watch implements AutoCloseable {
         return created;
     }
 
-    /**
-     * Whether the caller is the thread that delivers this watch's events, and so must not wait for them.
-     *
-     * @since 0.3.0
-     * @deprecated Internal to the recipes.
-     */
-    @Deprecated
-    public boolean inListenerThread() {
+    /** Whether the caller is the thread that delivers this watch's events, and so must not wait for them. */
+    boolean inListenerThread() {
         return client.inOwnThread();
     }
 
@@ -115,18 +109,6 @@ public final class Watch implements AutoCloseable {
      */
     public void requestProgress() {
         client.requestProgress(this);
-    }
-
-    /**
-     * Whether {@link #requestProgress} may report an old revision although the watch has caught up. That is so on etcd,
-     * which does not answer every progress request, and whose older releases can answer before they send the events.
-     *
-     * @since 0.5.0
-     * @deprecated Internal to the recipes.
-     */
-    @Deprecated
-    public boolean mayUnderstateProgress() {
-        return isOnEtcd;
     }
 
     /** Cancels the watch. Apart from a call that has already begun, the listener receives only {@code onEnd}. */

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.Scheduler;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.PutRequestDecoder;

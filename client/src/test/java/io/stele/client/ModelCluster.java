@@ -3,6 +3,7 @@ package io.stele.client;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.internal.Network;
+import io.stele.client.internal.Scheduler;
 import io.stele.transport.ApiError;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.ReplySplitter;

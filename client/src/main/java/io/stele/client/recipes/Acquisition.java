@@ -1,7 +1,7 @@
 package io.stele.client.recipes;
 
 import io.stele.client.ClientView;
-import io.stele.client.Scheduler;
+import io.stele.client.internal.Scheduler;
 import io.stele.client.internal.Unblocked;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.stele.client.recipes;
 
 import io.stele.client.ClientView;
-import io.stele.client.Scheduler;
+import io.stele.client.internal.Scheduler;
 import java.util.ArrayDeque;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;

@@ -63,7 +63,7 @@ final class Failures {
         return cause(failure) instanceof SteleException e && e.reason() == Reason.RESULT_LOST;
     }
 
-    /** Precedes each request that acquires something: see {@link ClientView#beforeClose}. */
+    /** Precedes each request that acquires something: see {@link Internals#beforeClose}. */
     static void requireOpen(ClientView client) {
         if (client.isClosed()) {
             throw clientClosed();

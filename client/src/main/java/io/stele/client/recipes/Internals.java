@@ -1,28 +1,28 @@
 package io.stele.client.recipes;
 
 import io.stele.client.ClientView;
-import io.stele.client.Scheduler;
 import io.stele.client.Watch;
+import io.stele.client.internal.RecipeAccess;
+import io.stele.client.internal.Scheduler;
 import java.util.concurrent.CompletableFuture;
 
-/** The client's methods that are public only because the recipes are in another package. */
-@SuppressWarnings("deprecation") // for applications
+/** Gives the methods of {@link RecipeAccess} their types. */
 final class Internals {
     private Internals() {}
 
     static Scheduler scheduler(ClientView client) {
-        return client.scheduler();
+        return RecipeAccess.INSTANCE.get().scheduler(client);
     }
 
     static void beforeClose(ClientView client, Runnable stop, CompletableFuture<?> finished) {
-        client.beforeClose(stop, finished);
+        RecipeAccess.INSTANCE.get().beforeClose(client, stop, finished);
     }
 
     static boolean inListenerThread(Watch watch) {
-        return watch.inListenerThread();
+        return RecipeAccess.INSTANCE.get().inListenerThread(watch);
     }
 
     static boolean mayUnderstateProgress(Watch watch) {
-        return watch.mayUnderstateProgress();
+        return RecipeAccess.INSTANCE.get().mayUnderstateProgress(watch);
     }
 }

@@ -3,11 +3,6 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
-import io.stele.client.KvClient;
-import io.stele.client.LeaseClient;
-import io.stele.client.Watch;
-import io.stele.client.WatchListener;
-import io.stele.client.WatchOptions;
 import io.stele.transport.codec.CompareResult;
 import java.time.Duration;
 import java.util.Collections;
@@ -55,21 +50,35 @@ public final class Mutex {
         key = WaitQueue.keyOf(queue.prefix(), session.leaseId()).plus(keySuffix);
     }
 
-    /**
-     * One acquisition of a lock.
-     *
-     * @param key exists while the lock is held
-     * @param revision the fencing token, greater than that of every earlier holder
-     * @since 0.1.0
-     */
-    public record Held(Bytes key, long revision, ClientView client) {
-        static Held of(Share share) {
-            return new Held(share.claim.key(), share.claim.revision(), new Acquired(share));
+    /** One acquisition of a lock. */
+    public static final class Held {
+        private final Bytes key;
+        private final long revision;
+        private final Share share;
+
+        private Held(Share share) {
+            key = share.claim.key();
+            revision = share.claim.revision();
+            this.share = share;
         }
 
-        @Override
+        static Held of(Share share) {
+            return new Held(share);
+        }
+
+        /** The key that exists while the lock is held. */
+        public Bytes key() {
+            return key;
+        }
+
+        /** The fencing token, greater than that of every earlier holder. */
+        public long revision() {
+            return revision;
+        }
+
+        /** The view to which the key belongs. */
         public ClientView client() {
-            return client instanceof Acquired acquired ? acquired.share.claim.client() : client;
+            return share.claim.client();
         }
 
         /** Returns a transaction condition that holds only while the key exists. */
@@ -80,22 +89,14 @@ public final class Mutex {
         /**
          * Whether the lock is believed to be held. It turns false before the lease can expire, and shortly after
          * another client has deleted the key or revoked the lease.
-         *
-         * @throws IllegalStateException if this object was constructed by the application, not by a lock
-         * @since 0.5.0
          */
         public boolean isValid() {
-            return share().isValid();
+            return share.isValid();
         }
 
-        /**
-         * Completes with the reason if the lock is lost before it is unlocked.
-         *
-         * @throws IllegalStateException if this object was constructed by the application, not by a lock
-         * @since 0.5.0
-         */
+        /** Completes with the reason if the lock is lost before it is unlocked. */
         public CompletableFuture<String> lost() {
-            return share().lost.copy();
+            return share.lost.copy();
         }
 
         /**
@@ -103,52 +104,16 @@ public final class Mutex {
          * this fails, and is retried in the background.
          */
         public CompletableFuture<Void> unlock() {
-            return client instanceof Acquired acquired
-                    ? acquired.share.release().thenAccept(wasHeld -> {})
-                    : Cleanup.deletion(client, key, revision).first;
+            return share.release().thenAccept(wasHeld -> {});
         }
 
         Share share() {
-            if (client instanceof Acquired acquired) {
-                return acquired.share;
-            }
-            throw new IllegalStateException("this Held was not returned by a lock");
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Held held
-                    && Objects.equals(key, held.key)
-                    && revision == held.revision
-                    && Objects.equals(client(), held.client());
-        }
-
-        @Override
-        public int hashCode() {
-            return Objects.hash(key, revision);
+            return share;
         }
 
         @Override
         public String toString() {
-            return "Held[key=" + key + ", revision=" + revision + ", client=" + client() + "]";
-        }
-    }
-
-    /** Carries an acquisition's share inside a {@link Held}, whose three components are part of the released API. */
-    private record Acquired(Share share) implements ClientView {
-        @Override
-        public KvClient kv() {
-            return share.claim.client().kv();
-        }
-
-        @Override
-        public LeaseClient lease() {
-            return share.claim.client().lease();
-        }
-
-        @Override
-        public Watch watch(Bytes key, WatchOptions options, WatchListener listener) {
-            return share.claim.client().watch(key, options, listener);
+            return "Held[key=" + key + ", revision=" + revision + "]";
         }
     }
 

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  *
  * @since 0.1.0
  */
-public final class Observation implements AutoCloseable, WatchListener {
+public final class Observation implements AutoCloseable {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final System.Logger LOG = System.getLogger(Observation.class.getName());
 
@@ -89,7 +89,7 @@ public final class Observation implements AutoCloseable, WatchListener {
                 .withPrefix()
                 .withStartRevision(found.header().revision() + 1);
         try {
-            watch = client.watch(prefix, options, this);
+            watch = client.watch(prefix, options, new Changes());
         } catch (IllegalStateException closed) {
             isClosed = true;
             return;
@@ -100,14 +100,7 @@ public final class Observation implements AutoCloseable, WatchListener {
         }
     }
 
-    /**
-     * Called by the observation's own watch.
-     *
-     * @deprecated An application must not call it.
-     */
-    @Deprecated
-    @Override
-    public synchronized void onEvents(WatchEvents events) {
+    private synchronized void apply(WatchEvents events) {
         for (WatchEvent event : events.events()) {
             KeyValue pair = event.pair();
             if (event.isDelete()) {
@@ -119,29 +112,27 @@ public final class Observation implements AutoCloseable, WatchListener {
         }
     }
 
-    /**
-     * Called by the observation's own watch.
-     *
-     * @deprecated An application must not call it.
-     */
-    @Deprecated
-    @Override
-    public synchronized void onCreated(long revision) {
-        isFailing = false;
-    }
+    /** Receives the calls of the observation's watch. */
+    private final class Changes implements WatchListener {
+        @Override
+        public void onEvents(WatchEvents events) {
+            apply(events);
+        }
 
-    /**
-     * Called by the observation's own watch.
-     *
-     * @deprecated An application must not call it.
-     */
-    @Deprecated
-    @Override
-    public void onEnd(WatchEnd end) {
-        switch (end.cause()) {
-            case COMPACTED -> read();
-            case REFUSED -> readLater(end.text());
-            case CANCELED, CLOSED -> {}
+        @Override
+        public void onCreated(long revision) {
+            synchronized (Observation.this) {
+                isFailing = false;
+            }
+        }
+
+        @Override
+        public void onEnd(WatchEnd end) {
+            switch (end.cause()) {
+                case COMPACTED -> read();
+                case REFUSED -> readLater(end.text());
+                case CANCELED, CLOSED -> {}
+            }
         }
     }
 

@@ -33,8 +33,6 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * <p>Any other key under the name, such as an item of the queue {@code NAME/urgent}, is left alone.
- *
- * <p>Release 0.5.0 takes every key before {@code ~reserved/} for an item, so other keys must sort after that.
  */
 final class QueueKeys {
     static final String DEAD_LETTERS = "~undeliverable/";
@@ -155,9 +153,7 @@ final class QueueKeys {
                 });
     }
 
-    /**
-     * {@code take} and older releases remove an item without its unseen attempts. After a failure, the next read tries.
-     */
+    /** {@code take} removes an item without its unseen attempts. After a failure, the next read tries. */
     private void dropIfOrphaned(Bytes unseenKey, GetResult firstItems) {
         Bytes item = prefix.plus(unseenKey.from(unseen.length()));
         if (firstItems.pairs().isEmpty() || firstItems.first().key().compareTo(item) > 0) {

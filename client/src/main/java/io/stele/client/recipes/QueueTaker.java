@@ -4,8 +4,8 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
-import io.stele.client.Scheduler;
 import io.stele.client.internal.ConflictBackoff;
+import io.stele.client.internal.Scheduler;
 import io.stele.client.recipes.QueueKeys.Head;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /**
  * Removes the items of a {@link WorkQueue}. After a collision, a {@link QueueRemoval} names several items and deletes
- * the first that is left. It writes no ticket, because a consumer of release 0.4.0 would take that for an item.
+ * the first that is left. It writes no ticket.
  *
  * <p>A consumer reads the values of all items that it names. So it names only a few times as many as rivals have lately
  * taken ahead of it, and no more than fit into {@link #CANDIDATES_LENGTH_MAX}. If those are too few for its rivals, it

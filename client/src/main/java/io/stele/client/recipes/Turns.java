@@ -1,6 +1,6 @@
 package io.stele.client.recipes;
 
-import io.stele.client.Scheduler;
+import io.stele.client.internal.Scheduler;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -58,8 +58,7 @@ public final class WorkQueue {
         }
 
         /**
-         * Returns how often a worker has got the item, starting with 1. That includes workers that died, but not those
-         * of release 0.5.0.
+         * Returns how often a worker has got the item, starting with 1. That includes workers that died.
          *
          * @since 0.6.0
          */
@@ -260,8 +259,7 @@ public final class WorkQueue {
     }
 
     /**
-     * Reserves the next item, waiting for one and through outages. Cancel the future to stop waiting. All consumers of
-     * the queue must be of release 0.5.0 or newer.
+     * Reserves the next item, waiting for one and through outages. Cancel the future to stop waiting.
      *
      * @param ttl whole seconds; the item of a dead consumer returns after this time
      * @since 0.5.0

@@ -17,6 +17,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
@@ -52,6 +56,14 @@ final class ServiceDirectory implements SmartInitializingSingleton, AutoCloseabl
 
     /** The caches of single services. They serve a user who may not read the whole prefix. */
     private final Map<String, PrefixCache> singles = new ConcurrentHashMap<>();
+
+    /** Its thread ends when it is idle, so it needs no closing. */
+    private final Executor announcer =
+            new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                Thread thread = new Thread(task, "stele-discovery");
+                thread.setDaemon(true);
+                return thread;
+            });
 
     private volatile PrefixCache all;
     private volatile boolean isListingDenied;
@@ -205,7 +217,7 @@ final class ServiceDirectory implements SmartInitializingSingleton, AutoCloseabl
             isAnnouncing = true;
             announcedCount = changeCount;
             HeartbeatEvent heartbeat = new HeartbeatEvent(this, changeCount);
-            client.scheduler().execute(() -> announce(heartbeat));
+            announcer.execute(() -> announce(heartbeat));
         }
     }
 

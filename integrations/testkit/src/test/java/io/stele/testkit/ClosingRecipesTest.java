@@ -12,6 +12,7 @@ import io.stele.client.GetOptions;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.client.WatchOptions;
+import io.stele.client.internal.RecipeAccess;
 import io.stele.client.recipes.Barrier;
 import io.stele.client.recipes.Discovery;
 import io.stele.client.recipes.DistributedLock;
@@ -140,7 +141,6 @@ final class ClosingRecipesTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // acts as a recipe
     void shouldAcquireNothingOnceTheClientIsClosing(EmbeddedStele stele) throws Exception {
         try (SteleClient admin = stele.connect()) {
             new WorkQueue(admin, "queue").put(VALUE).join();
@@ -157,7 +157,7 @@ final class ClosingRecipesTest {
                     new DistributedSemaphore(client, "name", 1, TTL).acquire(),
                     new Mutex(session, "name").lock(),
                     new WorkQueue(client, "queue").take()));
-            client.beforeClose(() -> closing.complete(null), late);
+            RecipeAccess.INSTANCE.get().beforeClose(client, () -> closing.complete(null), late);
 
             client.close();
 

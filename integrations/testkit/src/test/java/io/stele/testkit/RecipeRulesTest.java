@@ -44,7 +44,8 @@ final class RecipeRulesTest {
         Mutex rival = new Mutex(session(client), "shared");
         Mutex.Held first = new Mutex(session, "shared").lock().join();
         Mutex.Held second = new Mutex(session, "shared").lock().join();
-        assertEquals(new Mutex.Held(first.key(), first.revision(), client), second);
+        assertEquals(first.key(), second.key());
+        assertEquals(first.revision(), second.revision());
         first.unlock().join();
         first.unlock().join();
         assertTrue(second.isValid());

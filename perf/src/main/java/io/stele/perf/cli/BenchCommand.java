@@ -84,12 +84,10 @@ public final class BenchCommand implements Callable<Integer> {
         root.addSubcommand(versus);
         versus.addSubcommand(new ProductionSuite());
         versus.addSubcommand(new ConditionsSuite());
-        for (Class<?> suite : List.of(EverydaySuite.class, LatencySuite.class, LargeSuite.class, ChurnSuite.class)) {
-            versus.addSubcommand(new CommandLine(suite));
-            CommandLine alias = new CommandLine(suite); // its name in release 0.3.0
-            alias.getCommandSpec().usageMessage().hidden(true);
-            root.addSubcommand(alias);
-        }
+        versus.addSubcommand(new EverydaySuite());
+        versus.addSubcommand(new LatencySuite());
+        versus.addSubcommand(new LargeSuite());
+        versus.addSubcommand(new ChurnSuite());
         versus.addSubcommand(new OperationsSuite());
         root.addSubcommand(new DiskCommand());
         root.addSubcommand(new SpaceCommand());

@@ -38,7 +38,6 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "versus",
-        aliases = "suite",
         description = {
             "Compares servers in alternating rounds. Without arguments, runs the command production.",
             "Otherwise it measures the servers at --endpoints, or starts one of these sets:",

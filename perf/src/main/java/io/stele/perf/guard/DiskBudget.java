@@ -13,9 +13,6 @@ final class DiskBudget {
     private static final String FREE = "stele_disk_free_bytes";
     private static final String RESERVE = "stele_disk_reserve_bytes";
 
-    /** Releases up to 0.7.0 do not report their reserve. This is that of their default flags. */
-    private static final double RESERVE_DEFAULT = 70 << 20;
-
     /** A member writes a value to its WAL and to its page file. */
     private static final int COPIES = 2;
 
@@ -50,7 +47,7 @@ final class DiskBudget {
 
     /** A member refuses writes at its reserve, and each takes nearly as much at once for its next WAL segment. */
     private static double floor(ScrapedMetrics page, int members) {
-        double reserves = (1 + members) * page.values().getOrDefault(RESERVE, RESERVE_DEFAULT);
+        double reserves = (1 + members) * page.value(RESERVE);
         return reserves + Math.max(0, page.value(FREE) - reserves) * (100 - QuotaBudget.PERCENT_MAX) / 100;
     }
 

@@ -20,6 +20,7 @@ import io.stele.perf.load.Completion;
 import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Reason;
 import io.stele.perf.load.Watcher;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -152,9 +153,8 @@ final class SteleLoadClient implements LoadClient {
         }
 
         @Override
-        @SuppressWarnings("deprecation") // reads without a copy
         public long int64(int offset) {
-            return pair.value().int64(offset);
+            return ByteBuffer.wrap(pair.value().toArray()).getLong(offset);
         }
     }
 

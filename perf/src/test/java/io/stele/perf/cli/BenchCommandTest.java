@@ -145,9 +145,9 @@ class BenchCommandTest {
     }
 
     @Test
-    void shouldShowHelpForTheWorkloadsUnderBothNames() {
+    void shouldShowHelpForTheWorkloads() {
         for (String workload : List.of("everyday", "latency", "large", "churn")) {
-            assertEquals(0, run("versus", workload, "--help") + run(workload, "--help"), err.toString());
+            assertEquals(0, run("versus", workload, "--help"), err.toString());
         }
     }
 
@@ -217,7 +217,7 @@ class BenchCommandTest {
     @Test
     void shouldRunTheSuiteInTurns() throws Exception {
         int exitCode = run(
-                "suite",
+                "versus",
                 "--endpoints=stele=127.0.0.1:1,etcd=127.0.0.1:2",
                 "--rounds=2",
                 "--only=put-1,get-256",
@@ -242,7 +242,7 @@ class BenchCommandTest {
     @Test
     void shouldShowHelpForEveryCommand() {
         for (String command :
-                new String[] {"put", "range", "get", "txn", "delete", "mixed", "list", "suite", "disk", "space"}) {
+                new String[] {"put", "range", "get", "txn", "delete", "mixed", "list", "versus", "disk", "space"}) {
             assertEquals(0, run(command, "--help"));
         }
         assertTrue(out.toString().contains("--rate"));

@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.internal.Network;
+import io.stele.client.internal.Scheduler;
 import java.util.function.Supplier;
 
 /** Reaches the settings that put a client on a simulation's clock and network. */

@@ -31,19 +31,8 @@ import picocli.CommandLine;
 @Tag("slow")
 class ForeignDataTest {
     /** They take no endpoints. */
-    private static final Set<String> LOCAL = Set.of(
-            "merge",
-            "chart",
-            "example",
-            "disk",
-            "crash",
-            "rejoin",
-            "labels",
-            "jmh",
-            "everyday",
-            "latency",
-            "large",
-            "churn");
+    private static final Set<String> LOCAL =
+            Set.of("merge", "chart", "example", "disk", "crash", "rejoin", "labels", "jmh");
 
     private static final String BRIEF = " --warm-up=0 --duration=100ms";
 

@@ -3,6 +3,7 @@ package io.stele.simulator.recipes;
 import static io.stele.simulator.recipes.Events.MS;
 import static io.stele.simulator.recipes.Events.SECOND;
 
+import io.stele.client.internal.RecipeAccess;
 import io.stele.client.recipes.DistributedSemaphore;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.Mutex;
@@ -242,7 +243,6 @@ public final class RecipeSimulation implements LongUnaryOperator {
         }
 
         /** Closes a client on a healthy network. It must withdraw a waiter, and acquire nothing once it is closing. */
-        @SuppressWarnings("deprecation") // acts as a recipe
         private void closeAtRest(App app) {
             LeaseSession session = app.liveSession();
             if (session != null && events.oneIn(2)) {
@@ -262,7 +262,9 @@ public final class RecipeSimulation implements LongUnaryOperator {
             }
             long granted = store.leasesGranted();
             CompletableFuture<Void> closing = new CompletableFuture<>();
-            app.client.beforeClose(
+            RecipeAccess access = RecipeAccess.INSTANCE.get();
+            access.beforeClose(
+                    app.client,
                     () -> closing.complete(null),
                     closing.thenCompose(now -> new DistributedSemaphore(app.client, "late", 1, app.ttl).acquire()));
             app.process.closeClient();

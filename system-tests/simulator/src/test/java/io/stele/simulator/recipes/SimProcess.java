@@ -2,11 +2,11 @@ package io.stele.simulator.recipes;
 
 import static io.stele.simulator.recipes.Events.MS;
 
-import io.stele.client.Scheduler;
 import io.stele.client.SimulatedContext;
 import io.stele.client.SteleClient;
 import io.stele.client.etcd.SimulatedConnection;
 import io.stele.client.internal.Network;
+import io.stele.client.internal.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

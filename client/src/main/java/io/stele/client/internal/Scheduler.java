@@ -1,4 +1,4 @@
-package io.stele.client;
+package io.stele.client.internal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

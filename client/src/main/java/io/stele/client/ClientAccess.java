@@ -1,0 +1,28 @@
+package io.stele.client;
+
+import io.stele.client.internal.RecipeAccess;
+import io.stele.client.internal.Scheduler;
+import java.util.concurrent.CompletableFuture;
+
+/** Lets the recipes call methods of this package that are not public. */
+final class ClientAccess implements RecipeAccess {
+    @Override
+    public Scheduler scheduler(Object view) {
+        return ((ClientView) view).lease().owner().scheduler();
+    }
+
+    @Override
+    public void beforeClose(Object view, Runnable stop, CompletableFuture<?> finished) {
+        ((ClientView) view).lease().owner().releases.add(stop, finished);
+    }
+
+    @Override
+    public boolean inListenerThread(Object watch) {
+        return ((Watch) watch).inListenerThread();
+    }
+
+    @Override
+    public boolean mayUnderstateProgress(Object watch) {
+        return ((Watch) watch).isOnEtcd;
+    }
+}
