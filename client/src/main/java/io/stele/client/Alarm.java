@@ -1,16 +1,8 @@
 package io.stele.client;
 
-/**
- * An active alarm of one member.
- *
- * @since 0.1.0
- */
+/** An active alarm of one member. */
 public record Alarm(long memberId, Kind kind) {
-    /**
-     * The alarm type.
-     *
-     * @since 0.1.0
-     */
+    /** The alarm type. */
     public enum Kind {
         /** The data exceeds the quota. Writes that add data fail until space is freed and the alarm is disarmed. */
         NOSPACE(1),

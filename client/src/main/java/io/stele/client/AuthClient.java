@@ -13,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>{@link #addUser} and {@link #changePassword} hash the password with bcrypt on the calling thread and send only the
  * hash.
- *
- * @since 0.1.0
  */
 public final class AuthClient {
 
@@ -30,11 +28,7 @@ public final class AuthClient {
         this.callOptions = callOptions;
     }
 
-    /**
-     * Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}.
-     *
-     * @since 0.5.0
-     */
+    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
     public AuthClient withTimeout(Duration timeout) {
         return new AuthClient(client, callOptions.withTimeout(timeout));
     }
@@ -44,11 +38,7 @@ public final class AuthClient {
         return ask(AuthQuestion.STATUS, "");
     }
 
-    /**
-     * Checks a password and returns a token for {@link ClientContext#token}. This client's user does not change.
-     *
-     * @since 0.2.0
-     */
+    /** Checks a password and returns a token for {@link ClientContext#token}. This client's user does not change. */
     public CompletableFuture<String> authenticate(String user, String password) {
         return client.start(login(user, password), callOptions);
     }

@@ -9,7 +9,6 @@ import java.util.List;
  * @param isEnabled whether authentication is enabled
  * @param names the requested users, roles, or roles of a user
  * @param permissions the permissions of the requested role
- * @since 0.1.0
  */
 public record AuthResult(
         Header header, long authRevision, boolean isEnabled, List<String> names, List<Permission> permissions) {}

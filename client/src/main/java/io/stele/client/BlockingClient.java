@@ -13,8 +13,6 @@ import java.util.stream.Stream;
 /**
  * Blocking forms of the {@link KvClient}, {@link LeaseClient} and {@link IndexClient} calls. They throw {@link
  * SteleException} directly. Use {@link #await} for any other call or recipe.
- *
- * @since 0.2.0
  */
 public final class BlockingClient {
     private final ClientView client;
@@ -31,11 +29,7 @@ public final class BlockingClient {
         this.timeout = timeout;
     }
 
-    /**
-     * Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}.
-     *
-     * @since 0.5.0
-     */
+    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
     public BlockingClient withTimeout(Duration value) {
         return new BlockingClient(client, Objects.requireNonNull(value));
     }
@@ -107,29 +101,17 @@ public final class BlockingClient {
         return await(kv().get(key, options));
     }
 
-    /**
-     * Reads the UTF-8 keys at one revision, and leaves out those that do not exist.
-     *
-     * @since 0.7.0
-     */
+    /** Reads the UTF-8 keys at one revision, and leaves out those that do not exist. */
     public GetAllResult getAll(String... keys) {
         return getAll(Stream.of(keys).map(Bytes::of).toList());
     }
 
-    /**
-     * Reads the keys at one revision, and leaves out those that do not exist.
-     *
-     * @since 0.7.0
-     */
+    /** Reads the keys at one revision, and leaves out those that do not exist. */
     public GetAllResult getAll(Collection<Bytes> keys) {
         return getAll(keys, GetOptions.DEFAULT);
     }
 
-    /**
-     * Waits for {@link KvClient#getAll(Collection, GetOptions)}, which reads all the keys at one revision.
-     *
-     * @since 0.7.0
-     */
+    /** Waits for {@link KvClient#getAll(Collection, GetOptions)}, which reads all the keys at one revision. */
     public GetAllResult getAll(Collection<Bytes> keys, GetOptions options) {
         return await(kv().getAll(keys, options, true));
     }

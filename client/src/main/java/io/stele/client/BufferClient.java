@@ -19,16 +19,10 @@ import org.agrona.MutableDirectBuffer;
  * <p>One thread at a time uses an instance: it claims and sends requests, and polls for their replies. Only {@link
  * #await} blocks. A thread that stops polling holds up no other, and no keep-alive: see {@link
  * ClientContext#memoryMax}.
- *
- * @since 0.7.0
  */
 public final class BufferClient {
 
-    /**
-     * Receives the end of each request, on the thread that polls. It may send further requests.
-     *
-     * @since 0.7.0
-     */
+    /** Receives the end of each request, on the thread that polls. It may send further requests. */
     public interface Handler {
         /** The reply is valid only during the call. */
         void onReply(long token, BufferReply reply);
@@ -117,8 +111,6 @@ public final class BufferClient {
     /**
      * Why the last {@link #tryClaim} returned null: {@code TOO_MANY_RESULTS} if replies have to be consumed first, and
      * {@code TOO_MANY_IN_FLIGHT} or {@code TOO_MANY_BYTES_IN_FLIGHT} if requests have to end. Null if it did not.
-     *
-     * @since 0.8.0
      */
     public Reason refusal() {
         return refusal;

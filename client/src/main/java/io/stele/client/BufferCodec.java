@@ -10,8 +10,6 @@ import org.agrona.MutableDirectBuffer;
 /**
  * A codec that writes straight into a request and reads in place, so that a value needs no array of its own. The
  * buffers are valid only during the call.
- *
- * @since 0.7.0
  */
 public interface BufferCodec<T> extends Codec<T> {
     /** The most bytes that the value may take. The client reserves that many. */

@@ -5,11 +5,7 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.WatchEventDecoder;
 import java.util.NoSuchElementException;
 
-/**
- * A {@link WatchEvent} that is read in place. It and its pairs are valid only during the handler's call.
- *
- * @since 0.7.0
- */
+/** A {@link WatchEvent} that is read in place. It and its pairs are valid only during the handler's call. */
 public final class BufferEvent {
     final PairView pair;
     final PairView previous;

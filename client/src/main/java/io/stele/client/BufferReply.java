@@ -13,8 +13,6 @@ import java.util.NoSuchElementException;
  * A reply that is read in place, from front to back. It and its pairs are valid only during the handler's call.
  *
  * <p>It begins at the result of the request's one operation. In a transaction, call {@link #nextResult} before each.
- *
- * @since 0.7.0
  */
 public final class BufferReply {
     private final MessageSequence messages = new MessageSequence();

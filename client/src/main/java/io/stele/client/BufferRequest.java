@@ -12,8 +12,6 @@ import org.agrona.MutableDirectBuffer;
  * operations, and optionally {@link #orElse} and more operations. Keys and values are copied at once.
  *
  * <p>It is valid from {@link BufferClient#tryClaim} until {@link #send}, or until one of its methods throws.
- *
- * @since 0.7.0
  */
 public final class BufferRequest {
     private enum State {

@@ -11,15 +11,11 @@ import java.util.function.Consumer;
  * A watch whose events the thread of its {@link BufferClient} polls. Each arrives once and in order, also across
  * failovers. While 4 MiB wait to be polled, or the watches of its {@link BufferClient} have their share of {@link
  * ClientContext#memoryMax}, later events stay in the server's history.
- *
- * @since 0.7.0
  */
 public final class BufferWatch implements AutoCloseable {
     /**
      * Receives what a watch reports besides its events, on the thread that polls. {@link BufferClient#await} returns
      * for each of these reports.
-     *
-     * @since 0.8.0
      */
     public interface Listener {
         /** All events up to this revision have been polled. Notifications that wait together are reported once. */
@@ -67,8 +63,6 @@ public final class BufferWatch implements AutoCloseable {
     /**
      * Like {@link #poll(Consumer, int)}, and also tells the listener of progress and of the connection. Those calls do
      * not count as events.
-     *
-     * @since 0.8.0
      */
     public int poll(Consumer<BufferEvent> handler, Listener listener, int limit) {
         WatchEnd end = buffer.end(); // first, because events may arrive until then
@@ -95,8 +89,6 @@ public final class BufferWatch implements AutoCloseable {
      * Returns the first revision of which not all events have been polled. A watch that starts there misses nothing.
      * It also advances while the keys do not change, and stays valid after the watch has ended. It is 0 until a watch
      * without a start revision has been created.
-     *
-     * @since 0.8.0
      */
     public long nextRevision() {
         return hasNext() ? followingRevision() : buffer.nextRevision();
@@ -105,18 +97,12 @@ public final class BufferWatch implements AutoCloseable {
     /**
      * Asks for a call of {@link Listener#onProgress}. There is none if the watch is paused, ended or disconnected, or
      * if the member has not reached the watch's revision.
-     *
-     * @since 0.8.0
      */
     public void requestProgress() {
         watch.requestProgress();
     }
 
-    /**
-     * Whether the last poll has found the watch without a member, or its member without a leader.
-     *
-     * @since 0.8.0
-     */
+    /** Whether the last poll has found the watch without a member, or its member without a leader. */
     public boolean isDisconnected() {
         return isDisconnected;
     }

@@ -4,11 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
 
-/**
- * An immutable byte string: a key or a value. Ordered as the server orders keys: byte by byte, unsigned.
- *
- * @since 0.1.0
- */
+/** An immutable byte string: a key or a value. Ordered as the server orders keys: byte by byte, unsigned. */
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
     /** As a range's end, an open end. As its start, the first key. */

@@ -16,11 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * The settings of a {@link SteleClient}. Do not modify them after connecting.
- *
- * @since 0.1.0
- */
+/** The settings of a {@link SteleClient}. Do not modify them after connecting. */
 public final class ClientContext {
     private static final int PORT_DEFAULT = 2379;
     private static final long IN_FLIGHT_BYTES_MAX = 512 << 20;
@@ -138,29 +134,17 @@ public final class ClientContext {
         return this;
     }
 
-    /**
-     * Adds each as by {@link #endpoints(String)}.
-     *
-     * @since 0.7.0
-     */
+    /** Adds each as by {@link #endpoints(String)}. */
     public ClientContext endpoints(String... list) {
         return endpoints(String.join(",", list));
     }
 
-    /**
-     * Adds the URIs, each as by {@link #endpoints(String)}.
-     *
-     * @since 0.7.0
-     */
+    /** Adds the URIs, each as by {@link #endpoints(String)}. */
     public ClientContext endpoints(URI... list) {
         return endpoints(List.of(list));
     }
 
-    /**
-     * Adds strings or URIs, each as by {@link #endpoints(String)}.
-     *
-     * @since 0.7.0
-     */
+    /** Adds strings or URIs, each as by {@link #endpoints(String)}. */
     public ClientContext endpoints(Iterable<?> list) {
         List<String> texts = new ArrayList<>();
         list.forEach(endpoint -> texts.add(endpoint.toString()));
@@ -170,8 +154,6 @@ public final class ClientContext {
     /**
      * Uses TLS for {@code https://} endpoints and for those without a scheme. The client then ignores plaintext URLs
      * that members advertise. Without this call, {@code https://} endpoints use {@link ClientTls#DEFAULT}.
-     *
-     * @since 0.2.0
      */
     public ClientContext tls(ClientTls value) {
         tls = Objects.requireNonNull(value);
@@ -182,8 +164,6 @@ public final class ClientContext {
      * Logs in as this user on connecting, and again whenever the token is rejected. The credentials may be set
      * before the cluster enables authentication. Without TLS, the password is sent in clear text. Replaces {@link
      * #token}.
-     *
-     * @since 0.2.0
      */
     public ClientContext credentials(String name, String secret) {
         Credentials fixed = new Credentials(name, secret);
@@ -193,8 +173,6 @@ public final class ClientContext {
     /**
      * Like {@link #credentials(String, String)}, but calls the supplier for each login, so that a password can rotate.
      * It may block for up to the request timeout.
-     *
-     * @since 0.3.0
      */
     public ClientContext credentials(Supplier<Credentials> supplier) {
         credentials = Objects.requireNonNull(supplier);
@@ -205,8 +183,6 @@ public final class ClientContext {
     /**
      * Authenticates with tokens issued elsewhere, such as JWTs. The supplier is called on connecting and whenever
      * its last token is rejected; it may block for up to the request timeout. Replaces {@link #credentials}.
-     *
-     * @since 0.2.0
      */
     public ClientContext token(Supplier<String> supplier) {
         tokenSupplier = Objects.requireNonNull(supplier);
@@ -218,8 +194,6 @@ public final class ClientContext {
      * Completes futures and calls lease and connection listeners on this executor. Recipes advance on it too, so it
      * needs a free thread while a callback waits for a recipe. With several threads, callbacks run concurrently and in
      * any order. By default the client runs them one at a time, in the order of the replies.
-     *
-     * @since 0.2.0
      */
     public ClientContext callbackExecutor(Executor value) {
         callbackExecutor = Objects.requireNonNull(value);
@@ -229,29 +203,19 @@ public final class ClientContext {
     /**
      * Completes futures and calls stream handlers on the network thread, which saves a thread switch. Callbacks
      * must then never block: they would stall all requests and keep-alives. Default: false.
-     *
-     * @since 0.2.0
      */
     public ClientContext directCallbacks(boolean value) {
         directCallbacks = value;
         return this;
     }
 
-    /**
-     * Adds a listener that receives every change of the connection state, in order.
-     *
-     * @since 0.2.0
-     */
+    /** Adds a listener that receives every change of the connection state, in order. */
     public ClientContext connectionListener(Consumer<ConnectionState> listener) {
         connectionListeners.add(Objects.requireNonNull(listener));
         return this;
     }
 
-    /**
-     * Adds a listener that receives every change of {@link SteleClient#clusterState}, in order.
-     *
-     * @since 0.3.0
-     */
+    /** Adds a listener that receives every change of {@link SteleClient#clusterState}, in order. */
     public ClientContext clusterListener(Consumer<ClusterState> listener) {
         clusterListeners.add(Objects.requireNonNull(listener));
         return this;
@@ -260,39 +224,25 @@ public final class ClientContext {
     /**
      * Whether {@link SteleClient#connect} returns at once and connects in the background. Requests wait for a
      * connection until their timeout, and then report why there is none. Default: false.
-     *
-     * @since 0.3.0
      */
     public ClientContext connectLazily(boolean value) {
         connectLazily = value;
         return this;
     }
 
-    /**
-     * Adds a listener that receives the outcome and duration of every request.
-     *
-     * @since 0.2.0
-     */
+    /** Adds a listener that receives the outcome and duration of every request. */
     public ClientContext requestListener(RequestListener listener) {
         requestListeners.add(Objects.requireNonNull(listener));
         return this;
     }
 
-    /**
-     * Adds a reader, such as a metrics library, that is given {@link SteleClient#statistics} on connecting.
-     *
-     * @since 0.7.0
-     */
+    /** Adds a reader, such as a metrics library, that is given {@link SteleClient#statistics} on connecting. */
     public ClientContext statisticsReader(Consumer<Supplier<ClientStatistics>> reader) {
         statisticsReaders.add(Objects.requireNonNull(reader));
         return this;
     }
 
-    /**
-     * Reports each request as a span, and passes its context on to the server. Default: none.
-     *
-     * @since 0.5.0
-     */
+    /** Reports each request as a span, and passes its context on to the server. Default: none. */
     public ClientContext tracer(RequestTracer value) {
         tracer = Objects.requireNonNull(value);
         return this;
@@ -348,7 +298,6 @@ public final class ClientContext {
      * applies. Default: a sixteenth of the heap, and at most 32 MiB.
      *
      * @throws IllegalArgumentException unless it is between 1 byte and 512 MiB
-     * @since 0.7.0
      */
     public ClientContext inFlightBytesMax(long value) {
         if (value < 1 || value > IN_FLIGHT_BYTES_MAX) {
@@ -365,7 +314,6 @@ public final class ClientContext {
      * a third of the heap.
      *
      * @throws IllegalArgumentException unless it is between 1 MiB and 1 TiB
-     * @since 0.8.0
      */
     public ClientContext memoryMax(long value) {
         if (value < MEMORY_MIN || value > MEMORY_MAX) {
@@ -401,8 +349,6 @@ public final class ClientContext {
      * home member, which is chosen at random and does not change with an election. By default, the client follows the
      * leader while it is busy: after a second of steady requests or a burst of a hundred, until up to a minute after it
      * has slowed down.
-     *
-     * @since 0.9.0
      */
     public ClientContext followLeader(boolean value) {
         followLeader = value;
@@ -413,8 +359,6 @@ public final class ClientContext {
      * Whether a client that follows the leader connects to all members for its gets of single keys. A linearizable get
      * then takes one round trip, and a near member may serve a serializable one. Otherwise only the leader takes part.
      * Default: true. Setting it to true also implies {@link #followLeader}, unless that is set.
-     *
-     * @since 0.7.0
      */
     public ClientContext spreadReads(boolean value) {
         spreadReads = value;
@@ -489,8 +433,6 @@ public final class ClientContext {
     /**
      * How long a network thread may spin for the reply to a lone request, which saves a wake-up. It spins only while
      * such replies come within this time. With zero it always sleeps. Default: 100 µs, and zero on one core.
-     *
-     * @since 0.7.0
      */
     public ClientContext spinLimit(Duration value) {
         spinLimitNs = value.isZero() ? 0 : CallOptions.checkedNanos(value);
@@ -500,8 +442,6 @@ public final class ClientContext {
     /**
      * Runs the client on threads that it shares with other clients. It uses {@link #threadCount} of them, and they
      * never spin. Closing the client leaves them to the others. Default: threads of its own.
-     *
-     * @since 0.9.0
      */
     public ClientContext resources(ClientResources value) {
         resources = Objects.requireNonNull(value);

@@ -13,8 +13,6 @@ import java.util.Map;
  *
  * <p>A watch listener that blocks also delays the listeners of the other clients on its thread. Streamed reads and
  * connections to etcd still have threads of their own.
- *
- * @since 0.9.0
  */
 public final class ClientResources implements AutoCloseable {
     private final int threadCount;

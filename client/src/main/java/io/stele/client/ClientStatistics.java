@@ -9,7 +9,6 @@ package io.stele.client;
  * @param retries how often a request has been sent again, since the client connected
  * @param watchLag the revisions by which the slowest watch trails the highest one that the client has seen; a watch
  *     without events learns its revision every few seconds
- * @since 0.7.0
  */
 public record ClientStatistics(
         int requestsInFlight, long bytesInFlight, int requestsQueued, long retries, long watchLag) {}

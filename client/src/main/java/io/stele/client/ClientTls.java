@@ -17,8 +17,6 @@ import javax.net.ssl.SSLParameters;
  * TLS settings of a client. Immutable: each {@code with} method returns a modified copy.
  *
  * <p>Files are PEM. They are read again for each new connection, so they can be replaced while the client runs.
- *
- * @since 0.2.0
  */
 public final class ClientTls {
     /** Verifies servers against the JVM's trust store and presents no client certificate. */
@@ -53,8 +51,6 @@ public final class ClientTls {
      * Lets this process connect to servers whose certificate, or whose CA's, has no subject. The JDK refuses to parse
      * those, so this installs a security provider, which affects all X.509 parsing in the process. Call it before the
      * first TLS connection. A client's own certificate and CA file need no such call.
-     *
-     * @since 0.5.0
      */
     public static void allowServerCertificatesWithoutSubject() {
         NamelessCertificates.install();
@@ -100,8 +96,6 @@ public final class ClientTls {
     /**
      * Takes keys and trust from a JDK context instead of PEM files. The supplier is called on a network thread for each
      * new connection, so it must not block. The client verifies the server's host name.
-     *
-     * @since 0.3.0
      */
     public ClientTls withSslContext(Supplier<SSLContext> supplier) {
         return new ClientTls(

@@ -2,11 +2,7 @@ package io.stele.client;
 
 import java.time.Duration;
 
-/**
- * Access to the whole key space or to a namespace of it. Recipes accept either.
- *
- * @since 0.1.0
- */
+/** Access to the whole key space or to a namespace of it. Recipes accept either. */
 public interface ClientView {
     /** Returns the gets, puts, deletes and transactions on this view's keys, as futures. */
     KvClient kv();
@@ -22,29 +18,17 @@ public interface ClientView {
         return prefix.isEmpty() ? this : new NamespacedView(this, new Namespace(prefix));
     }
 
-    /**
-     * Returns a new client for this view's keys that makes no garbage, for one thread. It needs no closing.
-     *
-     * @since 0.8.0
-     */
+    /** Returns a new client for this view's keys that makes no garbage, for one thread. It needs no closing. */
     default BufferClient newBufferClient() {
         return lease().owner().newBufferClient(new Namespace(kv().prefix()));
     }
 
-    /**
-     * Label indexes.
-     *
-     * @since 0.2.0
-     */
+    /** Label indexes. */
     default IndexClient index() {
         return kv().index();
     }
 
-    /**
-     * Returns blocking forms of the key-value, lease and index calls.
-     *
-     * @since 0.2.0
-     */
+    /** Returns blocking forms of the key-value, lease and index calls. */
     default BlockingClient blocking() {
         return new BlockingClient(this);
     }
@@ -52,27 +36,17 @@ public interface ClientView {
     /**
      * Returns how often the client has found the cluster restored or replaced. Revisions and fencing tokens that were
      * obtained under different counts cannot be compared.
-     *
-     * @since 0.3.0
      */
     default long restoreCount() {
         return lease().owner().restoreCount();
     }
 
-    /**
-     * Returns the client's {@link ClientContext#requestTimeout}.
-     *
-     * @since 0.6.0
-     */
+    /** Returns the client's {@link ClientContext#requestTimeout}. */
     default Duration requestTimeout() {
         return lease().owner().requestTimeout();
     }
 
-    /**
-     * Returns whether the client was closed, or is closing.
-     *
-     * @since 0.3.0
-     */
+    /** Returns whether the client was closed, or is closing. */
     default boolean isClosed() {
         return lease().owner().isClosed();
     }

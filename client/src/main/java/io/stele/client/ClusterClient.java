@@ -6,11 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Lists and changes the members of the cluster.
- *
- * @since 0.1.0
- */
+/** Lists and changes the members of the cluster. */
 public final class ClusterClient {
 
     private final SteleClient client;
@@ -25,11 +21,7 @@ public final class ClusterClient {
         this.callOptions = callOptions;
     }
 
-    /**
-     * Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}.
-     *
-     * @since 0.5.0
-     */
+    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
     public ClusterClient withTimeout(Duration timeout) {
         return new ClusterClient(client, callOptions.withTimeout(timeout));
     }
@@ -52,8 +44,6 @@ public final class ClusterClient {
     /**
      * Adds a learner that the leader promotes once it has caught up; start its process afterwards. Needs feature level
      * 3.
-     *
-     * @since 0.3.0
      */
     public CompletableFuture<MemberListResult> addAutoPromoted(List<String> peerUrls) {
         return change(MemberOperation.ADD_AUTO_PROMOTED, 0, peerUrls);
@@ -62,18 +52,12 @@ public final class ClusterClient {
     /**
      * Adds a read replica: a learner that serves clients as a follower does, and that nothing promotes by itself. Start
      * its process afterwards. Needs feature level 6.
-     *
-     * @since 0.9.0
      */
     public CompletableFuture<MemberListResult> addReplica(List<String> peerUrls) {
         return change(MemberOperation.ADD_REPLICA, 0, peerUrls);
     }
 
-    /**
-     * The IDs of the learners that are read replicas, from the connected member's state.
-     *
-     * @since 0.9.0
-     */
+    /** The IDs of the learners that are read replicas, from the connected member's state. */
     public CompletableFuture<Set<Long>> replicaIds() {
         return client.start(
                 Call.of(client, client.writer().memberList(false), false, ReplyReader::replicaIds), callOptions);
@@ -88,7 +72,6 @@ public final class ClusterClient {
      * @param peerUrls of the new member; may be those of the old one
      * @param clientUrls listed for the new member until it has started and published its own; may be empty
      * @return a result whose {@link MemberListResult#changed} is the new member
-     * @since 0.3.0
      */
     public CompletableFuture<MemberListResult> replace(long memberId, List<String> peerUrls, List<String> clientUrls) {
         return change(MemberOperation.REPLACE, memberId, peerUrls, clientUrls);

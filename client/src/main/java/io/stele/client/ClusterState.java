@@ -1,10 +1,6 @@
 package io.stele.client;
 
-/**
- * Whether a client's requests can be served. See {@link SteleClient#clusterState}.
- *
- * @since 0.3.0
- */
+/** Whether a client's requests can be served. See {@link SteleClient#clusterState}. */
 public enum ClusterState {
     /** A member is connected, and it knows a leader. */
     CONNECTED,

@@ -7,8 +7,6 @@ import java.nio.charset.StandardCharsets;
 /**
  * Converts values of one type to and from the bytes that are stored. It must be thread-safe. If it throws or returns
  * null, the call fails with a {@link CodecException}. See {@link KvClient#typed}.
- *
- * @since 0.5.0
  */
 public interface Codec<T> {
     /** Text in UTF-8. Other bytes are an error, so that an update cannot damage them. */
@@ -24,11 +22,7 @@ public interface Codec<T> {
             number -> number.toString().getBytes(StandardCharsets.US_ASCII),
             bytes -> Long.valueOf(new String(bytes, StandardCharsets.US_ASCII)));
 
-    /**
-     * One direction of a codec. It may throw what serialization libraries do.
-     *
-     * @since 0.5.0
-     */
+    /** One direction of a codec. It may throw what serialization libraries do. */
     @FunctionalInterface
     interface Conversion<A, B> {
         /** Converts one value, and throws if it cannot be converted. */

@@ -1,10 +1,6 @@
 package io.stele.client;
 
-/**
- * A {@link Codec} could not convert a value, and nothing was written. The message names the key.
- *
- * @since 0.5.0
- */
+/** A {@link Codec} could not convert a value, and nothing was written. The message names the key. */
 public final class CodecException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

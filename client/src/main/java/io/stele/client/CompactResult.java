@@ -1,8 +1,4 @@
 package io.stele.client;
 
-/**
- * The result of {@link KvClient#compact}.
- *
- * @since 0.1.0
- */
+/** The result of {@link KvClient#compact}. */
 public record CompactResult(Header header) {}

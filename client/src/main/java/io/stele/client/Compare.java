@@ -3,18 +3,10 @@ package io.stele.client;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
 
-/**
- * A condition of a transaction. The numbers of a key that does not exist are 0.
- *
- * @since 0.1.0
- */
+/** A condition of a transaction. The numbers of a key that does not exist are 0. */
 public record Compare(Bytes key, Bytes end, CompareTarget target, CompareResult result, long number, Bytes value) {
 
-    /**
-     * How the key's field must compare with the given one.
-     *
-     * @since 0.7.0
-     */
+    /** How the key's field must compare with the given one. */
     public enum Relation {
         EQUAL(CompareResult.EQUAL),
         NOT_EQUAL(CompareResult.NOT_EQUAL),
@@ -32,38 +24,22 @@ public record Compare(Bytes key, Bytes end, CompareTarget target, CompareResult 
         }
     }
 
-    /**
-     * Holds if the key does not exist.
-     *
-     * @since 0.7.0
-     */
+    /** Holds if the key does not exist. */
     public static Compare absent(Bytes key) {
         return createRevision(key, Relation.EQUAL, 0);
     }
 
-    /**
-     * Holds if the key is present, whatever its value.
-     *
-     * @since 0.7.0
-     */
+    /** Holds if the key is present, whatever its value. */
     public static Compare exists(Bytes key) {
         return createRevision(key, Relation.GREATER, 0);
     }
 
-    /**
-     * Holds if the key has been neither written nor deleted since this pair was read.
-     *
-     * @since 0.7.0
-     */
+    /** Holds if the key has been neither written nor deleted since this pair was read. */
     public static Compare unchanged(KeyValue pair) {
         return modRevision(pair.key(), Relation.EQUAL, pair.modRevision());
     }
 
-    /**
-     * Compares the number of puts since the key was created, which is 0 if it does not exist.
-     *
-     * @since 0.7.0
-     */
+    /** Compares the number of puts since the key was created, which is 0 if it does not exist. */
     public static Compare version(Bytes key, Relation relation, long version) {
         return version(key, relation.result(), version);
     }
@@ -73,11 +49,7 @@ public record Compare(Bytes key, Bytes end, CompareTarget target, CompareResult 
         return new Compare(key, Bytes.EMPTY, CompareTarget.VERSION, result, version, Bytes.EMPTY);
     }
 
-    /**
-     * Compares the revision that created the key, which is 0 if it does not exist.
-     *
-     * @since 0.7.0
-     */
+    /** Compares the revision that created the key, which is 0 if it does not exist. */
     public static Compare createRevision(Bytes key, Relation relation, long revision) {
         return createRevision(key, relation.result(), revision);
     }
@@ -87,11 +59,7 @@ public record Compare(Bytes key, Bytes end, CompareTarget target, CompareResult 
         return new Compare(key, Bytes.EMPTY, CompareTarget.CREATE, result, revision, Bytes.EMPTY);
     }
 
-    /**
-     * Compares the revision of the key's last change, which is 0 if it does not exist.
-     *
-     * @since 0.7.0
-     */
+    /** Compares the revision of the key's last change, which is 0 if it does not exist. */
     public static Compare modRevision(Bytes key, Relation relation, long revision) {
         return modRevision(key, relation.result(), revision);
     }
@@ -101,11 +69,7 @@ public record Compare(Bytes key, Bytes end, CompareTarget target, CompareResult 
         return new Compare(key, Bytes.EMPTY, CompareTarget.MOD, result, revision, Bytes.EMPTY);
     }
 
-    /**
-     * Compares the value. Always false if the key does not exist.
-     *
-     * @since 0.7.0
-     */
+    /** Compares the value. Always false if the key does not exist. */
     public static Compare value(Bytes key, Relation relation, Bytes value) {
         return value(key, relation.result(), value);
     }
@@ -115,11 +79,7 @@ public record Compare(Bytes key, Bytes end, CompareTarget target, CompareResult 
         return new Compare(key, Bytes.EMPTY, CompareTarget.VALUE, result, 0, value);
     }
 
-    /**
-     * Compares the ID of the key's lease, which is 0 if it has none.
-     *
-     * @since 0.7.0
-     */
+    /** Compares the ID of the key's lease, which is 0 if it has none. */
     public static Compare lease(Bytes key, Relation relation, long leaseId) {
         return lease(key, relation.result(), leaseId);
     }

@@ -1,10 +1,6 @@
 package io.stele.client;
 
-/**
- * Whether a client has a connection for its requests. See {@link ClientContext#connectionListener}.
- *
- * @since 0.2.0
- */
+/** Whether a client has a connection for its requests. See {@link ClientContext#connectionListener}. */
 public enum ConnectionState {
     /** At least one member is connected. This does not imply that the cluster has a leader. */
     CONNECTED,

@@ -6,8 +6,6 @@ import java.util.concurrent.CompletableFuture;
  * A 64-bit number that many clients change atomically. It is stored in decimal digits, and a missing key counts as 0.
  * Changes have the guarantees of {@link TypedKv#update(Bytes, Object, java.util.function.UnaryOperator)}.
  * A client stores its concurrent additions in one write.
- *
- * @since 0.5.0
  */
 public final class Counter {
     private final KvClient kv;

@@ -2,11 +2,7 @@ package io.stele.client;
 
 import java.util.Objects;
 
-/**
- * A user name and its password. See {@link ClientContext#credentials(java.util.function.Supplier)}.
- *
- * @since 0.3.0
- */
+/** A user name and its password. See {@link ClientContext#credentials(java.util.function.Supplier)}. */
 public record Credentials(String user, String password) {
     /** Refuses an empty user name. */
     public Credentials {

@@ -1,8 +1,4 @@
 package io.stele.client;
 
-/**
- * The result of {@link MaintenanceClient#defragment}.
- *
- * @since 0.1.0
- */
+/** The result of {@link MaintenanceClient#defragment}. */
 public record DefragmentResult(Header header) {}

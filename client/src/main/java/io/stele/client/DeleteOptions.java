@@ -1,10 +1,6 @@
 package io.stele.client;
 
-/**
- * Options of a delete. Immutable: each {@code with} method returns a modified copy.
- *
- * @since 0.1.0
- */
+/** Options of a delete. Immutable: each {@code with} method returns a modified copy. */
 public final class DeleteOptions {
     public static final DeleteOptions DEFAULT = new DeleteOptions(KeyRange.ONE, Bytes.EMPTY, false);
 

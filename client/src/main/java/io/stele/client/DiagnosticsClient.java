@@ -9,11 +9,7 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Reads the data behind a member's status page. With authentication enabled, it requires the {@code root} role.
- *
- * @since 0.3.0
- */
+/** Reads the data behind a member's status page. With authentication enabled, it requires the {@code root} role. */
 public final class DiagnosticsClient {
     private final SteleClient client;
 

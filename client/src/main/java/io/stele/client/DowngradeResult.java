@@ -1,8 +1,4 @@
 package io.stele.client;
 
-/**
- * The result of {@link MaintenanceClient#downgrade}.
- *
- * @since 0.1.0
- */
+/** The result of {@link MaintenanceClient#downgrade}. */
 public record DowngradeResult(Header header, String clusterVersion) {}

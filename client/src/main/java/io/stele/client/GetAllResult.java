@@ -7,6 +7,5 @@ import java.util.Map;
  *
  * @param revision the revision at which all keys were read; watch from the next one to miss no change
  * @param pairs the pairs by key, in the order of the request, without the keys that do not exist
- * @since 0.7.0
  */
 public record GetAllResult(Header header, long revision, Map<Bytes, KeyValue> pairs) {}

@@ -3,11 +3,7 @@ package io.stele.client;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 
-/**
- * Options of a get. Immutable: each {@code with} method returns a modified copy.
- *
- * @since 0.1.0
- */
+/** Options of a get. Immutable: each {@code with} method returns a modified copy. */
 public final class GetOptions {
     public static final GetOptions DEFAULT = new GetOptions();
 
@@ -85,11 +81,7 @@ public final class GetOptions {
         return copy;
     }
 
-    /**
-     * What the pairs of a range can be sorted by.
-     *
-     * @since 0.7.0
-     */
+    /** What the pairs of a range can be sorted by. */
     public enum SortBy {
         KEY(SortTarget.KEY),
         VERSION(SortTarget.VERSION),
@@ -104,20 +96,12 @@ public final class GetOptions {
         }
     }
 
-    /**
-     * Sorts the pairs by this field, with the lowest first.
-     *
-     * @since 0.7.0
-     */
+    /** Sorts the pairs by this field, with the lowest first. */
     public GetOptions withAscending(SortBy field) {
         return withSort(field.target, SortOrder.ASCEND);
     }
 
-    /**
-     * Sorts the pairs by this field, with the highest first.
-     *
-     * @since 0.7.0
-     */
+    /** Sorts the pairs by this field, with the highest first. */
     public GetOptions withDescending(SortBy field) {
         return withSort(field.target, SortOrder.DESCEND);
     }
@@ -171,8 +155,6 @@ public final class GetOptions {
      * Keeps only the keys whose labels match a Kubernetes label selector, such as {@code app=web,!canary}. The
      * count is then that of the matches. One {@link IndexClient index} must cover the whole range. A selector cannot
      * be used in a transaction, with revision bounds or with another order than ascending keys.
-     *
-     * @since 0.2.0
      */
     public GetOptions withSelector(String value) {
         GetOptions copy = copy();

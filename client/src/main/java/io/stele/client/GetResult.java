@@ -8,15 +8,10 @@ import java.util.Optional;
  *
  * @param count the number of keys in the range that match the selector, if any; ignores the limit and revision bounds
  * @param more whether the limit cut the result short
- * @since 0.1.0
  */
 public record GetResult(Header header, List<KeyValue> pairs, long count, boolean more) implements OpResult {
 
-    /**
-     * The first pair, which for a get of one key is the only one.
-     *
-     * @since 0.7.0
-     */
+    /** The first pair, which for a get of one key is the only one. */
     public Optional<KeyValue> findFirst() {
         return Optional.ofNullable(first());
     }

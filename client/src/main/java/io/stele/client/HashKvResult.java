@@ -6,6 +6,5 @@ package io.stele.client;
  * @param hash covers all uncompacted versions up to {@code hashRevision}
  * @param compactRevision hashes are comparable only if this is equal
  * @param hashRevision the last revision included
- * @since 0.1.0
  */
 public record HashKvResult(Header header, long hash, long compactRevision, long hashRevision) {}

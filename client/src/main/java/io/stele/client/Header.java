@@ -6,7 +6,6 @@ import java.util.Optional;
  * Identifies the responding member, and the store revision and Raft term of the response.
  *
  * @param timings server-side latency by stage; present only with {@link KvClient#timed()}
- * @since 0.1.0
  */
 public record Header(long clusterId, long memberId, long revision, long raftTerm, Optional<Timings> timings) {
     /** Creates a header without timings. */

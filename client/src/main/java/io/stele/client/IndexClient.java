@@ -12,8 +12,6 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>In a namespace, prefixes are relative to it and only the indexes inside it are listed. Names are shared by all
  * namespaces.
- *
- * @since 0.2.0
  */
 public final class IndexClient {
     private static final long POLL_MS = 100;
@@ -28,11 +26,7 @@ public final class IndexClient {
         this.callOptions = callOptions;
     }
 
-    /**
-     * Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}.
-     *
-     * @since 0.5.0
-     */
+    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
     public IndexClient withTimeout(Duration timeout) {
         return new IndexClient(client, namespace, callOptions.withTimeout(timeout));
     }

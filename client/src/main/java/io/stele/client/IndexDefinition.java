@@ -9,7 +9,6 @@ import java.util.Objects;
  * @param name 1 to 63 letters, digits, dots, hyphens and underscores
  * @param prefix must not overlap that of another index; empty for all keys
  * @param labelsPointer for JSON, the RFC 6901 pointer to the object that holds the labels; otherwise empty
- * @since 0.2.0
  */
 public record IndexDefinition(String name, Bytes prefix, LabelFormat format, String labelsPointer) {
     /** Refuses a null name or prefix. */

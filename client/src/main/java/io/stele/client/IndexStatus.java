@@ -8,7 +8,6 @@ package io.stele.client;
  * @param indexedCount how many of them are indexed
  * @param unparsableCount how many indexed keys have no labels because their value cannot be parsed
  * @param readyRevision the first revision at which queries use the index; 0 until it is ready
- * @since 0.2.0
  */
 public record IndexStatus(
         IndexDefinition definition,

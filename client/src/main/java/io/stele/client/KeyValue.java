@@ -8,6 +8,5 @@ package io.stele.client;
  * @param modRevision the revision of the last put
  * @param version the number of puts since the key was created
  * @param lease the ID of the attached lease, or 0
- * @since 0.1.0
  */
 public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {}

@@ -5,19 +5,13 @@ import org.agrona.DirectBuffer;
 /**
  * Receives the pairs of a streamed range in order. A slow handler applies back pressure to the server and delays the
  * client's other streams and callbacks, but not its timeouts or keep-alives.
- *
- * @since 0.1.0
  */
 public interface KeyValueHandler {
 
     /** Receives one pair. The view is valid only during the call. */
     void onPair(KeyValueView pair);
 
-    /**
-     * A pair that is read directly from the receive buffer.
-     *
-     * @since 0.1.0
-     */
+    /** A pair that is read directly from the receive buffer. */
     interface KeyValueView {
         /** The buffer that holds the key and the value. */
         DirectBuffer buffer();

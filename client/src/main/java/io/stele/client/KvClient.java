@@ -13,11 +13,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/**
- * Reads, writes and transactions. Futures fail with a {@link SteleException}.
- *
- * @since 0.1.0
- */
+/** Reads, writes and transactions. Futures fail with a {@link SteleException}. */
 public sealed class KvClient permits NamespacedKv {
     private final SteleClient client;
     private final CallOptions callOptions;
@@ -44,26 +40,17 @@ public sealed class KvClient permits NamespacedKv {
      * this one's connections, and is cheap enough to create for one call.
      *
      * @throws IllegalArgumentException unless the timeout is positive
-     * @since 0.5.0
      */
     public KvClient withTimeout(Duration timeout) {
         return with(callOptions.withTimeout(timeout));
     }
 
-    /**
-     * Returns a client for values of one type, with atomic updates.
-     *
-     * @since 0.5.0
-     */
+    /** Returns a client for values of one type, with atomic updates. */
     public <T> TypedKv<T> typed(Codec<T> codec) {
         return new TypedKv<>(this, Objects.requireNonNull(codec));
     }
 
-    /**
-     * Returns the counter that is stored under this key.
-     *
-     * @since 0.5.0
-     */
+    /** Returns the counter that is stored under this key. */
     public Counter counter(String key) {
         return new Counter(this, Bytes.of(key));
     }
@@ -162,7 +149,6 @@ public sealed class KvClient permits NamespacedKv {
      * Reads the first page of a range, with or without a selector. The limit is the page size.
      *
      * @throws IllegalArgumentException unless the options have a limit and return pairs in ascending key order
-     * @since 0.2.0
      */
     public CompletableFuture<Page> page(Bytes key, GetOptions options) {
         return Page.first(this, key, options);
@@ -196,20 +182,12 @@ public sealed class KvClient permits NamespacedKv {
         return start(call);
     }
 
-    /**
-     * Reads the UTF-8 keys at one revision, and leaves out those that do not exist.
-     *
-     * @since 0.7.0
-     */
+    /** Reads the UTF-8 keys at one revision, and leaves out those that do not exist. */
     public CompletableFuture<GetAllResult> getAll(String... keys) {
         return getAll(Arrays.stream(keys).map(Bytes::of).toList());
     }
 
-    /**
-     * Reads the keys at one revision, and leaves out those that do not exist.
-     *
-     * @since 0.7.0
-     */
+    /** Reads the keys at one revision, and leaves out those that do not exist. */
     public CompletableFuture<GetAllResult> getAll(Collection<Bytes> keys) {
         return getAll(keys, GetOptions.DEFAULT);
     }
@@ -219,7 +197,6 @@ public sealed class KvClient permits NamespacedKv {
      * timeout covers all requests.
      *
      * @throws IllegalArgumentException if the options have a range or a selector, or only count
-     * @since 0.7.0
      */
     public CompletableFuture<GetAllResult> getAll(Collection<Bytes> keys, GetOptions options) {
         return getAll(keys, options, false);

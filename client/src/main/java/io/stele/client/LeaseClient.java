@@ -7,11 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-/**
- * Grants, renews and revokes leases. Keys attached to a lease are deleted when it expires or is revoked.
- *
- * @since 0.1.0
- */
+/** Grants, renews and revokes leases. Keys attached to a lease are deleted when it expires or is revoked. */
 public sealed class LeaseClient permits NamespacedLease {
     private final SteleClient client;
     private final CallOptions callOptions;
@@ -34,11 +30,7 @@ public sealed class LeaseClient permits NamespacedLease {
         renewals = other.renewals;
     }
 
-    /**
-     * Returns a client whose calls, but not background renewals, have this timeout.
-     *
-     * @since 0.5.0
-     */
+    /** Returns a client whose calls, but not background renewals, have this timeout. */
     public LeaseClient withTimeout(Duration timeout) {
         return new LeaseClient(this, callOptions.withTimeout(timeout));
     }

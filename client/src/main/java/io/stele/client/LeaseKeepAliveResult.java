@@ -1,8 +1,4 @@
 package io.stele.client;
 
-/**
- * A renewed lease. The TTL is in seconds; 0 means that the lease does not exist.
- *
- * @since 0.1.0
- */
+/** A renewed lease. The TTL is in seconds; 0 means that the lease does not exist. */
 public record LeaseKeepAliveResult(Header header, long leaseId, long ttl) {}

@@ -11,8 +11,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>The lease counts as lost when the server reports it gone, when the cluster was restored, or when a full
  * TTL has passed since the last acknowledged renewal was <em>sent</em>. A process that was paused for longer finds it
  * lost on resuming.
- *
- * @since 0.1.0
  */
 public final class LeaseKeeping implements AutoCloseable {
     /** How long a lease with an unknown TTL counts as live before the first reply. */
@@ -70,11 +68,7 @@ public final class LeaseKeeping implements AutoCloseable {
         return !isOver.get() && renewals.nanoTime() - deadlineNs < 0;
     }
 
-    /**
-     * Returns how long the lease is certain to last without another renewal, unless it is revoked or restored.
-     *
-     * @since 0.3.0
-     */
+    /** Returns how long the lease is certain to last without another renewal, unless it is revoked or restored. */
     public Duration remaining() {
         return Duration.ofNanos(Math.max(0, deadlineNs - renewals.nanoTime()));
     }

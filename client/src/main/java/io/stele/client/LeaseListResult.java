@@ -2,9 +2,5 @@ package io.stele.client;
 
 import java.util.List;
 
-/**
- * The IDs of all leases.
- *
- * @since 0.1.0
- */
+/** The IDs of all leases. */
 public record LeaseListResult(Header header, List<Long> leaseIds) {}

@@ -1,10 +1,6 @@
 package io.stele.client;
 
-/**
- * Observes a lease that is kept alive. Calls are sequential, and blocking in them does not delay renewals.
- *
- * @since 0.1.0
- */
+/** Observes a lease that is kept alive. Calls are sequential, and blocking in them does not delay renewals. */
 public interface LeaseListener {
     /** The lease was renewed for this many seconds. Skipped while an earlier call is still running. */
     default void onRenewed(long ttl) {}

@@ -1,8 +1,4 @@
 package io.stele.client;
 
-/**
- * The result of {@link LeaseClient#revoke}.
- *
- * @since 0.1.0
- */
+/** The result of {@link LeaseClient#revoke}. */
 public record LeaseRevokeResult(Header header) {}

@@ -6,11 +6,7 @@ import io.stele.transport.codec.DowngradeAction;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Status, alarms, snapshots and leadership transfer. To address a specific member, connect to its endpoint only.
- *
- * @since 0.1.0
- */
+/** Status, alarms, snapshots and leadership transfer. To address a specific member, connect to its endpoint only. */
 public final class MaintenanceClient {
 
     private final SteleClient client;
@@ -25,11 +21,7 @@ public final class MaintenanceClient {
         this.callOptions = callOptions;
     }
 
-    /**
-     * Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}.
-     *
-     * @since 0.5.0
-     */
+    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
     public MaintenanceClient withTimeout(Duration timeout) {
         return new MaintenanceClient(client, callOptions.withTimeout(timeout));
     }
@@ -39,11 +31,7 @@ public final class MaintenanceClient {
         return client.start(Call.of(client, client.writer().status(), false, ReplyReader::status), callOptions);
     }
 
-    /**
-     * Returns the release and feature levels of the connected member.
-     *
-     * @since 0.2.0
-     */
+    /** Returns the release and feature levels of the connected member. */
     public CompletableFuture<VersionResult> version() {
         return client.start(Call.of(client, client.writer().status(), false, ReplyReader::version), callOptions);
     }

@@ -7,7 +7,6 @@ import java.util.List;
  *
  * @param name empty until the member has started once
  * @param isLearner whether it is a non-voting member
- * @since 0.1.0
  */
 public record Member(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean isLearner) {
     /** Keeps unmodifiable copies of the lists. */

@@ -7,7 +7,6 @@ import java.util.Optional;
  * The members of the cluster.
  *
  * @param changedId the ID of the member that the request changed, or 0
- * @since 0.1.0
  */
 public record MemberListResult(Header header, List<Member> members, long changedId) {
     /** Keeps an unmodifiable copy of the list. */
@@ -15,11 +14,7 @@ public record MemberListResult(Header header, List<Member> members, long changed
         members = List.copyOf(members);
     }
 
-    /**
-     * Returns the changed member, unless it was removed or nothing changed.
-     *
-     * @since 0.7.0
-     */
+    /** Returns the changed member, unless it was removed or nothing changed. */
     public Optional<Member> findChanged() {
         return Optional.ofNullable(changed());
     }

@@ -1,8 +1,4 @@
 package io.stele.client;
 
-/**
- * The result of {@link MaintenanceClient#moveLeader}.
- *
- * @since 0.1.0
- */
+/** The result of {@link MaintenanceClient#moveLeader}. */
 public record MoveLeaderResult(Header header) {}

@@ -2,38 +2,18 @@ package io.stele.client;
 
 import java.util.List;
 
-/**
- * One operation of a transaction.
- *
- * @since 0.1.0
- */
+/** One operation of a transaction. */
 public sealed interface Op {
-    /**
-     * See {@link KvClient#put}.
-     *
-     * @since 0.1.0
-     */
+    /** See {@link KvClient#put}. */
     record Put(Bytes key, Bytes value, PutOptions options) implements Op {}
 
-    /**
-     * See {@link KvClient#get}.
-     *
-     * @since 0.1.0
-     */
+    /** See {@link KvClient#get}. */
     record Get(Bytes key, GetOptions options) implements Op {}
 
-    /**
-     * See {@link KvClient#delete}.
-     *
-     * @since 0.1.0
-     */
+    /** See {@link KvClient#delete}. */
     record Delete(Bytes key, DeleteOptions options) implements Op {}
 
-    /**
-     * A transaction. When nested, its conditions are evaluated before any operation of the outer one runs.
-     *
-     * @since 0.1.0
-     */
+    /** A transaction. When nested, its conditions are evaluated before any operation of the outer one runs. */
     record Txn(List<Compare> compares, List<Op> success, List<Op> failure) implements Op {
         /** Keeps unmodifiable copies of the lists. */
         public Txn {
@@ -43,11 +23,7 @@ public sealed interface Op {
         }
     }
 
-    /**
-     * An operation that stores the text as UTF-8, without a lease.
-     *
-     * @since 0.7.0
-     */
+    /** An operation that stores the text as UTF-8, without a lease. */
     static Op put(String key, String value) {
         return put(Bytes.of(key), Bytes.of(value));
     }
@@ -62,11 +38,7 @@ public sealed interface Op {
         return new Put(key, value, options);
     }
 
-    /**
-     * An operation that reads one UTF-8 key, and sees the transaction's earlier writes.
-     *
-     * @since 0.7.0
-     */
+    /** An operation that reads one UTF-8 key, and sees the transaction's earlier writes. */
     static Op get(String key) {
         return get(Bytes.of(key));
     }
@@ -81,11 +53,7 @@ public sealed interface Op {
         return new Get(key, options);
     }
 
-    /**
-     * An operation that deletes one UTF-8 key, if it exists.
-     *
-     * @since 0.7.0
-     */
+    /** An operation that deletes one UTF-8 key, if it exists. */
     static Op delete(String key) {
         return delete(Bytes.of(key));
     }

@@ -1,10 +1,6 @@
 package io.stele.client;
 
-/**
- * What is known about the effect of a request that failed.
- *
- * @since 0.1.0
- */
+/** What is known about the effect of a request that failed. */
 public enum Outcome {
     /** The request had no effect and never will. It is safe to retry. */
     NOT_APPLIED,

@@ -4,11 +4,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * One page of a range, in key order. All pages show the store at one revision. See {@link KvClient#page}.
- *
- * @since 0.2.0
- */
+/** One page of a range, in key order. All pages show the store at one revision. See {@link KvClient#page}. */
 public final class Page {
     private final KvClient kv;
     private final GetOptions options;

@@ -5,15 +5,10 @@ package io.stele.client;
  *
  * @param key the first key
  * @param rangeEnd the exclusive end; empty for a single key, one zero byte for an open end
- * @since 0.1.0
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Permission(Type type, byte[] key, byte[] rangeEnd) {
-    /**
-     * The kind of access.
-     *
-     * @since 0.1.0
-     */
+    /** The kind of access. */
     public enum Type {
         READ,
         WRITE,

@@ -1,10 +1,6 @@
 package io.stele.client;
 
-/**
- * Options of a put. Immutable: each {@code with} method returns a modified copy.
- *
- * @since 0.1.0
- */
+/** Options of a put. Immutable: each {@code with} method returns a modified copy. */
 public record PutOptions(long lease, boolean previous, boolean ignoreValue, boolean ignoreLease) {
     public static final PutOptions DEFAULT = new PutOptions(0, false, false, false);
 

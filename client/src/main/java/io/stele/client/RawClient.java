@@ -19,8 +19,6 @@ import org.agrona.DirectBuffer;
  * is called only for {@code QUEUED}: once, or once per frame of a chunked reply. A thread's requests are sent in order
  * while its connection is open and has capacity. Requests that carry an expired auth token fail; the client then logs
  * in again for later ones.
- *
- * @since 0.1.0
  */
 public final class RawClient {
     private final ConnectionSlot[] connectionSlots;

@@ -3,11 +3,7 @@ package io.stele.client;
 import io.stele.transport.codec.ErrorCode;
 import org.agrona.DirectBuffer;
 
-/**
- * Receives the outcome of raw requests on a network thread. It must not block or throw.
- *
- * @since 0.1.0
- */
+/** Receives the outcome of raw requests on a network thread. It must not block or throw. */
 public interface ReplyHandler {
 
     /**

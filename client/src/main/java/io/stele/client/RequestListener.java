@@ -2,11 +2,7 @@ package io.stele.client;
 
 import io.stele.transport.codec.ErrorCode;
 
-/**
- * Observes finished requests, for metrics. Called in turn with the stages of futures, so it should not block.
- *
- * @since 0.2.0
- */
+/** Observes finished requests, for metrics. Called in turn with the stages of futures, so it should not block. */
 @FunctionalInterface
 public interface RequestListener {
     /**

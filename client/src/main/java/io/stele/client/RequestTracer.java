@@ -5,16 +5,10 @@ package io.stele.client;
  *
  * <p>A request has one span, however often it is retried. Watches, raw requests and the client's own requests, such as
  * lease renewals, have none. An exception from a tracer is logged, and does not affect the request.
- *
- * @since 0.5.0
  */
 @FunctionalInterface
 public interface RequestTracer {
-    /**
-     * The span of one request.
-     *
-     * @since 0.5.0
-     */
+    /** The span of one request. */
     interface Span {
         /** Returns the W3C {@code traceparent} header that names this span to the server, or null. */
         String traceparent();

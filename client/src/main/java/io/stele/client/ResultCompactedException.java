@@ -6,8 +6,6 @@ import io.stele.transport.codec.ErrorCode;
  * A write has run, but its reply was lost, and the history was compacted before the client could ask again. Only the
  * keys and values of its result are missing. The outcome is {@link Outcome#APPLIED} if the write has changed a key, and
  * {@link Outcome#NOT_APPLIED} if not.
- *
- * @since 0.10.0
  */
 public final class ResultCompactedException extends SteleException {
     private static final long serialVersionUID = 1L;

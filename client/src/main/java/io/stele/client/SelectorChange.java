@@ -1,10 +1,6 @@
 package io.stele.client;
 
-/**
- * What an event of a selector watch does to the selection. See {@link WatchEvent#selectorChange}.
- *
- * @since 0.2.0
- */
+/** What an event of a selector watch does to the selection. See {@link WatchEvent#selectorChange}. */
 public enum SelectorChange {
     /** A put created a matching key, or made an existing one match. */
     ENTERED,

@@ -1,8 +1,4 @@
 package io.stele.client;
 
-/**
- * A completed snapshot: its length in bytes, and its revision in the header.
- *
- * @since 0.1.0
- */
+/** A completed snapshot: its length in bytes, and its revision in the header. */
 public record SnapshotResult(Header header, long length) {}

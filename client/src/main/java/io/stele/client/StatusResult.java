@@ -8,7 +8,6 @@ import java.util.List;
  * @param version the member's Stele release
  * @param leaderId 0 if the member knows of no leader
  * @param errors active alarms and other problems
- * @since 0.1.0
  */
 public record StatusResult(
         Header header,

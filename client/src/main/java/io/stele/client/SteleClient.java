@@ -27,8 +27,6 @@ import org.agrona.DirectBuffer;
  * <p>Stages attached to a future run on a callback thread, one at a time and in the order of the replies. A stage may
  * wait for another request. One that blocks delays later stages, but not beyond their request timeout: they then run
  * beside it. See {@link ClientContext#callbackExecutor}.
- *
- * @since 0.1.0
  */
 public final class SteleClient implements ClientView, AutoCloseable {
     static final String CLOSED = "the client was closed";
@@ -250,11 +248,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return watch.watch(key, options, listener);
     }
 
-    /**
-     * Returns a new client for requests and watches without garbage, for one thread. It needs no closing.
-     *
-     * @since 0.7.0
-     */
+    /** Returns a new client for requests and watches without garbage, for one thread. It needs no closing. */
     @Override
     public BufferClient newBufferClient() {
         return newBufferClient(new Namespace(Bytes.EMPTY));
@@ -269,18 +263,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
      * turn, or when the client is closed. One request is then neither refused for the limits nor blocked: the first
      * that a stage of the future starts, or else the next one of the thread that has called this method. A turn that
      * stays unused lapses after one to two request timeouts.
-     *
-     * @since 0.7.0
      */
     public CompletableFuture<Void> awaitCapacity() {
         return dispatcher.callers.current().awaitCapacity();
     }
 
-    /**
-     * Returns the client's load at this moment, without a request to the cluster.
-     *
-     * @since 0.7.0
-     */
+    /** Returns the client's load at this moment, without a request to the cluster. */
     public ClientStatistics statistics() {
         ClientMemory budget = dispatcher.budget;
         return new ClientStatistics(
@@ -349,8 +337,6 @@ public final class SteleClient implements ClientView, AutoCloseable {
     /**
      * Returns whether a member is connected at the moment. A client also closes itself, after an error such as a full
      * heap has interrupted the work of its network threads.
-     *
-     * @since 0.2.0
      */
     public ConnectionState connectionState() {
         if (dispatcher.isClosed) {
@@ -362,8 +348,6 @@ public final class SteleClient implements ClientView, AutoCloseable {
     /**
      * Like {@link #connectionState}, but also tells whether the connected member knows a leader. From the first call
      * on, which waits for the member's answer, the client asks once a second.
-     *
-     * @since 0.3.0
      */
     public ClusterState clusterState() {
         leaderMonitor.start();

@@ -8,17 +8,11 @@ import java.util.Objects;
 /**
  * A request failed. If the server rejected it, the message is the server's error text. Decide by {@link #status},
  * {@link #reason} and {@link #outcome}: a later release may reword a message.
- *
- * @since 0.1.0
  */
 public class SteleException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /**
-     * The kinds of failure, which are gRPC's status codes.
-     *
-     * @since 0.7.0
-     */
+    /** The kinds of failure, which are gRPC's status codes. */
     public enum Status {
         OK,
         CANCELLED,
@@ -46,8 +40,6 @@ public class SteleException extends RuntimeException {
 
     /**
      * Tells apart the failures that share a {@link Status} but need different handling. Later releases may add reasons.
-     *
-     * @since 0.8.0
      */
     public enum Reason {
         /** No reason below applies. */
@@ -79,8 +71,6 @@ public class SteleException extends RuntimeException {
         /**
          * The write has run once, but its reply was lost, and the cluster cannot repeat it. From feature level 7 on,
          * the failure is a {@link ResultCompactedException}.
-         *
-         * @since 0.10.0
          */
         RESULT_LOST;
 
@@ -128,20 +118,12 @@ public class SteleException extends RuntimeException {
         this.outcome = outcome;
     }
 
-    /**
-     * Creates a failure as the client does, for an application's tests.
-     *
-     * @since 0.7.0
-     */
+    /** Creates a failure as the client does, for an application's tests. */
     public static SteleException of(Status status, Outcome outcome, String message) {
         return of(status, Reason.ofServerError(message), outcome, message);
     }
 
-    /**
-     * Creates a failure with a reason as the client does, for an application's tests.
-     *
-     * @since 0.8.0
-     */
+    /** Creates a failure with a reason as the client does, for an application's tests. */
     public static SteleException of(Status status, Reason reason, Outcome outcome, String message) {
         return of(ErrorCode.valueOf(status.name()), reason, outcome, message);
     }
@@ -152,11 +134,7 @@ public class SteleException extends RuntimeException {
                 : new SteleException(code, reason, outcome, message);
     }
 
-    /**
-     * The kind of failure, named like the gRPC status that etcd would return.
-     *
-     * @since 0.7.0
-     */
+    /** The kind of failure, named like the gRPC status that etcd would return. */
     public Status status() {
         return Status.of(code);
     }
@@ -166,11 +144,7 @@ public class SteleException extends RuntimeException {
         return code;
     }
 
-    /**
-     * Why the request failed, where the {@link #status} does not say enough. Never null.
-     *
-     * @since 0.8.0
-     */
+    /** Why the request failed, where the {@link #status} does not say enough. Never null. */
     public Reason reason() {
         return reason;
     }
@@ -185,11 +159,7 @@ public class SteleException extends RuntimeException {
         return outcome == Outcome.UNKNOWN;
     }
 
-    /**
-     * Whether the failure is about availability or load, not the request. A write may still have been applied.
-     *
-     * @since 0.3.0
-     */
+    /** Whether the failure is about availability or load, not the request. A write may still have been applied. */
     public boolean isTransient() {
         return code == ErrorCode.UNAVAILABLE
                 || code == ErrorCode.DEADLINE_EXCEEDED

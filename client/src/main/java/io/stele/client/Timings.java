@@ -7,6 +7,5 @@ package io.stele.client;
  * @param durableNs time until the write was committed, or the read index confirmed
  * @param appliedNs time until the write was applied, or the first pairs read
  * @param repliedNs time until the end of the reply was passed to the network
- * @since 0.1.0
  */
 public record Timings(long queuedNs, long durableNs, long appliedNs, long repliedNs) {}

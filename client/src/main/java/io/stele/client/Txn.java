@@ -7,8 +7,6 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Builds an atomic transaction: if all {@code when} conditions hold, it runs the {@code then} operations, else the
  * {@code otherwise} operations.
- *
- * @since 0.1.0
  */
 public final class Txn {
     private final KvClient kv;

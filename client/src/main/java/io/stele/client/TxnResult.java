@@ -5,51 +5,29 @@ import java.util.List;
 /**
  * Whether a transaction's conditions held, and one result per operation of the branch that ran. The methods that take
  * the index of an operation in that branch throw {@link IllegalArgumentException} if it is of another kind.
- *
- * @since 0.1.0
  */
 public record TxnResult(Header header, boolean succeeded, List<OpResult> results) implements OpResult {
-    /**
-     * The result of the operation at this index in the branch that ran, which must be a get.
-     *
-     * @since 0.7.0
-     */
+    /** The result of the operation at this index in the branch that ran, which must be a get. */
     public GetResult get(int index) {
         return at(index, GetResult.class);
     }
 
-    /**
-     * The result of the operation at this index in the branch that ran, which must be a put.
-     *
-     * @since 0.7.0
-     */
+    /** The result of the operation at this index in the branch that ran, which must be a put. */
     public PutResult put(int index) {
         return at(index, PutResult.class);
     }
 
-    /**
-     * The result of the operation at this index in the branch that ran, which must be a delete.
-     *
-     * @since 0.7.0
-     */
+    /** The result of the operation at this index in the branch that ran, which must be a delete. */
     public DeleteResult delete(int index) {
         return at(index, DeleteResult.class);
     }
 
-    /**
-     * The result of the operation at this index in the branch that ran, which must be a nested transaction.
-     *
-     * @since 0.7.0
-     */
+    /** The result of the operation at this index in the branch that ran, which must be a nested transaction. */
     public TxnResult txn(int index) {
         return at(index, TxnResult.class);
     }
 
-    /**
-     * Returns the results of one kind, such as {@code GetResult.class}, in their order.
-     *
-     * @since 0.7.0
-     */
+    /** Returns the results of one kind, such as {@code GetResult.class}, in their order. */
     public <R extends OpResult> List<R> resultsOf(Class<R> kind) {
         return results.stream().filter(kind::isInstance).map(kind::cast).toList();
     }

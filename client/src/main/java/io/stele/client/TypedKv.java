@@ -15,8 +15,6 @@ import java.util.function.UnaryOperator;
 /**
  * Reads, writes and atomically updates values of one type. It has the namespace and the timeout of the {@link KvClient}
  * that it came from. Values are never null.
- *
- * @since 0.5.0
  */
 public final class TypedKv<T> {
     private final KvClient kv;
@@ -38,20 +36,12 @@ public final class TypedKv<T> {
                 .thenApply(result -> Optional.ofNullable(result.first()).map(this::decode));
     }
 
-    /**
-     * Reads and decodes the UTF-8 keys at one revision, and leaves out those that do not exist.
-     *
-     * @since 0.7.0
-     */
+    /** Reads and decodes the UTF-8 keys at one revision, and leaves out those that do not exist. */
     public CompletableFuture<Map<String, T>> getAll(String... keys) {
         return kv.getAll(keys).thenApply(result -> decodeAll(result, Bytes::utf8));
     }
 
-    /**
-     * Reads the values of many keys at one revision. The map lacks the keys that do not exist.
-     *
-     * @since 0.7.0
-     */
+    /** Reads the values of many keys at one revision. The map lacks the keys that do not exist. */
     public CompletableFuture<Map<Bytes, T>> getAll(Collection<Bytes> keys) {
         return kv.getAll(keys).thenApply(result -> decodeAll(result, Function.identity()));
     }

@@ -2,11 +2,7 @@ package io.stele.client;
 
 import io.stele.transport.codec.ErrorCode;
 
-/**
- * A write may have been applied, or may still be: no reply arrived, and the client could not retry safely in time.
- *
- * @since 0.1.0
- */
+/** A write may have been applied, or may still be: no reply arrived, and the client could not retry safely in time. */
 public final class UnknownOutcomeException extends SteleException {
     private static final long serialVersionUID = 1L;
 

@@ -6,6 +6,5 @@ package io.stele.client;
  * @param release the Stele release that the member runs
  * @param memberFeatureLevel the highest feature level that the member offers
  * @param clusterFeatureLevel the level in use, which never exceeds that of the oldest member
- * @since 0.2.0
  */
 public record VersionResult(Header header, String release, int memberFeatureLevel, int clusterFeatureLevel) {}

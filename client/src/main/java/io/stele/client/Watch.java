@@ -6,11 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * An open watch. After a lost connection it resumes on any member at the first undelivered revision.
- *
- * @since 0.1.0
- */
+/** An open watch. After a lost connection it resumes on any member at the first undelivered revision. */
 public final class Watch implements AutoCloseable {
     /** The watch's state on the server. Used only by the watch thread. */
     enum State {
@@ -104,8 +100,6 @@ public final class Watch implements AutoCloseable {
     /**
      * Asks for a call of this watch's {@link WatchListener#onProgress}. There is none if the watch is paused, ended or
      * disconnected, or if the member has not reached the watch's revision.
-     *
-     * @since 0.2.0
      */
     public void requestProgress() {
         client.requestProgress(this);

@@ -20,8 +20,6 @@ import org.agrona.collections.Long2ObjectHashMap;
  * Creates watches. They share a connection and a thread, separate from those of other requests.
  *
  * <p>After a connection failure, watches resume on another member without losing or repeating events.
- *
- * @since 0.1.0
  */
 public final class WatchClient implements AutoCloseable {
     static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";

@@ -9,14 +9,9 @@ import io.stele.client.SteleException.Status;
  * @param text a one-line description
  * @param compactRevision for {@link Cause#COMPACTED}, the oldest revision that can still be watched; 0 after a
  *     restore
- * @since 0.1.0
  */
 public record WatchEnd(Cause cause, Status status, String text, long compactRevision) {
-    /**
-     * The category of the reason.
-     *
-     * @since 0.1.0
-     */
+    /** The category of the reason. */
     public enum Cause {
         /** The watch was closed, or its listener threw an exception. */
         CANCELED,
@@ -31,11 +26,7 @@ public record WatchEnd(Cause cause, Status status, String text, long compactRevi
         CLOSED
     }
 
-    /**
-     * Whether the cluster was restored or replaced, so that delivered events may have been undone.
-     *
-     * @since 0.3.0
-     */
+    /** Whether the cluster was restored or replaced, so that delivered events may have been undone. */
     public boolean isRestore() {
         return cause == Cause.COMPACTED && compactRevision == 0;
     }

@@ -11,7 +11,6 @@ import java.util.Optional;
  *
  * @param pair the new pair; for a delete, only the key and mod revision are set
  * @param previous the previous pair, or null if it was not requested, did not exist or was compacted
- * @since 0.1.0
  */
 public record WatchEvent(boolean isDelete, KeyValue pair, KeyValue previous) {
     /** Whether the put created the key. */
@@ -19,11 +18,7 @@ public record WatchEvent(boolean isDelete, KeyValue pair, KeyValue previous) {
         return !isDelete && pair.createRevision() == pair.modRevision();
     }
 
-    /**
-     * Classifies an event of a watch {@link WatchOptions#withSelector with a selector}, or of a prefix cache.
-     *
-     * @since 0.2.0
-     */
+    /** Classifies an event of a watch {@link WatchOptions#withSelector with a selector}, or of a prefix cache. */
     public SelectorChange selectorChange() {
         if (isDelete) {
             return pair.version() == 0 ? SelectorChange.DELETED : SelectorChange.LEFT;
@@ -31,11 +26,7 @@ public record WatchEvent(boolean isDelete, KeyValue pair, KeyValue previous) {
         return previous == null ? SelectorChange.ENTERED : SelectorChange.MODIFIED;
     }
 
-    /**
-     * The previous pair, if it was requested and the key existed.
-     *
-     * @since 0.7.0
-     */
+    /** The previous pair, if it was requested and the key existed. */
     public Optional<KeyValue> findPrevious() {
         return Optional.ofNullable(previous);
     }

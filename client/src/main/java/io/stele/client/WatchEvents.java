@@ -8,6 +8,5 @@ import java.util.List;
  * @param header its revision is that of the last event
  * @param events empty only in the batch that ends a fragmented revision
  * @param isFragment whether more events of the last revision follow
- * @since 0.1.0
  */
 public record WatchEvents(Header header, List<WatchEvent> events, boolean isFragment) {}

@@ -5,8 +5,6 @@ package io.stele.client;
  *
  * <p>A slow listener delays the client's other watches, but not its requests, keep-alives or locks. Events are not
  * buffered meanwhile: the server reads them from history later. Use {@link Watch#pause} to hold back one watch only.
- *
- * @since 0.1.0
  */
 public interface WatchListener {
 
@@ -19,25 +17,13 @@ public interface WatchListener {
     /** All events up to the header's revision have been delivered. */
     default void onProgress(Header upTo) {}
 
-    /**
-     * The watch has no member, or its member has no leader. Events are delayed until {@link #onReconnected}.
-     *
-     * @since 0.3.0
-     */
+    /** The watch has no member, or its member has no leader. Events are delayed until {@link #onReconnected}. */
     default void onDisconnected() {}
 
-    /**
-     * A member has taken the watch over. Missed events follow.
-     *
-     * @since 0.3.0
-     */
+    /** A member has taken the watch over. Missed events follow. */
     default void onReconnected() {}
 
-    /**
-     * Precedes {@link #onEnd} if the watch was refused. The exception's status tells refusals apart.
-     *
-     * @since 0.8.0
-     */
+    /** Precedes {@link #onEnd} if the watch was refused. The exception's status tells refusals apart. */
     default void onRefused(SteleException refusal) {}
 
     /** The last call. By default, logs a warning if the watch was compacted or refused. */

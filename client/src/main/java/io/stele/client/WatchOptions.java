@@ -1,10 +1,6 @@
 package io.stele.client;
 
-/**
- * Options of a watch. Immutable: each {@code with} method returns a modified copy.
- *
- * @since 0.1.0
- */
+/** Options of a watch. Immutable: each {@code with} method returns a modified copy. */
 public final class WatchOptions {
     public static final WatchOptions DEFAULT = new WatchOptions();
 
@@ -113,8 +109,6 @@ public final class WatchOptions {
      * Promises that the listener never blocks. Such watches, which include those of the recipes, share a separate
      * connection and thread, so other listeners cannot delay them. {@link WatchClient#requestProgress} does not cover
      * them.
-     *
-     * @since 0.2.0
      */
     public WatchOptions withNonBlockingListener() {
         WatchOptions copy = copy();
@@ -126,8 +120,6 @@ public final class WatchOptions {
      * Follows only the keys whose labels match a Kubernetes label selector, and reports those that enter and leave the
      * selection; see {@link WatchEvent#selectorChange}. Leaving counts as a deletion. One {@link IndexClient index}
      * must cover the whole range, and the revision before the start revision must not be compacted.
-     *
-     * @since 0.2.0
      */
     public WatchOptions withSelector(String value) {
         WatchOptions copy = copy();

@@ -5,6 +5,5 @@ package io.stele.client;
  *
  * @param revision all events up to this revision have been delivered
  * @param isSynced whether all watches have passed their start revision and caught up with the member
- * @since 0.1.0
  */
 public record WatchProgress(long revision, boolean isSynced) {}

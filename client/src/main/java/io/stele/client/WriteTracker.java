@@ -13,8 +13,6 @@ import java.util.function.LongPredicate;
  * The revisions that a local copy of a prefix must reach to show its own client's writes, as {@code PrefixCache} does.
  * A write is recorded before its caller learns that it has succeeded. The revisions may be higher than necessary: a
  * transaction counts for the keys of both branches. Reading them takes no lock.
- *
- * @since 0.7.0
  */
 public final class WriteTracker implements AutoCloseable {
     /** Keys share this many revisions by their hash, which bounds the memory. */

@@ -6,8 +6,6 @@ import java.util.concurrent.Executor;
 /**
  * The clock, the randomness and the background threads of a client. Recipes use no others, so a simulation can run them
  * from a seed in virtual time. Tasks run concurrently and in any order, and a task that blocks delays no other.
- *
- * @since 0.5.0
  */
 public interface Scheduler extends Executor {
     /** Like {@link System#nanoTime}. */
@@ -25,11 +23,7 @@ public interface Scheduler extends Executor {
     /** Blocks the calling thread until the future is complete, normally or not. */
     void await(CompletableFuture<?> future) throws InterruptedException;
 
-    /**
-     * Blocks the calling thread like {@link CompletableFuture#join}.
-     *
-     * @since 0.6.0
-     */
+    /** Blocks the calling thread like {@link CompletableFuture#join}. */
     default <T> T join(CompletableFuture<T> future) {
         return future.join();
     }

@@ -22,8 +22,6 @@ import java.util.function.Supplier;
  *
  * <p>The timer {@code stele.client.requests} has the tags {@code operation} and {@code code}. The gauge {@code
  * stele.client.connected} is 1 or 0. The other meters are the {@link ClientStatistics}.
- *
- * @since 0.2.0
  */
 public final class MicrometerMetrics {
     private static final Map<String, Function<ClientStatistics, Number>> GAUGES = Map.of(

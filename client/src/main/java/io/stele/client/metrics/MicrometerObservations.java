@@ -17,8 +17,6 @@ import java.util.function.Supplier;
  * Reports each request as the Micrometer observation {@code stele.client.call}, with the keys {@code operation} and
  * {@code code}. With Micrometer Tracing and W3C propagation, the server continues the request's span. The application
  * must provide Micrometer.
- *
- * @since 0.5.0
  */
 public final class MicrometerObservations {
     static { // the client may be on the module path while Micrometer is on the class path

@@ -6,11 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/**
- * Blocks any number of waiters until it is released. It has no lease, so it outlives the process that holds it.
- *
- * @since 0.1.0
- */
+/** Blocks any number of waiters until it is released. It has no lease, so it outlives the process that holds it. */
 public final class Barrier {
     private final ClientView client;
     private final Bytes key;

@@ -11,8 +11,6 @@ import java.util.function.Function;
  * The values of a {@link PrefixCache} as objects. The first read of a value decodes it, and the cache keeps the object
  * until the key changes. All readers share that object, so they must not modify it. If the decoder throws, so do the
  * reads of that value.
- *
- * @since 0.7.0
  */
 public final class DecodedCache<T> {
     private final CacheFollower cache;

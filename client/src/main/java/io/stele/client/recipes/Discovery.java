@@ -10,8 +10,6 @@ import java.util.function.Consumer;
 /**
  * The instances that a {@link Registration} keeps under a service's name, read from a {@link PrefixCache}. During an
  * outage it keeps the last known instances and reports {@link #isStale}.
- *
- * @since 0.3.0
  */
 public final class Discovery implements AutoCloseable {
     private record Listing(PairTree source, SortedMap<String, Bytes> instances) {}

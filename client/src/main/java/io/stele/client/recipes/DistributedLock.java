@@ -23,8 +23,6 @@ import java.util.function.Function;
  * <p>Acquiring waits through an outage. It throws {@link RecipeException} if the session has expired, and {@link
  * io.stele.client.SteleException} if the cluster refuses a request or the client is closed. The {@code tryLock} methods
  * return in time even if the cluster does not answer: see {@link Mutex#tryLock(Duration)}.
- *
- * @since 0.2.0
  */
 public final class DistributedLock implements Lock {
     private final String name;
@@ -50,8 +48,6 @@ public final class DistributedLock implements Lock {
     /**
      * A lock that takes a new lease for each acquisition, so it survives outages and restores. {@link #lock} waits
      * until the cluster is back. The TTL is in whole seconds.
-     *
-     * @since 0.3.0
      */
     public DistributedLock(ClientView client, String name, Duration ttl) {
         this.name = name;
@@ -101,11 +97,7 @@ public final class DistributedLock implements Lock {
         var unused = release(false);
     }
 
-    /**
-     * Like {@link #unlock}, but returns false if the lock had been lost, so that another process may have held it.
-     *
-     * @since 0.4.0
-     */
+    /** Like {@link #unlock}, but returns false if the lock had been lost, so that another process may have held it. */
     public boolean release() {
         return release(true);
     }
@@ -138,11 +130,7 @@ public final class DistributedLock implements Lock {
         return hold;
     }
 
-    /**
-     * See {@link Mutex.Held#isValid}. Only the holding thread may call this.
-     *
-     * @since 0.3.0
-     */
+    /** See {@link Mutex.Held#isValid}. Only the holding thread may call this. */
     public boolean isValid() {
         requireOwner();
         return hold.isValid();

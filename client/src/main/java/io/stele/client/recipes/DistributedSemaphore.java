@@ -11,19 +11,13 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Each acquisition has a lease of its own, so a permit that is not released is freed after the TTL. A waiter that
  * loses its lease or its connection queues again by itself.
- *
- * @since 0.3.0
  */
 public final class DistributedSemaphore {
     private final ClientView client;
     private final WaitQueue queue;
     private final long ttl;
 
-    /**
-     * One acquired permit.
-     *
-     * @since 0.3.0
-     */
+    /** One acquired permit. */
     public static final class Permit implements AutoCloseable {
         private final Mutex.Held held;
 

@@ -21,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
  * <p>Each participant owns the key {@code NAME/waiters/LEASE} on its session's lease, so one that dies does not block
  * the others from leaving. The last to enter writes {@code NAME/ready}, whose revision identifies the round. On
  * leaving, participants wait for the oldest, which waits for the youngest; only the last departure wakes them all.
- *
- * @since 0.1.0
  */
 public final class DoubleBarrier {
     private static final WatchOptions PUTS = WatchOptions.DEFAULT.withoutDeletions();

@@ -8,11 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/**
- * Leader election among sessions, compatible with etcd's. The oldest candidate leads and publishes a value.
- *
- * @since 0.1.0
- */
+/** Leader election among sessions, compatible with etcd's. The oldest candidate leads and publishes a value. */
 public final class Election {
     private final ClientView client;
     private final Bytes prefix;
@@ -28,11 +24,7 @@ public final class Election {
         prefix = name.plus("/");
     }
 
-    /**
-     * One term as leader. It lasts until it is resigned, its key is deleted or the session ends.
-     *
-     * @since 0.1.0
-     */
+    /** One term as leader. It lasts until it is resigned, its key is deleted or the session ends. */
     @SuppressWarnings("ClassCanBeStatic") // it was released as an inner class
     public final class Leadership {
         private final Share share;
@@ -56,20 +48,12 @@ public final class Election {
             return share.claim.isOwned();
         }
 
-        /**
-         * Whether the term is believed to last still. See {@link Mutex.Held#isValid}.
-         *
-         * @since 0.5.0
-         */
+        /** Whether the term is believed to last still. See {@link Mutex.Held#isValid}. */
         public boolean isValid() {
             return share.isValid();
         }
 
-        /**
-         * Completes with the reason if the term ends other than by this object's {@link #resign}.
-         *
-         * @since 0.5.0
-         */
+        /** Completes with the reason if the term ends other than by this object's {@link #resign}. */
         public CompletableFuture<String> lost() {
             return share.lost.copy();
         }
@@ -115,11 +99,7 @@ public final class Election {
                 .thenApply(turn -> new Leadership(share));
     }
 
-    /**
-     * Returns the leader's key and value, if there is a leader.
-     *
-     * @since 0.7.0
-     */
+    /** Returns the leader's key and value, if there is a leader. */
     public CompletableFuture<Optional<KeyValue>> findLeader() {
         return new WaitQueue(client, prefix).first().thenApply(Optional::ofNullable);
     }

@@ -20,18 +20,12 @@ import java.util.concurrent.CompletableFuture;
  * its term is over before the cluster can elect another. A pause can still fall between a check of {@link Term#isValid}
  * and the action that follows: guard writes to Stele with {@link Term#isStillLeading}, and pass {@link Term#token} to
  * other systems.
- *
- * @since 0.3.0
  */
 public final class LeaderLatch implements AutoCloseable {
     private static final int MARGINS_PER_TTL = 5;
     private static final String NOT_RENEWED = "lease not renewed in time";
 
-    /**
-     * Calls alternate and never overlap. They run on a background thread, and blocking delays only the next call.
-     *
-     * @since 0.3.0
-     */
+    /** Calls alternate and never overlap. They run on a background thread, and blocking delays only the next call. */
     public interface Listener {
         /** This instance has become the leader, and may do the leader's work while the term is valid. */
         void onGranted(Term term);
@@ -45,15 +39,10 @@ public final class LeaderLatch implements AutoCloseable {
      *
      * @param id as given to {@link #start}
      * @param token the fencing token that its term has or will have
-     * @since 0.6.0
      */
     public record Participant(String id, long token, boolean isLeader) {}
 
-    /**
-     * One period as leader.
-     *
-     * @since 0.3.0
-     */
+    /** One period as leader. */
     public static final class Term {
         private final Claim claim;
         private final CompletableFuture<String> end;
@@ -159,11 +148,7 @@ public final class LeaderLatch implements AutoCloseable {
         return term().isPresent();
     }
 
-    /**
-     * Reads the leader, followed by those who wait, in their order. A dead process is listed until its TTL ends.
-     *
-     * @since 0.6.0
-     */
+    /** Reads the leader, followed by those who wait, in their order. A dead process is listed until its TTL ends. */
     public CompletableFuture<List<Participant>> participants() {
         GetOptions byAge = GetOptions.DEFAULT.withPrefix().withSort(SortTarget.CREATE, SortOrder.ASCEND);
         return client.kv()
@@ -173,11 +158,7 @@ public final class LeaderLatch implements AutoCloseable {
                         .toList());
     }
 
-    /**
-     * Reads the first of the {@link #participants}. To decide whether this process may act, use {@link #term}.
-     *
-     * @since 0.6.0
-     */
+    /** Reads the first of the {@link #participants}. To decide whether this process may act, use {@link #term}. */
     public CompletableFuture<Optional<Participant>> leader() {
         return queue.first().thenApply(first -> Optional.ofNullable(first).map(pair -> participant(pair, true)));
     }

@@ -12,8 +12,6 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A lease that is renewed in the background, on which locks and elections put their keys. If the process dies or is cut
  * off, they are released when the TTL runs out.
- *
- * @since 0.1.0
  */
 public final class LeaseSession implements AutoCloseable {
     /** etcd's default session TTL, in seconds. */
@@ -123,8 +121,6 @@ public final class LeaseSession implements AutoCloseable {
     /**
      * Declares that this session serves one lock or candidacy and ends with it, also if the call fails or is given up.
      * The lease can then fence that call by itself, which saves three writes. Returns this session.
-     *
-     * @since 0.5.0
      */
     public LeaseSession singleUse() {
         isSingleUse = true;

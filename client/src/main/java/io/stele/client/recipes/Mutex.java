@@ -21,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
  * <p>A holder that is paused for longer than its TTL loses the lock before it can notice. Make writes to Stele
  * conditional on {@link Held#isStillHeld}. Pass {@link Held#revision} to other systems, and have them reject a token
  * lower than one they have seen.
- *
- * @since 0.1.0
  */
 public final class Mutex {
     private final LeaseSession session;
@@ -142,8 +140,6 @@ public final class Mutex {
      * Waits up to the timeout for other holders and for the cluster, and then leaves the queue and returns empty. If
      * the cluster does not answer, the result comes 250 ms after the timeout but no sooner than a second after the
      * call, so a free lock is acquired even with a zero timeout. The queue is then left in the background.
-     *
-     * @since 0.2.0
      */
     public CompletableFuture<Optional<Held>> tryLock(Duration timeout) {
         Objects.requireNonNull(timeout);

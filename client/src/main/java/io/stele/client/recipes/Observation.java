@@ -17,11 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * A running {@link Election#observe}. Close it to stop the notifications.
- *
- * @since 0.1.0
- */
+/** A running {@link Election#observe}. Close it to stop the notifications. */
 public final class Observation implements AutoCloseable {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final System.Logger LOG = System.getLogger(Observation.class.getName());

@@ -26,15 +26,9 @@ import java.util.function.Function;
  * write waits for it. If the cache cannot get the write within the request timeout, or within a second while it is
  * stale, reads go on without it, and the cache is stale until it has it. {@link #peek} never waits, and nor does a read
  * on one of the client's network threads.
- *
- * @since 0.2.0
  */
 public final class PrefixCache implements AutoCloseable {
-    /**
-     * The cached keys as they were at one revision. Immutable.
-     *
-     * @since 0.2.0
-     */
+    /** The cached keys as they were at one revision. Immutable. */
     public record Snapshot(long revision, NavigableMap<Bytes, KeyValue> pairs) {}
 
     private final ClientView client;
@@ -80,8 +74,6 @@ public final class PrefixCache implements AutoCloseable {
     /**
      * Returns at once, and lists the keys as soon as the cluster allows it. Until then the cache is empty, at revision
      * 0, and {@link #isStale}. The listener is called as for {@link #open(ClientView, String, Consumer)}.
-     *
-     * @since 0.3.0
      */
     public static PrefixCache start(ClientView client, String prefix, Consumer<WatchEvent> listener) {
         PrefixCache cache = new PrefixCache(client, prefix, Objects.requireNonNull(listener), null);
@@ -104,18 +96,12 @@ public final class PrefixCache implements AutoCloseable {
     /**
      * Whether the cache is known not to follow the store: its member is unreachable or has no leader, or it is catching
      * up after that, a compaction or a restore. A member that falls silent is noticed within eight seconds.
-     *
-     * @since 0.3.0
      */
     public boolean isStale() {
         return follower.isStale();
     }
 
-    /**
-     * Calls the listener with the current value of {@link #isStale}, and then with each change, in order.
-     *
-     * @since 0.3.0
-     */
+    /** Calls the listener with the current value of {@link #isStale}, and then with each change, in order. */
     public void onStaleChange(Consumer<Boolean> staleListener) {
         follower.onStaleChange(staleListener);
     }
@@ -136,29 +122,19 @@ public final class PrefixCache implements AutoCloseable {
         return snapshotOf(follower.withOwnWrites());
     }
 
-    /**
-     * Like {@link #snapshot}, but never waits, and so may lack the client's latest writes. For event loops.
-     *
-     * @since 0.7.0
-     */
+    /** Like {@link #snapshot}, but never waits, and so may lack the client's latest writes. For event loops. */
     public Snapshot peek() {
         return snapshotOf(follower.shown());
     }
 
     /**
      * Returns a view that holds decoded values. Keep it: a pair holds only the object of the view that read it last.
-     *
-     * @since 0.7.0
      */
     public <T> DecodedCache<T> decoded(Codec<T> codec) {
         return decodedBy(client.kv().typed(codec)::decode);
     }
 
-    /**
-     * Like {@link #decoded}, for a decoder that needs the whole pair. It must not return null.
-     *
-     * @since 0.7.0
-     */
+    /** Like {@link #decoded}, for a decoder that needs the whole pair. It must not return null. */
     public <T> DecodedCache<T> decodedBy(Function<KeyValue, T> decoder) {
         return new DecodedCache<>(follower, decoder);
     }

@@ -7,8 +7,6 @@ import java.util.concurrent.CompletableFuture;
  * A fair lock between sessions for one writer or many readers. A reader waits for earlier writers, and a writer for all
  * earlier requests. Cancel a future to stop waiting. Like {@link Mutex}, it does not exclude threads that share a
  * session, so a session never waits for its own locks.
- *
- * @since 0.1.0
  */
 public final class ReadWriteLock {
     private final LeaseSession session;

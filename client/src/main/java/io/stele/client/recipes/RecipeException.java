@@ -1,18 +1,10 @@
 package io.stele.client.recipes;
 
-/**
- * A recipe failed because of the state of its lock, election or barrier.
- *
- * @since 0.1.0
- */
+/** A recipe failed because of the state of its lock, election or barrier. */
 public final class RecipeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /**
-     * Why the recipe failed.
-     *
-     * @since 0.1.0
-     */
+    /** Why the recipe failed. */
     public enum Reason {
         /** Another session holds the lock. */
         LOCKED("mutex: Locked by another session"),

@@ -12,8 +12,6 @@ import java.util.concurrent.TimeUnit;
  * Keeps the key {@code SERVICE/INSTANCE} in the store for as long as this process runs. It writes the key again, on a
  * new lease if necessary, after an expiry, an outage, a restore, or a change by another client. A key that has
  * outlasted an outage moves to the new lease without being deleted. See {@link Discovery}.
- *
- * @since 0.3.0
  */
 public final class Registration implements AutoCloseable {
     /** Limits the writes of two processes that claim the same key. */

@@ -31,15 +31,9 @@ import java.util.function.Function;
 /**
  * Software transactional memory. A function's writes are buffered and committed in one transaction. On a conflict the
  * function runs again after a random pause, so it should have no other side effects.
- *
- * @since 0.1.0
  */
 public final class Stm {
-    /**
-     * The isolation level, as in etcd's STM.
-     *
-     * @since 0.1.0
-     */
+    /** The isolation level, as in etcd's STM. */
     public enum Isolation {
         /** Like {@link #SERIALIZABLE}, and also retries if a written key changed since the first read. */
         SERIALIZABLE_SNAPSHOT,
@@ -83,7 +77,6 @@ public final class Stm {
      * is random, and its limit grows up to a second. After five seconds of pauses it is 100 ms.
      *
      * @throws RecipeException with {@link RecipeException.Reason#CONFLICT} if no attempt committed
-     * @since 0.5.0
      */
     public static <T> T run(ClientView client, Isolation isolation, int attemptsMax, Function<Stm, T> function) {
         if (attemptsMax < 1) {
@@ -120,11 +113,7 @@ public final class Stm {
         return run(client, Isolation.SERIALIZABLE_SNAPSHOT, function);
     }
 
-    /**
-     * Returns the value of a key, if it exists.
-     *
-     * @since 0.7.0
-     */
+    /** Returns the value of a key, if it exists. */
     public Optional<Bytes> find(Bytes key) {
         return Optional.ofNullable(get(key));
     }

@@ -17,8 +17,6 @@ import java.util.concurrent.atomic.AtomicReference;
  * least once.
  *
  * <p>The threads of a process should share one object, which lets them wait with a single watch.
- *
- * @since 0.1.0
  */
 public final class WorkQueue {
     private static final int PRIORITY_MAX = 99_999;
@@ -39,11 +37,7 @@ public final class WorkQueue {
     /** The revision in the key of the latest put. */
     private volatile CompletableFuture<Long> putRevision = CompletableFuture.completedFuture(0L);
 
-    /**
-     * An item that no other consumer gets until this one releases it or loses its lease.
-     *
-     * @since 0.5.0
-     */
+    /** An item that no other consumer gets until this one releases it or loses its lease. */
     public static final class Reservation implements AutoCloseable {
         private final ReservedItem reserved;
 
@@ -57,11 +51,7 @@ public final class WorkQueue {
             this.reserved = reserved;
         }
 
-        /**
-         * Returns how often a worker has got the item, starting with 1. That includes workers that died.
-         *
-         * @since 0.6.0
-         */
+        /** Returns how often a worker has got the item, starting with 1. That includes workers that died. */
         public long attempts() {
             return reserved.attempts;
         }
@@ -97,8 +87,6 @@ public final class WorkQueue {
         /**
          * Like {@link #acknowledge}, but moves the item to {@link WorkQueue#deadLetters} in the same step. An item that
          * nearly fills a request is copied first, so a failure can leave it in both queues.
-         *
-         * @since 0.6.0
          */
         public CompletableFuture<Boolean> deadLetter() {
             return reserved.deadLetter();
@@ -116,8 +104,6 @@ public final class WorkQueue {
          * Like {@link #release()}, but no consumer gets the item before the delay has passed. A lease times the delay,
          * so it is rounded up to whole seconds, and a change of the leader can prolong it. If the call fails, the item
          * may return at once.
-         *
-         * @since 0.6.0
          */
         public CompletableFuture<Void> release(Duration delay) {
             if (delay.isNegative() || delay.compareTo(DELAY_MAX) > 0) {
@@ -168,8 +154,6 @@ public final class WorkQueue {
     /**
      * Returns a handle on the same queue that moves an item to {@link #deadLetters} once workers have got it this many
      * times without an acknowledgement. The limit is not stored, so give it to every consumer.
-     *
-     * @since 0.6.0
      */
     public WorkQueue withMaxAttempts(int attempts) {
         if (attempts < 1) {
@@ -178,11 +162,7 @@ public final class WorkQueue {
         return new WorkQueue(keys, attempts);
     }
 
-    /**
-     * Returns the queue of the items that consumers have given up on. They keep their priority and order.
-     *
-     * @since 0.6.0
-     */
+    /** Returns the queue of the items that consumers have given up on. They keep their priority and order. */
     public WorkQueue deadLetters() {
         return new WorkQueue(new QueueKeys(client, keys.prefix.plus(QueueKeys.DEAD_LETTERS)), Long.MAX_VALUE);
     }
@@ -251,8 +231,6 @@ public final class WorkQueue {
      * Removes and returns the next item, or returns empty in time, like {@link Mutex#tryLock(Duration)}. An item whose
      * removal is confirmed only after that is put back. Fails with {@link io.stele.client.UnknownOutcomeException} if
      * the reply to a removal never arrives; after an empty result, that is logged with the item's key.
-     *
-     * @since 0.2.0
      */
     public CompletableFuture<Optional<Bytes>> poll(Duration timeout) {
         return Acquisition.optional(client, QueueTaker::mayRetry, taker::take).start(timeout);
@@ -262,7 +240,6 @@ public final class WorkQueue {
      * Reserves the next item, waiting for one and through outages. Cancel the future to stop waiting.
      *
      * @param ttl whole seconds; the item of a dead consumer returns after this time
-     * @since 0.5.0
      */
     public CompletableFuture<Reservation> reserve(Duration ttl) {
         long seconds = LeaseSession.seconds(ttl);
@@ -270,11 +247,7 @@ public final class WorkQueue {
                 .start();
     }
 
-    /**
-     * Like {@link #reserve(Duration)}, but returns empty in time, like {@link Mutex#tryLock(Duration)}.
-     *
-     * @since 0.5.0
-     */
+    /** Like {@link #reserve(Duration)}, but returns empty in time, like {@link Mutex#tryLock(Duration)}. */
     public CompletableFuture<Optional<Reservation>> tryReserve(Duration ttl, Duration timeout) {
         long seconds = LeaseSession.seconds(ttl);
         return Acquisition.optional(client, Failures::isUnavailable, attempt -> reserve(attempt, seconds))

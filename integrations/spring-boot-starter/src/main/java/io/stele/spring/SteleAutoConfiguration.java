@@ -26,11 +26,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/**
- * Configures a {@link SteleClient}, and its integrations with the libraries that the application has.
- *
- * @since 0.3.0
- */
+/** Configures a {@link SteleClient}, and its integrations with the libraries that the application has. */
 @AutoConfiguration(
         beforeName = {
             "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration",

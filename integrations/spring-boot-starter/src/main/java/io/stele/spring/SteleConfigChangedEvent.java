@@ -4,11 +4,7 @@ import java.util.Set;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 
-/**
- * Published after properties from a {@code stele:} import have changed in the environment and have been rebound.
- *
- * @since 0.3.0
- */
+/** Published after properties from a {@code stele:} import have changed in the environment and have been rebound. */
 public final class SteleConfigChangedEvent extends ApplicationEvent {
     private static final long serialVersionUID = 1L;
 

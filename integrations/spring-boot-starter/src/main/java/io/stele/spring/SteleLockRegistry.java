@@ -16,8 +16,6 @@ import org.springframework.integration.support.locks.LockRegistry;
 /**
  * Spring Integration's {@link LockRegistry} on {@link DistributedLock}. The locks are fair and reentrant, are renewed
  * while held, and work again after an outage. The registry remembers only the locks that are in use.
- *
- * @since 0.3.0
  */
 public final class SteleLockRegistry implements LockRegistry {
     /** {@code users} counts the holds and the waiting threads. */
@@ -47,11 +45,7 @@ public final class SteleLockRegistry implements LockRegistry {
         return new SteleLock(prefix + key.replace("%", "%25").replace("/", "%2F"));
     }
 
-    /**
-     * A lock of the registry. All objects for one key are the same lock.
-     *
-     * @since 0.3.0
-     */
+    /** A lock of the registry. All objects for one key are the same lock. */
     public final class SteleLock implements Lock {
         private final String name;
 

@@ -35,7 +35,6 @@ import org.springframework.util.StringUtils;
  * @param ssl TLS settings.
  * @param config Settings of stele: imports.
  * @param lock Settings of the LockRegistry.
- * @since 0.3.0
  */
 @ConfigurationProperties("stele")
 public record SteleProperties(
@@ -59,7 +58,6 @@ public record SteleProperties(
      *
      * @param bundle Name of the SSL bundle with the trusted authorities and the client certificate.
      * @param serverName Name to expect in server certificates instead of the endpoint's host.
-     * @since 0.3.0
      */
     public record Ssl(String bundle, String serverName) {}
 
@@ -69,7 +67,6 @@ public record SteleProperties(
      * @param refresh Whether imported properties follow changes in the store.
      * @param defer Whether imports start empty and are read in the background by the client bean, as tests with
      *     dynamic endpoints need.
-     * @since 0.3.0
      */
     public record Config(
             @DefaultValue("true") boolean refresh,
@@ -80,7 +77,6 @@ public record SteleProperties(
      *
      * @param prefix Prefix of the locks' keys.
      * @param ttl Time after which the locks of a dead process are released, in whole seconds.
-     * @since 0.3.0
      */
     public record Lock(
             @DefaultValue("locks/") String prefix,

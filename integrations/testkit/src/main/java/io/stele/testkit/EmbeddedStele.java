@@ -30,8 +30,6 @@ import picocli.CommandLine;
  * {@code stele-gateway} is on the class path. Its data is temporary: {@link #close} deletes it.
  *
  * <p>Unlike the client, the server needs Netty 4.2 and JVM flags; starting without them says which.
- *
- * @since 0.2.0
  */
 public final class EmbeddedStele implements AutoCloseable {
     private static final long WAIT_SECONDS_MAX = 60;

@@ -13,8 +13,6 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *
  * <p>On a class or in a static {@code @RegisterExtension} field, the tests share one cluster and its data, and stopped
  * members are restarted before each test. On a method or in an instance field, each test gets a new cluster.
- *
- * @since 0.2.0
  */
 public final class SteleExtension implements BeforeAllCallback, BeforeEachCallback, ParameterResolver {
     private final int members;

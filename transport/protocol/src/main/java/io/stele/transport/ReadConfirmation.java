@@ -15,8 +15,6 @@ import org.agrona.collections.LongArrayList;
  * So an answer to that probe or to any later one was given after the read began.
  *
  * <p>Not thread-safe. It allocates only for a member's first answer.
- *
- * @since 0.8.0
  */
 public final class ReadConfirmation {
     /** What the answers so far say about a read. */

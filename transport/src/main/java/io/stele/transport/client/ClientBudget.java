@@ -15,8 +15,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * may use nearly everything, and one client behind it cannot stop the others.
  *
  * <p>What lasts until its client ends it may take seven eighths. The rest is for the requests of admitted clients.
- *
- * @since 0.9.0
  */
 public final class ClientBudget {
     /**

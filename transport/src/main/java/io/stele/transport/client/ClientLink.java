@@ -34,11 +34,7 @@ public interface ClientLink extends AutoCloseable {
         return 0;
     }
 
-    /**
-     * How long that caller had waited before the arrival, such as for the request's upload or for room in the link.
-     *
-     * @since 0.9.0
-     */
+    /** How long that caller had waited before the arrival, such as for the request's upload or for room in the link. */
     default long spentNs() {
         return 0;
     }
@@ -100,11 +96,7 @@ public interface ClientLink extends AutoCloseable {
         return new MemoryBudget(MemoryBudget.FULL_BYTES);
     }
 
-    /**
-     * The account for what the node keeps for this connection.
-     *
-     * @since 0.9.0
-     */
+    /** The account for what the node keeps for this connection. */
     default ClientBudget.Holder holder(long connectionId) {
         return ClientBudget.UNCHARGED;
     }
@@ -117,11 +109,7 @@ public interface ClientLink extends AutoCloseable {
         return false;
     }
 
-    /**
-     * The gate at which the link's threads refuse late writes. The node asks for it once.
-     *
-     * @since 0.9.0
-     */
+    /** The gate at which the link's threads refuse late writes. The node asks for it once. */
     default OverloadGate overloadGate() {
         return new OverloadGate();
     }
@@ -135,8 +123,6 @@ public interface ClientLink extends AutoCloseable {
     /**
      * Reports how many writes the log or the leader has answered. While that rises, the link tells the clients that it
      * holds back that the member is busy, and not hung.
-     *
-     * @since 0.9.0
      */
     default void reportAnsweredWrites(long count) {}
 

@@ -17,11 +17,7 @@ import org.agrona.CloseHelper;
 public final class ClientLinkContext {
     public static final int CONNECTIONS_MAX_DEFAULT = 10_000;
 
-    /**
-     * The highest {@link #connectionsMax}, with which only descriptors and the heap limit the connections.
-     *
-     * @since 0.9.0
-     */
+    /** The highest {@link #connectionsMax}, with which only descriptors and the heap limit the connections. */
     public static final int CONNECTIONS_MAX = ConnectionTable.CAPACITY_MAX;
 
     private static final int FRAME_SLACK_BYTES = 512 * 1024 - 64;
@@ -189,8 +185,6 @@ public final class ClientLinkContext {
     /**
      * The size of the {@link ClientBudget}. The default is five eighths of the heap limit, which is what the member's
      * other queues leave. Its lasting part then fits into the serial collector's old generation of two thirds.
-     *
-     * @since 0.9.0
      */
     public ClientLinkContext clientBytesMax(long value) {
         clientBytesMax = value;
@@ -239,11 +233,7 @@ public final class ClientLinkContext {
         return this;
     }
 
-    /**
-     * The account for incomplete requests, which may borrow from the member's reserve.
-     *
-     * @since 0.9.0
-     */
+    /** The account for incomplete requests, which may borrow from the member's reserve. */
     public ClientLinkContext partial(MemoryAccount value) {
         partial = value;
         return this;

@@ -52,11 +52,7 @@ public final class LocalConnection implements Recipient, IoReader.Client {
         egress = new Egress(this, link.context().localAllocator);
     }
 
-    /**
-     * Names the client that pays for this connection's watches. Call it before the first send.
-     *
-     * @since 0.9.0
-     */
+    /** Names the client that pays for this connection's watches. Call it before the first send. */
     public void chargeTo(ClientBudget.Holder value) {
         holder = value;
     }

@@ -25,11 +25,7 @@ public interface LocalLink {
         return 0;
     }
 
-    /**
-     * See {@link ClientLink#overloadGate}.
-     *
-     * @since 0.9.0
-     */
+    /** See {@link ClientLink#overloadGate}. */
     default OverloadGate overloadGate() {
         return new OverloadGate();
     }

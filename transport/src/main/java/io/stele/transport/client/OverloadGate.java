@@ -5,8 +5,6 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Lets a network thread refuse a write that the node would refuse as late, before it has decoded and queued the write.
  * The node states its backlog in each cycle of an overload, and still decides on every write that passes.
- *
- * @since 0.9.0
  */
 public final class OverloadGate {
     /** What becomes of a write. */

@@ -10,8 +10,6 @@ package io.stele.transport.client;
  * the timeout. A queue that grows beyond that ends the trial, before a request is late.
  *
  * <p>One thread owns an instance.
- *
- * @since 0.9.0
  */
 public final class OverloadPeriod {
     /** Clients round their timeouts, and requests take time to get here. So this fraction of one tells nothing. */

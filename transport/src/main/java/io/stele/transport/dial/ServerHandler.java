@@ -29,8 +29,6 @@ public interface ServerHandler {
 
     /**
      * The server does not read the connection at the moment, and so cannot answer a ping, but it is finishing writes.
-     *
-     * @since 0.9.0
      */
     default void onBusy() {}
 

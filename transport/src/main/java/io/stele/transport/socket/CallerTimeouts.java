@@ -1,10 +1,6 @@
 package io.stele.transport.socket;
 
-/**
- * What both sides of a native connection assume about SetTimeout.
- *
- * @since 0.9.0
- */
+/** What both sides of a native connection assume about SetTimeout. */
 public final class CallerTimeouts {
     /** The client rounds a timeout up by at most this fraction of it, and repeats it after this fraction. */
     public static final int STEPS = 32;

@@ -21,8 +21,6 @@ import java.util.stream.IntStream;
  * A Stele node or cluster of child processes, on free loopback ports. The members serve Stele's and etcd's clients, and
  * bring their own libraries and JVM flags. They stop, and their data is deleted, on {@link #close} or when this JVM
  * ends, even if it is killed.
- *
- * @since 0.3.0
  */
 public final class ProcessStele implements AutoCloseable {
     private static final long WAIT_SECONDS_MAX = 120;

@@ -9,8 +9,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * ProcessStele} and its data, and stopped members are restarted before each test.
  *
  * <p>The cluster starts on first use, so a {@code @DynamicPropertySource} method can refer to {@link #endpoints}.
- *
- * @since 0.3.0
  */
 public final class ProcessSteleExtension implements BeforeEachCallback, AfterAllCallback {
     private final int members;
