@@ -46,9 +46,6 @@ public final class SteleClient implements ClientView, AutoCloseable {
         System.getProperties().putIfAbsent("io.netty.machineId", "02:00:00:00:00:01");
         // The JDK's flight recorder would keep Netty's listener, and with it the application's class loader.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
-    }
-
-    static {
         RecipeAccess.INSTANCE.set(new ClientAccess());
     }
 

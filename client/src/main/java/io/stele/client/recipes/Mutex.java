@@ -109,6 +109,20 @@ public final class Mutex {
             return share;
         }
 
+        /** Acquisitions of one key with one token are equal. */
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Held held
+                    && key.equals(held.key)
+                    && revision == held.revision
+                    && client().equals(held.client());
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(key, revision);
+        }
+
         @Override
         public String toString() {
             return "Held[key=" + key + ", revision=" + revision + "]";

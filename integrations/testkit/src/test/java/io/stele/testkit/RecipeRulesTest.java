@@ -44,8 +44,7 @@ final class RecipeRulesTest {
         Mutex rival = new Mutex(session(client), "shared");
         Mutex.Held first = new Mutex(session, "shared").lock().join();
         Mutex.Held second = new Mutex(session, "shared").lock().join();
-        assertEquals(first.key(), second.key());
-        assertEquals(first.revision(), second.revision());
+        assertEquals(first, second);
         first.unlock().join();
         first.unlock().join();
         assertTrue(second.isValid());

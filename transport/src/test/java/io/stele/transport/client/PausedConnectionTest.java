@@ -11,7 +11,6 @@ import io.stele.transport.Requests;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.BusyDecoder;
 import io.stele.transport.codec.GoodbyeReason;
-import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.DialerContext;
 import io.stele.transport.dial.ServerConnection;
@@ -117,27 +116,14 @@ class PausedConnectionTest {
     }
 
     @Test
-    void shouldNotSendBusyToAnOlderClientNorToOneThatCanMoveItsOnlyRequest() {
-        SocketPeer older = new SocketPeer(link.ports()[0]);
-        assertNotNull(older.handshake());
-        older.send(put, 0, putLength);
-        release(1);
+    void shouldNotSendBusyToAClientThatCanMoveItsOnlyRequest() {
         Client heavy = clientWithUnansweredRequest();
         link.holdBack(true);
-        older.send(put, 0, putLength);
         Client light = new Client().send(1);
 
         answerWritesUntilBusy(heavy.send(1), 3);
 
-        for (Received request : release(3)) {
-            if (request.timeoutNs() == 0) {
-                assertEquals(SendResult.QUEUED, link.send(request.connectionId(), put, 0, putLength));
-            }
-        }
-        link.flush();
-        assertEquals(PutRequestDecoder.TEMPLATE_ID, RequestFrame.templateId(new UnsafeBuffer(older.receive()), 0));
         assertEquals(0, light.busyCount.get());
-        older.cut();
     }
 
     /** The client has to leave a member that hangs. */

@@ -50,6 +50,14 @@ class KeylessRequestsTest {
     }
 
     @Test
+    void shouldTellAHostOfAnOlderReleaseToUpgradeBeforeItJoins() {
+        Fields request = new Fields().with("request", "plan").with("name", "m2").with("peer-url", "https://m2:2380");
+        String refusal = assertThrows(JoinRefusedException.class, () -> new JoinRequests(voter).answer(request, false))
+                .getMessage();
+        assertTrue(refusal.contains("before 0.9.0; install release"), refusal);
+    }
+
+    @Test
     void shouldGiveAReplicaNoNameOfAnotherMember() throws IOException {
         List<MemberRecord> others = List.of(
                 new MemberRecord(1, "m1", List.of("https://m1.site.test:2380"), List.of()),

@@ -484,7 +484,11 @@ final class Steps {
                                 pod.memberId(),
                                 pod.survivor(),
                                 pod.members(),
-                                ""))
+                                "",
+                                null,
+                                false,
+                                LostWrites.NONE,
+                                pod.linkedIds()))
                         .toList(),
                 survey.replicas());
     }
