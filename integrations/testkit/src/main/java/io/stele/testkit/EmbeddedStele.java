@@ -5,6 +5,7 @@ import io.stele.server.Server;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.transport.ClusterLayout;
+import io.stele.transport.DirectoryTree;
 import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +23,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
 import picocli.CommandLine;
 
 /**
@@ -164,10 +164,18 @@ public final class EmbeddedStele implements AutoCloseable {
             CloseHelper.closeAll(servers);
         } finally {
             Arrays.fill(servers, null);
-            IoUtil.delete(directory.toFile(), false);
+            deleteData();
         }
         if (failure != null) {
             throw new IllegalStateException("an embedded member failed", failure);
+        }
+    }
+
+    private void deleteData() {
+        try {
+            DirectoryTree.delete(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + directory, e);
         }
     }
 

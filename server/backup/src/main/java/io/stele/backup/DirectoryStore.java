@@ -3,6 +3,7 @@ package io.stele.backup;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.stele.transport.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -16,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -86,7 +86,7 @@ public final class DirectoryStore implements BackupStore {
         } catch (FileAlreadyExistsException e) {
             return; // another member created it
         }
-        syncDirectory(path.getParent());
+        DurableFiles.syncParent(path);
     }
 
     @Override
@@ -117,12 +117,6 @@ public final class DirectoryStore implements BackupStore {
         return root.resolve(path).toString();
     }
 
-    private static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, READ)) {
-            channel.force(true);
-        }
-    }
-
     private final class FileOutput implements Output {
         private final Path path;
         private final FileChannel channel;
@@ -149,9 +143,7 @@ public final class DirectoryStore implements BackupStore {
         public void publish(String file) throws IOException {
             channel.force(false);
             channel.close();
-            Path target = root.resolve(file);
-            Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
-            syncDirectory(target.getParent());
+            DurableFiles.rename(path, root.resolve(file));
         }
 
         @Override

@@ -11,8 +11,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.perf.process.DirectoryTree;
 import io.stele.perf.process.ServerProcess;
+import io.stele.transport.DirectoryTree;
 import io.stele.transport.platform.FreePorts;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

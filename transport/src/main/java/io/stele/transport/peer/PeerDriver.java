@@ -9,6 +9,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.reports.LossReportUtil;
 import io.aeron.exceptions.StorageSpaceException;
 import io.aeron.logbuffer.FrameDescriptor;
+import io.stele.transport.DirectoryTree;
 import io.stele.transport.PrivateFiles;
 import io.stele.transport.platform.MountTable;
 import java.io.File;
@@ -19,16 +20,12 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
@@ -99,7 +96,7 @@ final class PeerDriver implements AutoCloseable {
         if (System.getProperty(CommonContext.FALLBACK_LOGGER_PROP_NAME) == null) {
             System.setProperty(CommonContext.FALLBACK_LOGGER_PROP_NAME, "no_op");
         }
-        delete(context.directory); // left by a killed process
+        DirectoryTree.delete(context.directory); // left by a killed process
         long freeBytes = context.directory.toAbsolutePath().getParent().toFile().getUsableSpace();
         if (freeBytes < FREE_BYTES_MIN) {
             throw new StorageSpaceException("not enough space for peer buffers in " + context.directory + ": "
@@ -136,7 +133,7 @@ final class PeerDriver implements AutoCloseable {
             return new PeerDriver(context.directory, driver, sockets, runner, clientContext);
         } catch (Exception | OutOfMemoryError e) { // the host may refuse the thread
             CloseHelper.closeAll(runner, driver, sockets);
-            delete(context.directory);
+            DirectoryTree.delete(context.directory);
             throw e;
         }
     }
@@ -144,17 +141,6 @@ final class PeerDriver implements AutoCloseable {
     /** Aeron creates its own directory with the default permissions, so that one lies within a private one. */
     static Path buffersIn(Path directory) {
         return directory.resolve("aeron");
-    }
-
-    /** Follows no symbolic link. */
-    private static void delete(Path directory) throws IOException {
-        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-            try (Stream<Path> paths = Files.walk(directory)) {
-                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(path);
-                }
-            }
-        }
     }
 
     /** The driver and its client time each other out by this clock, so it must not follow steps of the wall clock. */
@@ -279,7 +265,7 @@ final class PeerDriver implements AutoCloseable {
 
     @Override
     public void close() {
-        CloseHelper.closeAll(runner, aeron, driver, sockets, () -> delete(directory));
+        CloseHelper.closeAll(runner, aeron, driver, sockets, () -> DirectoryTree.delete(directory));
     }
 
     /** Aeron's client runs this while it waits for the answer to a command, which is rare. */

@@ -3,6 +3,7 @@ package io.stele.backup.etcd;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.transport.DurableFiles;
 import io.stele.transport.snapshot.SnapshotException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -76,10 +77,7 @@ public final class ScratchDirectory implements AutoCloseable {
 
     /** Gives the output its name, durably. Fails if that name has been taken. */
     public void publish() throws IOException {
-        Files.move(directory.resolve(OUTPUT), output);
-        try (FileChannel parent = FileChannel.open(output.toAbsolutePath().getParent())) {
-            parent.force(true);
-        }
+        DurableFiles.syncParent(Files.move(directory.resolve(OUTPUT), output));
     }
 
     @Override

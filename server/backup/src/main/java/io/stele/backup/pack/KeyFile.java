@@ -1,7 +1,6 @@
 package io.stele.backup.pack;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -15,14 +14,13 @@ import com.google.crypto.tink.streamingaead.PredefinedStreamingAeadParameters;
 import com.google.crypto.tink.streamingaead.StreamingAeadConfig;
 import io.stele.backup.IoFailures;
 import io.stele.backup.KeyRing;
+import io.stele.transport.DurableFiles;
 import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.security.GeneralSecurityException;
@@ -81,7 +79,7 @@ public final class KeyFile {
             throw new IOException(path + " exists; without its keys, the backups that they encrypted would be lost", e);
         }
         Files.writeString(path, json, WRITE, SYNC);
-        syncDirectoryOf(path);
+        DurableFiles.syncParent(path);
         return read(path);
     }
 
@@ -195,9 +193,7 @@ public final class KeyFile {
     }
 
     private static void replaceFile(Path target, String json) throws IOException {
-        Path next = Files.createTempFile(target.getParent(), ".stele-key-", ".partial");
-        try {
-            Files.writeString(next, json, WRITE, SYNC);
+        DurableFiles.replace(target, json.getBytes(UTF_8), next -> {
             PosixFileAttributeView view = Files.getFileAttributeView(next, PosixFileAttributeView.class);
             if (view != null) {
                 PosixFileAttributes before = Files.readAttributes(target, PosixFileAttributes.class);
@@ -205,11 +201,7 @@ public final class KeyFile {
                 view.setGroup(before.group());
                 view.setPermissions(before.permissions());
             }
-            Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(next);
-        }
-        syncDirectoryOf(target);
+        });
     }
 
     private static KeysetHandle.Builder.Entry newKey() {
@@ -224,12 +216,6 @@ public final class KeyFile {
             return TinkJsonProtoKeysetFormat.serializeKeyset(builder.build(), InsecureSecretKeyAccess.get());
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot build the key file: " + e.getMessage(), e);
-        }
-    }
-
-    private static void syncDirectoryOf(Path file) throws IOException {
-        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent(), READ)) {
-            directory.force(true);
         }
     }
 }

@@ -9,10 +9,10 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.platform.MemoryReturn;
-import io.stele.server.node.platform.PeerBuffers;
 import io.stele.server.node.platform.ThreadScheduling;
 import io.stele.server.warmup.SampleLoad;
 import io.stele.server.warmup.ScratchCluster;
+import io.stele.transport.DirectoryTree;
 import io.stele.transport.platform.FreePorts;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
@@ -57,7 +57,7 @@ final class CdsTrainingCommand implements Callable<Integer> {
             return training.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } finally {
             LogSetup.close();
-            PeerBuffers.deleteTree(directory);
+            DirectoryTree.delete(directory);
         }
     }
 

@@ -1,12 +1,11 @@
 package io.stele.server.cli;
 
+import io.stele.transport.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -78,10 +77,8 @@ final class LocalCommand implements Callable<Integer> {
     private void stop(LocalCluster cluster, Path toDelete) {
         cluster.close();
         if (toDelete != null) {
-            try (Stream<Path> paths = Files.walk(toDelete)) {
-                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(path);
-                }
+            try {
+                DirectoryTree.delete(toDelete);
             } catch (IOException e) {
                 printLine("cannot delete " + toDelete + ": " + e.getMessage());
             }

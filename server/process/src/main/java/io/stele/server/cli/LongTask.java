@@ -6,6 +6,7 @@ import io.stele.server.host.FileAccess;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.transport.DirectoryTree;
 import io.stele.transport.Secrets;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.agrona.IoUtil;
 import picocli.CommandLine;
 
 /**
@@ -91,7 +91,15 @@ final class LongTask implements Progress, AutoCloseable {
             replay.load(store);
         } finally {
             release(scratch.resolve(new PageStoreContext().fileName()));
-            IoUtil.delete(scratch.toFile(), false);
+            delete(scratch);
+        }
+    }
+
+    private static void delete(Path scratch) {
+        try {
+            DirectoryTree.delete(scratch);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + scratch, e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.stele.server.directory;
 
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.wal.Superblock;
+import io.stele.transport.DirectoryTree;
 import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -39,7 +40,7 @@ public final class SetAside {
     public static <T> T restore(Path dataDirectory, Path walDirectory, Function<Path, T> restore) throws IOException {
         try (DiskFileStore locked = DiskFileStore.open(dataDirectory)) {
             Path staging = dataDirectory.resolve(STAGING);
-            deleteTree(staging); // of an interrupted run
+            DirectoryTree.delete(staging); // of an interrupted run
             T result = restore.apply(staging);
             if (!locked.exists(MARKER)) {
                 locked.create(MARKER, 0).close();
@@ -53,7 +54,7 @@ public final class SetAside {
                 move(restored.get(i), dataDirectory);
             }
             locked.delete(MARKER);
-            deleteTree(staging);
+            DirectoryTree.delete(staging);
             return result;
         }
     }
@@ -81,17 +82,6 @@ public final class SetAside {
             return entries.filter(entry -> entry.getFileName().toString().startsWith("before-")
                             && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
                     .toList();
-        }
-    }
-
-    /** Deletes scratch files. It follows no link. */
-    public static void deleteTree(Path path) throws IOException {
-        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            try (Stream<Path> paths = Files.walk(path)) {
-                for (Path each : paths.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(each);
-                }
-            }
         }
     }
 

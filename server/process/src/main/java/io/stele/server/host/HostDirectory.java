@@ -2,6 +2,7 @@ package io.stele.server.host;
 
 import io.stele.server.config.InitialMember;
 import io.stele.server.node.lineage.LineageDescriptor;
+import io.stele.transport.DurableFiles;
 import io.stele.transport.tls.CertificateFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -207,8 +208,8 @@ public record HostDirectory(Path path) {
         }
         Path aside = createAside();
         for (Path file : files) {
-            Owner.syncParent(Files.move(file, aside.resolve(file.getFileName())));
-            Owner.syncParent(file);
+            DurableFiles.syncParent(Files.move(file, aside.resolve(file.getFileName())));
+            DurableFiles.syncParent(file);
         }
         return aside;
     }
@@ -225,7 +226,7 @@ public record HostDirectory(Path path) {
         Path aside = createAside();
         for (Path file : List.of(caCertificate(), nextCaKey(), previousCaKey(), caKey())) {
             if (Files.exists(file)) {
-                Owner.syncParent(Files.move(file, aside.resolve(file.getFileName())));
+                DurableFiles.syncParent(Files.move(file, aside.resolve(file.getFileName())));
             }
         }
         return aside;

@@ -4,17 +4,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.storage.file.DiskFileStore;
+import io.stele.transport.DurableFiles;
 import io.stele.transport.PrivateFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -24,7 +21,6 @@ import java.nio.file.attribute.UserPrincipal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -159,25 +155,11 @@ public record Owner(int uid, int gid) {
     }
 
     void write(Path file, byte[] content, String mode) throws IOException {
-        create(file.resolveSibling("." + UUID.randomUUID() + ".partial"), mode, (partial, adoption) -> {
-            try {
-                try (FileChannel channel = FileChannel.open(
-                        partial,
-                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                        PrivateFiles.fileMode(partial))) {
-                    adoption.run();
-                    ByteBuffer bytes = ByteBuffer.wrap(content);
-                    while (bytes.hasRemaining()) {
-                        channel.write(bytes);
-                    }
-                    channel.force(true);
-                }
-                syncParent(Files.move(
-                        partial, partial.resolveSibling(file.getFileName()), StandardCopyOption.ATOMIC_MOVE));
-            } finally {
-                Files.deleteIfExists(partial);
-            }
-        });
+        create(
+                DurableFiles.partialFor(file),
+                mode,
+                (partial, adoption) -> DurableFiles.replace(
+                        partial.resolveSibling(file.getFileName()), partial, content, created -> adoption.run()));
     }
 
     /** Creates a directory and its missing parents. Those that exist stay as they are. */
@@ -188,7 +170,7 @@ public record Owner(int uid, int gid) {
                 if (!Files.isDirectory(path)) { // a name such as .. appears with its parent
                     PrivateFiles.createDirectory(path);
                     adoption.run();
-                    syncParent(path);
+                    DurableFiles.syncParent(path);
                 }
             });
         }
@@ -314,7 +296,7 @@ public record Owner(int uid, int gid) {
         FileAccess.use(file.toAbsolutePath().getParent(), directory -> {
             Path path = directory.resolve(file.getFileName());
             if (Files.deleteIfExists(path)) {
-                syncParent(path);
+                DurableFiles.syncParent(path);
             }
             return null;
         });
@@ -322,11 +304,5 @@ public record Owner(int uid, int gid) {
 
     static PosixFileAttributeView view(Path file) {
         return Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-    }
-
-    static void syncParent(Path file) throws IOException {
-        try (FileChannel parent = FileChannel.open(file.toAbsolutePath().getParent())) {
-            parent.force(true);
-        }
     }
 }

@@ -1,6 +1,6 @@
 package io.stele.server.host;
 
-import io.stele.server.directory.SetAside;
+import io.stele.transport.DirectoryTree;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +14,6 @@ record Scratch(Path path) implements Closeable {
 
     @Override
     public void close() throws IOException {
-        SetAside.deleteTree(path);
+        DirectoryTree.delete(path);
     }
 }

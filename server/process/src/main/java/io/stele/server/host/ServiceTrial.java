@@ -3,7 +3,7 @@ package io.stele.server.host;
 import io.stele.backup.destination.BackupStores;
 import io.stele.server.config.BackupConfig;
 import io.stele.server.config.ConfigException;
-import io.stele.server.directory.SetAside;
+import io.stele.transport.DirectoryTree;
 import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -51,7 +51,7 @@ public final class ServiceTrial {
         }
         new Preflight(host, List.of(), line -> {}).checkPorts(host.isSetUp() || host.hasData() ? host : null);
         Path scratch = host.config().dataDirectory().resolve(".trial");
-        SetAside.deleteTree(scratch);
+        DirectoryTree.delete(scratch);
         try {
             PrivateFiles.createDirectory(scratch);
             if (backup.isEnabled()) {
@@ -61,7 +61,7 @@ public final class ServiceTrial {
             }
             launcher.launch(flags(host, scratch));
         } finally {
-            SetAside.deleteTree(scratch);
+            DirectoryTree.delete(scratch);
         }
     }
 

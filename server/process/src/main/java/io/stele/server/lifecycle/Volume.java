@@ -8,6 +8,8 @@ import io.stele.server.config.ConfigException;
 import io.stele.server.directory.SetAside;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.storage.wal.Superblock;
+import io.stele.transport.DirectoryTree;
+import io.stele.transport.DurableFiles;
 import io.stele.transport.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -22,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.agrona.IoUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -182,7 +183,7 @@ public final class Volume {
     /** Deletes all requests, and the data of a restore that was not carried out. */
     public void discardRequest() throws IOException {
         deleteRequests();
-        IoUtil.delete(staged().toFile(), false);
+        DirectoryTree.delete(staged());
     }
 
     /** The request is gone before the member starts, so a crash can lose it but never repeat it. */
@@ -282,10 +283,7 @@ public final class Volume {
     private static void write(Path file, String text) throws IOException {
         Path partial = file.resolveSibling("." + file.getFileName() + ".partial");
         Files.deleteIfExists(partial);
-        Files.writeString(Files.createFile(partial, PrivateFiles.fileMode(partial)), text);
-        sync(partial);
-        Files.move(partial, file, ATOMIC_MOVE);
-        sync(file.getParent());
+        DurableFiles.replace(file, partial, text.getBytes(StandardCharsets.UTF_8), created -> {});
     }
 
     private static void delete(Path file) throws IOException {

@@ -8,7 +8,7 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
 import io.stele.server.node.agent.FailStop;
-import io.stele.server.node.platform.PeerBuffers;
+import io.stele.transport.DirectoryTree;
 import io.stele.transport.platform.FreePorts;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.TlsContext;
@@ -116,7 +116,7 @@ public final class ScratchCluster implements AutoCloseable {
         try {
             CloseHelper.closeAll(members.stream().map(ScratchMember::stop).toList());
         } finally {
-            PeerBuffers.deleteTree(directory);
+            DirectoryTree.delete(directory);
         }
     }
 }

@@ -6,8 +6,8 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.node.Node;
 import io.stele.server.node.leadership.WarmUpPolicy.ClusterUse;
 import io.stele.server.node.platform.MemoryReturn;
-import io.stele.server.node.platform.PeerBuffers;
 import io.stele.server.node.platform.ThreadScheduling;
+import io.stele.transport.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -84,7 +84,7 @@ public final class WarmUp implements AutoCloseable {
 
     private void deleteLeftovers() {
         try {
-            PeerBuffers.deleteTree(directory());
+            DirectoryTree.delete(directory());
         } catch (IOException e) {
             LOG.warn("cannot delete {}, which an interrupted warm-up left: {}", directory(), e.toString());
         }

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.directory.SetAside;
 import io.stele.server.host.HostPorts;
+import io.stele.transport.DirectoryTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -70,8 +70,8 @@ class RootLinksTest {
 
     @BeforeEach
     void renewHost() throws IOException {
-        SetAside.deleteTree(base.resolve("s"));
-        SetAside.deleteTree(base.resolve("vault"));
+        DirectoryTree.delete(base.resolve("s"));
+        DirectoryTree.delete(base.resolve("vault"));
         copy(base.resolve("template"), base.resolve("s"));
         chmod(Files.createDirectory(base.resolve("vault")), "rwxr-xr-x");
     }

@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.stele.transport.DirectoryTree;
 import io.stele.transport.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
@@ -14,14 +15,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
@@ -147,24 +145,11 @@ public final class PeerBuffers implements AutoCloseable {
             if (held == null) {
                 return false;
             }
-            deleteTree(buffers);
+            DirectoryTree.delete(buffers);
             Files.delete(lock);
             return true;
         } catch (IOException | OverlappingFileLockException e) {
             return !Files.exists(lock); // another user's, or just deleted by another process
-        }
-    }
-
-    public static void deleteTree(Path tree) throws IOException {
-        if (!Files.isDirectory(tree, NOFOLLOW_LINKS)) {
-            return;
-        }
-        List<Path> deepestFirst;
-        try (Stream<Path> paths = Files.walk(tree)) {
-            deepestFirst = paths.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path path : deepestFirst) {
-            Files.delete(path);
         }
     }
 
