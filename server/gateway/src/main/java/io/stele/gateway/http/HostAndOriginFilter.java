@@ -1,5 +1,6 @@
 package io.stele.gateway.http;
 
+import com.google.gson.JsonPrimitive;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -8,7 +9,6 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.stele.transport.JsonString;
 import io.stele.transport.client.ChannelCaller;
 import io.stele.transport.client.HttpAccess;
 import java.net.InetSocketAddress;
@@ -73,7 +73,7 @@ final class HostAndOriginFilter extends ChannelOutboundHandlerAdapter {
                 + "To fix this, choose one of the following options:\n"
                 + "- Enable TLS, then any HTTPS request will be allowed.\n"
                 + "- Add the hostname you want to use to the whitelist in settings.\n"
-                + "  - e.g. etcd --host-whitelist " + JsonString.quoted(host) + "\n\n"
+                + "  - e.g. etcd --host-whitelist " + new JsonPrimitive(host) + "\n\n"
                 + "This requirement has been added to help prevent \"DNS Rebinding\" attacks (CVE-2018-5702).\n\n";
     }
 

@@ -26,13 +26,10 @@ final class Json {
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
-    /** Unknown fields count too. A message has a few values for each element. */
-    private static final int VALUES_MAX = 2 * DecodedSize.ELEMENTS_MAX;
-
     /** The requests of a text, and the heap that they take. */
     record Parsed<Q>(List<Q> requests, long size) {}
 
-    /** A text has more than {@link #VALUES_MAX} values. */
+    /** A text has more values than the limit {@code request-elements} allows. */
     static final class TooManyValuesException extends InvalidProtocolBufferException {
         private static final long serialVersionUID = 1;
 
@@ -102,20 +99,9 @@ final class Json {
     static <Q> Parsed<Q> requests(Method<Q, ?> method, String text) throws InvalidProtocolBufferException {
         boolean isOne = method.descriptor().getType().clientSendsOneMessage();
         List<Q> requests = new ArrayList<>();
-        JsonValues values = new JsonValues(text);
-        List<String> texts = new ArrayList<>();
-        while (values.hasNext() && !(isOne && texts.size() == 1)) {
-            texts.add(values.nextValue());
-            if (values.count() > VALUES_MAX) {
-                throw new TooManyValuesException(
-                        DecodedSize.refusal(Prototypes.request(method).getDescriptorForType())
-                                .getDescription());
-            }
-        }
-        for (String one : texts) {
-            Message.Builder builder = Prototypes.request(method).newBuilderForType();
-            JsonFields.read(one, builder);
-            requests.add((Q) builder.build());
+        JsonFields values = new JsonFields(text, Prototypes.request(method));
+        for (Message next = text.isBlank() ? null : values.next(); next != null; next = isOne ? null : values.next()) {
+            requests.add((Q) next);
         }
         if (isOne && requests.isEmpty()) {
             requests.add((Q) Prototypes.request(method));

@@ -1,92 +1,113 @@
 package io.stele.gateway.http;
 
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
+import io.stele.gateway.call.DecodedSize;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.StringReader;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Base64;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Reads well-formed JSON into a message in one pass, and reports a bad field value with the text of Go's protobuf.
- * The parser of protobuf-java accepts input that etcd refuses, and takes quadratic time for a long number.
+ * Reads the JSON values of a text into messages, in one pass over Gson's tokens. The parser of protobuf-java accepts
+ * input that etcd refuses, and takes quadratic time for a long number.
  */
 final class JsonFields {
     /**
-     * Deeper messages are left empty. Only transactions nest, and one of this depth is far beyond the limit
-     * {@code txn-nesting}, so it is refused like any other that exceeds it.
+     * Reading ends at a message of this depth. Only transactions nest, and what has been read by then is far beyond the
+     * limit {@code txn-nesting}, so it is refused like any other that exceeds it.
      */
     private static final int DEPTH_MAX = 100;
+    /** Unknown fields count too. A message has a few values for each element. */
+    private static final int VALUES_MAX = 2 * DecodedSize.ELEMENTS_MAX;
     /** Longer than any valid number. */
     private static final int NUMBER_LENGTH_MAX = 100;
-    /** How much of a bad value the error quotes. */
+    /** How much of a field's path the error quotes. */
     private static final int SHOWN_LENGTH_MAX = 1000;
     /** The digits of the highest 64-bit number. */
     private static final int DIGITS_MAX = 20;
 
     private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d{1,9})?");
-    private static final String ESCAPES = "\"\\/bfnrt";
-    private static final String ESCAPED = "\"\\/\b\f\n\r\t";
 
-    private final String text;
-    /** The current token. */
-    private int start;
+    private final JsonReader in;
+    private final Message prototype;
+    private int count;
+    private boolean isTooDeep;
 
-    private int end;
-
-    private JsonFields(String text) {
-        this.text = text;
+    JsonFields(String text, Message prototype) {
+        in = new JsonReader(new StringReader(text));
+        this.prototype = prototype;
     }
 
-    /** Throws at the first bad value, with a message for the client. {@code text} is from {@link JsonValues}. */
-    static void read(String text, Message.Builder into) throws InvalidProtocolBufferException {
-        JsonFields fields = new JsonFields(text);
-        fields.next();
-        fields.message(into, 0);
+    /** The values read so far, nested ones included. */
+    int count() {
+        return count;
     }
 
-    private void message(Message.Builder into, int depth) throws InvalidProtocolBufferException {
-        if (depth == DEPTH_MAX) {
-            skip();
-            return;
+    /** Null after the last message. Throws at the first fault, with a text for the client. */
+    @SuppressWarnings("deprecation") // Gson 2.9 has no other switch
+    Message next() throws InvalidProtocolBufferException {
+        try {
+            in.setLenient(count > 0); // only so does Gson begin another value
+            boolean isEnd = isTooDeep || in.peek() == JsonToken.END_DOCUMENT;
+            in.setLenient(false);
+            return isEnd ? null : message(prototype.newBuilderForType(), 0);
+        } catch (InvalidProtocolBufferException e) {
+            throw e;
+        } catch (IOException | NumberFormatException e) { // the second from Gson 2.9, for a bad escape
+            throw new InvalidProtocolBufferException(
+                    describe(e instanceof EOFException ? "unexpected end" : "bad syntax"), e);
         }
-        expect('{');
+    }
+
+    private Message message(Message.Builder into, int depth) throws IOException {
+        isTooDeep = depth == DEPTH_MAX;
+        expect(JsonToken.BEGIN_OBJECT, "an object");
+        in.beginObject();
         Set<Object> seen = new HashSet<>();
-        while (next() != '}') {
-            String name = shown();
-            int nameStart = start;
-            FieldDescriptor field = field(into.getDescriptorForType(), content());
+        while (!isTooDeep && in.hasNext()) {
+            FieldDescriptor field = field(into.getDescriptorForType(), in.nextName());
             if (field != null && !seen.add(field)) {
-                throw invalid(nameStart, "duplicate field " + name);
+                throw invalid("duplicate field");
             }
-            if (next() == 'n' || field == null) {
+            if (field == null || in.peek() == JsonToken.NULL) {
                 skip();
-                continue;
-            }
-            OneofDescriptor oneof = field.getContainingOneof();
-            if (oneof != null && !seen.add(oneof)) {
-                String other = ", oneof " + oneof.getFullName() + " is already set";
-                throw invalid(nameStart, "error parsing " + name + other);
-            }
-            if (field.isRepeated()) {
-                expect('[');
-                while (next() != ']') {
-                    value(into, field, depth);
-                }
+            } else if (field.getContainingOneof() != null && !seen.add(field.getContainingOneof())) {
+                throw invalid("a second field of " + field.getContainingOneof().getName());
+            } else if (field.isRepeated()) {
+                list(into, field, depth);
             } else {
                 value(into, field, depth);
             }
+        }
+        if (!isTooDeep) {
+            in.endObject();
+        }
+        return into.build();
+    }
+
+    private void list(Message.Builder into, FieldDescriptor field, int depth) throws IOException {
+        expect(JsonToken.BEGIN_ARRAY, "a list");
+        in.beginArray();
+        while (!isTooDeep && in.hasNext()) {
+            value(into, field, depth);
+        }
+        if (!isTooDeep) {
+            in.endArray();
         }
     }
 
@@ -99,33 +120,31 @@ final class JsonFields {
         return null;
     }
 
-    private void value(Message.Builder into, FieldDescriptor field, int depth) throws InvalidProtocolBufferException {
-        Object value;
-        if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-            Message.Builder inner = into.newBuilderForField(field);
-            message(inner, depth + 1);
-            value = inner.build();
-        } else {
-            value = scalar(field);
-        }
+    /** As in etcd, an unknown name of a constant is ignored. */
+    private void value(Message.Builder into, FieldDescriptor field, int depth) throws IOException {
+        JsonToken token = in.peek();
+        Object value = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                ? message(into.newBuilderForField(field), depth + 1)
+                : scalar(field, token);
         if (value != null) {
             var unused = field.isRepeated() ? into.addRepeatedField(field, value) : into.setField(field, value);
-        } else if (field.getType() != FieldDescriptor.Type.ENUM || !isText()) { // an unknown name is ignored
-            String type = field.getType().name().toLowerCase(Locale.ROOT);
-            throw invalid(start, "invalid value for " + type + " field " + field.getJsonName() + ": " + shown());
+        } else if (field.getType() != FieldDescriptor.Type.ENUM || token != JsonToken.STRING) {
+            throw invalid("expected " + field.getType().name().toLowerCase(Locale.ROOT));
         }
     }
 
     /** Null if the token is no value of the field's type. */
-    private Object scalar(FieldDescriptor field) {
-        char first = text.charAt(start);
+    private Object scalar(FieldDescriptor field, JsonToken token) throws IOException {
+        countValue();
+        boolean isText = token == JsonToken.STRING;
+        boolean mayBeNumber = isText || token == JsonToken.NUMBER;
         return switch (field.getType()) {
-            case BOOL -> first == 't' || first == 'f' ? (Boolean) (first == 't') : null;
-            case STRING -> isText() ? content() : null;
-            case BYTES -> isText() ? base64(content()) : null;
-            case ENUM -> constant(field.getEnumType(), content());
-            case INT64 -> integer(content(), Long.SIZE - 1, true);
-            case UINT64 -> integer(content(), Long.SIZE, false);
+            case BOOL -> token == JsonToken.BOOLEAN ? (Boolean) in.nextBoolean() : null;
+            case STRING -> isText ? in.nextString() : null;
+            case BYTES -> isText ? base64(in.nextString()) : null;
+            case ENUM -> mayBeNumber ? constant(field.getEnumType(), in.nextString()) : null;
+            case INT64 -> mayBeNumber ? integer(in.nextString(), Long.SIZE - 1, true) : null;
+            case UINT64 -> mayBeNumber ? integer(in.nextString(), Long.SIZE, false) : null;
             default -> throw new IllegalStateException("no reader for the type of " + field.getFullName());
         };
     }
@@ -163,88 +182,59 @@ final class JsonFields {
         return fits && number.compareTo(new BigDecimal(whole)) == 0 ? (Long) whole.longValue() : null;
     }
 
-    // ---- tokens
-
-    /** Advances to the next token: a bracket, or a whole string, number or literal. */
-    private char next() {
-        start = end;
-        while (" \t\r\n,:".indexOf(text.charAt(start)) >= 0) {
-            start++;
-        }
-        char first = text.charAt(start);
-        end = start + 1;
-        if (first == '"') {
-            while (text.charAt(end) != '"') {
-                end += text.charAt(end) == '\\' ? 2 : 1;
-            }
-            end++;
-        } else if ("{}[]".indexOf(first) < 0) {
-            while (end < text.length() && " \t\r\n,}]".indexOf(text.charAt(end)) < 0) {
-                end++;
-            }
-        }
-        return first;
-    }
-
-    private boolean isText() {
-        return text.charAt(start) == '"';
-    }
-
-    /** The token; a string without its quotes and escapes. */
-    private String content() {
-        String raw = isText() ? text.substring(start + 1, end - 1) : text.substring(start, end);
-        if (raw.indexOf('\\') < 0) {
-            return raw;
-        }
-        StringBuilder plain = new StringBuilder(raw.length());
-        int at = 0;
-        while (at < raw.length()) {
-            if (raw.charAt(at) != '\\') {
-                plain.append(raw.charAt(at++));
-            } else if (raw.charAt(at + 1) == 'u') {
-                plain.append((char) HexFormat.fromHexDigits(raw, at + 2, at + 6));
-                at += 6;
-            } else {
-                plain.append(ESCAPED.charAt(ESCAPES.indexOf(raw.charAt(at + 1))));
-                at += 2;
-            }
-        }
-        return plain.toString();
-    }
-
-    /** Advances to the end of the value that starts at the current token. */
-    private void skip() {
+    /** Gson's own skipping would not count the values within. */
+    private void skip() throws IOException {
         int depth = 0;
-        for (char c = text.charAt(start); ; c = next()) {
-            depth += c == '{' || c == '[' ? 1 : c == '}' || c == ']' ? -1 : 0;
-            if (depth == 0) {
-                return;
+        do {
+            switch (in.peek()) {
+                case BEGIN_OBJECT -> {
+                    countValue();
+                    in.beginObject();
+                    depth++;
+                }
+                case BEGIN_ARRAY -> {
+                    countValue();
+                    in.beginArray();
+                    depth++;
+                }
+                case END_OBJECT -> {
+                    in.endObject();
+                    depth--;
+                }
+                case END_ARRAY -> {
+                    in.endArray();
+                    depth--;
+                }
+                case NAME -> in.nextName();
+                default -> {
+                    countValue();
+                    in.skipValue();
+                }
             }
+        } while (depth > 0);
+    }
+
+    private void expect(JsonToken token, String name) throws IOException {
+        countValue();
+        if (in.peek() != token) {
+            throw invalid("expected " + name);
         }
     }
 
-    private void expect(char bracket) throws InvalidProtocolBufferException {
-        if (text.charAt(start) != bracket) {
-            throw new InvalidProtocolBufferException(
-                    "proto: syntax error " + place(start) + ": unexpected token " + shown());
+    private void countValue() throws Json.TooManyValuesException {
+        if (++count > VALUES_MAX) {
+            throw new Json.TooManyValuesException(
+                    DecodedSize.refusal(prototype.getDescriptorForType()).getDescription());
         }
     }
 
-    private String shown() {
-        return text.substring(start, Math.min(end, start + SHOWN_LENGTH_MAX));
+    private InvalidProtocolBufferException invalid(String fault) {
+        return new InvalidProtocolBufferException(describe(fault));
     }
 
-    private InvalidProtocolBufferException invalid(int position, String what) {
-        return new InvalidProtocolBufferException("proto: " + place(position) + ": " + what);
-    }
-
-    private String place(int position) {
-        int line = 1;
-        int lineStart = 0;
-        for (int i = text.indexOf('\n'); i >= 0 && i < position; i = text.indexOf('\n', i + 1)) {
-            line++;
-            lineStart = i + 1;
-        }
-        return "(line " + line + ":" + (text.codePointCount(lineStart, position) + 1) + ")";
+    private String describe(String fault) {
+        String path = in.getPath();
+        return "stele: invalid JSON request: " + fault + " at "
+                + path.substring(0, Math.min(path.length(), SHOWN_LENGTH_MAX));
     }
 }

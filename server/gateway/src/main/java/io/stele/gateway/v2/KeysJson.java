@@ -1,12 +1,13 @@
 package io.stele.gateway.v2;
 
+import io.stele.transport.JsonText;
 import java.time.Instant;
 
 /** Writes v2 responses with etcd's field names, field order and escaping. */
 final class KeysJson {
     private static final long MS_PER_SECOND = 1000;
 
-    private final GoJson out = new GoJson();
+    private final JsonText out = new JsonText();
     private final long nowMs;
 
     /** {@code nowMs}: the Unix time from which remaining TTLs are computed. */
@@ -15,31 +16,31 @@ final class KeysJson {
     }
 
     static String error(KeysException failure) {
-        GoJson json = new GoJson().beginObject();
-        json.name("errorCode").value(failure.error.code);
-        json.name("message").value(failure.error.text);
-        json.name("cause").value(failure.cause);
-        json.name("index").value(failure.index);
-        return json.endObject().take();
+        JsonText json = new JsonText().begin();
+        json.number("errorCode", failure.error.code);
+        json.text("message", failure.error.text);
+        json.text("cause", failure.cause);
+        json.number("index", failure.index);
+        return json.end().take();
     }
 
     /** An event with its node. {@code previous} may be null. */
     static String event(Action action, V2Node node, V2Node previous, long nowMs) {
         KeysJson json = new KeysJson(nowMs);
-        json.begin(action).name("node");
+        json.begin(action).begin("node");
         boolean isGone = action == Action.DELETE || action == Action.COMPARE_AND_DELETE || action == Action.EXPIRE;
         if (isGone) {
-            json.key(node.path());
+            json.out.text("key", node.path().toString());
             if (node.isDirectory()) {
-                json.out.name("dir").value(true);
+                json.out.flag("dir", true);
             }
         } else {
-            json.open(node);
+            json.fields(node);
         }
         json.close(node);
         if (previous != null) {
-            json.out.name("prevNode");
-            json.open(previous);
+            json.out.begin("prevNode");
+            json.fields(previous);
             json.close(previous);
         }
         return json.end();
@@ -52,51 +53,53 @@ final class KeysJson {
         return json.end();
     }
 
-    GoJson begin(Action action) {
-        return out.beginObject().name("action").value(action.text);
+    JsonText begin(Action action) {
+        return out.begin().text("action", action.text);
     }
 
-    /** Starts a node. Its children and {@link #close} must follow. */
+    /** Starts a node in a list. Its children and {@link #close} must follow. */
     void open(V2Node node) {
-        key(node.path());
+        out.begin();
+        fields(node);
+    }
+
+    /** Writes the first fields of a node whose object has begun. */
+    void fields(V2Node node) {
+        out.text("key", node.path().toString());
         if (node.isDirectory()) {
-            out.name("dir").value(true);
+            out.flag("dir", true);
         } else {
-            out.name("value").value(node.value().toStringUtf8());
+            out.text("value", node.value().toStringUtf8());
         }
         if (node.expiresMs() != 0) {
-            out.name("expiration").value(Instant.ofEpochMilli(node.expiresMs()).toString());
+            out.text("expiration", Instant.ofEpochMilli(node.expiresMs()).toString());
             long seconds = Math.floorDiv(node.expiresMs() - nowMs + MS_PER_SECOND - 1, MS_PER_SECOND);
             if (seconds > 0) {
-                out.name("ttl").value(seconds);
+                out.number("ttl", seconds);
             }
         }
     }
 
-    private void key(KeyPath path) {
-        out.beginObject().name("key").value(path.toString());
-    }
-
-    /** Starts the root directory, which has no stored node. */
-    void openRoot() {
-        out.beginObject().name("dir").value(true);
+    /** As {@link #fields} for the root directory, which has no stored node. */
+    void rootFields() {
+        out.flag("dir", true);
     }
 
     void closeRoot() {
-        out.endObject();
+        out.end();
     }
 
     void close(V2Node node) {
-        out.name("modifiedIndex").value(node.modifiedIndex());
-        out.name("createdIndex").value(node.createdIndex()).endObject();
+        out.number("modifiedIndex", node.modifiedIndex());
+        out.number("createdIndex", node.createdIndex()).end();
     }
 
     void openChildren() {
-        out.name("nodes").beginArray();
+        out.beginList("nodes");
     }
 
     void closeChildren() {
-        out.endArray();
+        out.endList();
     }
 
     int length() {
@@ -108,6 +111,6 @@ final class KeysJson {
     }
 
     String end() {
-        return out.endObject().take();
+        return out.end().take();
     }
 }

@@ -25,11 +25,11 @@ final class Listing {
         this.root = root;
         this.recursive = recursive;
         json = new KeysJson(nowMs);
-        json.begin(Action.GET).name("node");
+        json.begin(Action.GET).begin("node");
         if (top == null) {
-            json.openRoot();
+            json.rootFields();
         } else {
-            json.open(top);
+            json.fields(top);
         }
         open.push(top == null ? V2Node.of(root, Action.IMPLIED, true, 0, ByteString.EMPTY) : top);
         counts.push(0);

@@ -7,6 +7,7 @@ import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.Statuses;
+import io.stele.transport.JsonText;
 import io.stele.transport.client.Caller;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
@@ -77,14 +78,14 @@ final class MemberPages {
 
     private String self(StatusResponse status) {
         long startMs = ManagementFactory.getRuntimeMXBean().getStartTime();
-        GoJson json = new GoJson().beginObject();
-        json.name("name").value(memberName);
-        json.name("id").value(Long.toHexString(status.getHeader().getMemberId()));
-        json.name("state").value(leads(status) ? "StateLeader" : "StateFollower");
-        json.name("startTime").value(Instant.ofEpochMilli(startMs).toString());
-        json.name("leaderInfo").beginObject();
-        json.name("leader").value(Long.toHexString(status.getLeader()));
-        return json.endObject().endObject().take();
+        JsonText json = new JsonText().begin();
+        json.text("name", memberName);
+        json.text("id", Long.toHexString(status.getHeader().getMemberId()));
+        json.text("state", leads(status) ? "StateLeader" : "StateFollower");
+        json.text("startTime", Instant.ofEpochMilli(startMs).toString());
+        json.begin("leaderInfo");
+        json.text("leader", Long.toHexString(status.getLeader()));
+        return json.end().end().take();
     }
 
     private void leader(StatusResponse status, List<Member> members) {
@@ -92,21 +93,21 @@ final class MemberPages {
             sink.json(403, message("not current leader"));
             return;
         }
-        GoJson json = new GoJson().beginObject();
-        json.name("leader").value(Long.toHexString(status.getLeader()));
-        json.name("followers").beginObject();
+        JsonText json = new JsonText().begin();
+        json.text("leader", Long.toHexString(status.getLeader()));
+        json.begin("followers");
         for (Member member : members) {
             if (member.getID() != status.getLeader()) {
-                json.name(Long.toHexString(member.getID())).beginObject().endObject();
+                json.begin(Long.toHexString(member.getID())).end();
             }
         }
-        sink.json(200, json.endObject().endObject().take());
+        sink.json(200, json.end().end().take());
     }
 
     private void leading(StatusResponse status, List<Member> members) {
         for (Member member : members) {
             if (member.getID() == status.getLeader()) {
-                sink.json(200, write(new GoJson(), member).take() + '\n');
+                sink.json(200, write(new JsonText(), member).take() + '\n');
                 return;
             }
         }
@@ -114,32 +115,26 @@ final class MemberPages {
     }
 
     private static String message(String text) {
-        return new GoJson()
-                .beginObject()
-                .name("message")
-                .value(text)
-                .endObject()
-                .take();
+        return new JsonText().begin().text("message", text).end().take();
     }
 
     private static String list(List<Member> members) {
-        GoJson json = new GoJson().beginObject().name("members").beginArray();
+        JsonText json = new JsonText().begin().beginList("members");
         members.forEach(member -> write(json, member));
-        return json.endArray().endObject().take();
+        return json.endList().end().take();
     }
 
-    private static GoJson write(GoJson json, Member member) {
-        json.beginObject();
-        json.name("id").value(Long.toHexString(member.getID()));
-        json.name("name").value(member.getName());
-        write(json.name("peerURLs"), member.getPeerURLsList());
-        write(json.name("clientURLs"), member.getClientURLsList());
-        return json.endObject();
+    private static JsonText write(JsonText json, Member member) {
+        json.begin();
+        json.text("id", Long.toHexString(member.getID()));
+        json.text("name", member.getName());
+        write(json.beginList("peerURLs"), member.getPeerURLsList());
+        write(json.beginList("clientURLs"), member.getClientURLsList());
+        return json.end();
     }
 
-    private static void write(GoJson json, List<String> urls) {
-        json.beginArray();
-        urls.forEach(json::value);
-        json.endArray();
+    private static void write(JsonText json, List<String> urls) {
+        urls.forEach(json::text);
+        json.endList();
     }
 }

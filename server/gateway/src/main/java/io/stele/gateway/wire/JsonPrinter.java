@@ -2,12 +2,12 @@ package io.stele.gateway.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.gson.JsonPrimitive;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.stele.transport.JsonString;
 import java.util.ArrayDeque;
 import java.util.Base64;
 
@@ -172,11 +172,13 @@ public final class JsonPrinter implements AutoCloseable {
             case UINT32 -> out.append(message.readVarint());
             case BOOL -> out.append(message.readVarint() != 0);
             case STRING ->
-                out.append(JsonString.quoted(new String(message.readBytes((int) message.readVarint()), UTF_8)));
+                out.append(new JsonPrimitive(new String(message.readBytes((int) message.readVarint()), UTF_8)));
             case ENUM ->
-                out.append(JsonString.quoted(field.getEnumType()
-                        .findValueByNumber((int) message.readVarint())
-                        .getName()));
+                out.append('"')
+                        .append(field.getEnumType()
+                                .findValueByNumber((int) message.readVarint())
+                                .getName())
+                        .append('"');
             default -> throw new IllegalStateException("cannot print the type of " + field.getFullName());
         }
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonStreamParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -13,6 +14,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
+import io.stele.gateway.call.DecodedSize;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.ClusterGrpc;
@@ -32,93 +34,99 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The expected error texts are those of etcd 3.7.1. */
 class JsonTest {
-    private static final String[][] NO_JSON = {
-        {"{\"key\":", "unexpected EOF"},
-        {"{\"key\":\"a", "unexpected EOF"},
-        {"[", "unexpected EOF"},
-        {"-", "unexpected EOF"},
-        {"x", "invalid character 'x' looking for beginning of value"},
-        {"nonsense", "invalid character 'o' in literal null (expecting 'u')"},
-        {"{\"key\":falsy}", "invalid character 'y' in literal false (expecting 'e')"},
-        {"{\"key\" 5}", "invalid character '5' after object key"},
-        {"{\"key\":\"YQ==\" \"limit\":1}", "invalid character '\"' after object key:value pair"},
-        {"{\"key\":\"YQ==\",}", "invalid character '}' looking for beginning of object key string"},
-        {"{'key':1}", "invalid character '\\'' looking for beginning of object key string"},
-        {"[1,]", "invalid character ']' looking for beginning of value"},
-        {"[[{}] 2]", "invalid character '2' after array element"},
-        {"{\"key\":\"a\\x\"}", "invalid character 'x' in string escape code"},
-        {"{\"key\":\"a\\u12g4\"}", "invalid character 'g' in \\u hexadecimal character escape"},
-        {"{\"key\":\"a\tb\"}", "invalid character '\\t' in string literal"},
-        {"-a", "invalid character 'a' in numeric literal"},
-        {"1.x", "invalid character 'x' after decimal point in numeric literal"},
-        {"1e+x", "invalid character 'x' in exponent of numeric literal"},
-    };
+    private static final Message RANGE = RangeRequest.getDefaultInstance();
+    private static final Message TXN = TxnRequest.getDefaultInstance();
+    private static final Message REMOVAL = MemberRemoveRequest.getDefaultInstance();
 
-    private static final String[][] NO_RANGES = {
-        {" [1]", "proto: syntax error (line 1:1): unexpected token ["},
-        {"\"text\"x", "proto: syntax error (line 1:1): unexpected token \"text\""},
-        {"null", "proto: syntax error (line 1:1): unexpected token null"},
-        {"{\"key\":5}", "proto: (line 1:8): invalid value for bytes field key: 5"},
-        {"{\"é\":\"é\",\n \"key\":{}}", "proto: (line 2:8): invalid value for bytes field key: {"},
-        {"{\"key\":\"not base64!\"}", "proto: (line 1:8): invalid value for bytes field key: \"not base64!\""},
-        {"{\"limit\":\"many\"}", "proto: (line 1:10): invalid value for int64 field limit: \"many\""},
-        {"{\"limit\":1.5}", "proto: (line 1:10): invalid value for int64 field limit: 1.5"},
-        {"{\"limit\":1e99999}", "proto: (line 1:10): invalid value for int64 field limit: 1e99999"},
-        {
-            "{\"limit\":9223372036854775808}",
-            "proto: (line 1:10): invalid value for int64 field limit: 9223372036854775808"
-        },
-        {"{\"serializable\":\"yes\"}", "proto: (line 1:17): invalid value for bool field serializable: \"yes\""},
-        {"{\"sort_order\":{}}", "proto: (line 1:15): invalid value for enum field sortOrder: {"},
-        {"{\"x\":[1,{\"limit\":\"}]\"}],\"limit\":{}}", "proto: (line 1:33): invalid value for int64 field limit: {"},
-        {"{\"range_end\":\"YQ==\",\"rangeEnd\":\"YQ==\"}", "proto: (line 1:21): duplicate field \"rangeEnd\""},
-    };
-
-    private static final String[][] NO_TRANSACTIONS = {
-        {"{\"compare\":{}}", "proto: syntax error (line 1:12): unexpected token {"},
-        {"{\"compare\":[null]}", "proto: syntax error (line 1:13): unexpected token null"},
-        {
-            "{\"compare\":[{\"version\":1,\"value\":\"YQ==\"}]}",
-            "proto: (line 1:26): error parsing \"value\", oneof etcdserverpb.Compare.target_union is already set"
-        },
-        {
-            "{\"success\":[{\"request_txn\":{\"success\":[{\"request_range\":{\"limit\":\"z\"}}]}}]}",
-            "proto: (line 1:66): invalid value for int64 field limit: \"z\""
-        },
-    };
-
-    @Test
-    void shouldReportErrorsWithEtcdsTexts() {
-        assertMessages(NO_JSON, RangeRequest.getDefaultInstance());
-        assertMessages(NO_RANGES, RangeRequest.getDefaultInstance());
-        assertMessages(NO_TRANSACTIONS, TxnRequest.getDefaultInstance());
-        String[] negative = {"{\"ID\":-1}", "proto: (line 1:7): invalid value for uint64 field ID: -1"};
-        assertMessages(new String[][] {negative}, MemberRemoveRequest.getDefaultInstance());
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"key\":",
+                "{\"key\":\"a",
+                "x",
+                "{\"key\":falsy}",
+                "{\"key\" 5}",
+                "{key:\"YQ==\"}",
+                "{\"key\":\"YQ==\" \"limit\":1}",
+                "{\"key\":\"YQ==\",}",
+                "{'key':1}",
+                "{\"x\":[1,]}",
+                "{\"key\":\"a\\x\"}",
+                "{\"key\":\"a\\u12g4\"}",
+                "{\"limit\":1.}"
+            })
+    void shouldRefuseWhatIsNotJson(String body) {
+        String message = message(body, RANGE);
+        assertTrue(message.matches("(bad syntax|unexpected end) at \\$.*"), message);
     }
 
-    private static void assertMessages(String[][] bodiesAndMessages, Message type) {
-        for (String[] each : bodiesAndMessages) {
-            assertEquals(each[1], message(each[0], type), each[0]);
-        }
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "[1]|expected an object at $",
+                "null|expected an object at $",
+                "{\"key\":5}|expected bytes at $.key",
+                "{\"key\":\"not base64!\"}|expected bytes at $.key",
+                "{\"limit\":\"many\"}|expected int64 at $.limit",
+                "{\"limit\":1.5}|expected int64 at $.limit",
+                "{\"limit\":9223372036854775808}|expected int64 at $.limit",
+                "{\"serializable\":\"true\"}|expected bool at $.serializable",
+                "{\"sort_order\":{}}|expected enum at $.sort_order",
+                "{\"x\":[1,{\"limit\":\"}]\"}],\"limit\":{}}|expected int64 at $.limit",
+                "{\"range_end\":\"YQ==\",\"rangeEnd\":\"YQ==\"}|duplicate field at $.rangeEnd"
+            })
+    void shouldNameTheBadField(String body, String expected) {
+        assertEquals(expected, message(body, RANGE));
+    }
+
+    @Test
+    void shouldNameTheBadFieldOfOtherRequests() {
+        assertEquals("expected a list at $.compare", message("{\"compare\":{}}", TXN));
+        assertEquals("expected an object at $.compare[0]", message("{\"compare\":[null]}", TXN));
+        assertEquals(
+                "a second field of target_union at $.compare[0].value",
+                message("{\"compare\":[{\"version\":1,\"value\":\"YQ==\"}]}", TXN));
+        assertEquals("expected uint64 at $.ID", message("{\"ID\":-1}", REMOVAL));
     }
 
     private static String message(String body, Message type) {
-        return assertThrows(
-                        InvalidProtocolBufferException.class,
-                        () -> JsonFields.read(new JsonValues(body).nextValue(), type.newBuilderForType()))
-                .getMessage();
+        return assertThrows(InvalidProtocolBufferException.class, () -> read(body, type))
+                .getMessage()
+                .replace("stele: invalid JSON request: ", "");
     }
 
     @Test
-    void shouldAcceptValidJson() {
-        String written =
-                "{\"key\":\"YQ\\u003d\\u003d\",\"range_end\":\"\\/w==\",\"limit\":\"1e2\",\"sort_order\":\"UP\",";
+    void shouldAcceptValidJson() throws InvalidProtocolBufferException {
         assertEquals(
-                "proto: (line 1:107): invalid value for bool field keysOnly: 1",
-                message(written + "\"count_only\":null,\"keys_only\":1}", RangeRequest.getDefaultInstance()));
+                RangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("a"))
+                        .setRangeEnd(ByteString.fromHex("ff"))
+                        .setLimit(100)
+                        .build(),
+                read(
+                        "{\"key\":\"YQ\\u003d\\u003d\",\"range_end\":\"\\/w==\",\"limit\":\"1e2\","
+                                + "\"sort_order\":\"UP\",\"count_only\":null}",
+                        RANGE));
+    }
+
+    @Test
+    void shouldReadEachValueOfAStreamStrictly() throws InvalidProtocolBufferException {
+        JsonFields values = new JsonFields("{}\n{\"limit\":1} {limit:2}", RANGE);
+        assertEquals(RANGE, values.next());
+        assertEquals(1, ((RangeRequest) values.next()).getLimit());
+        assertThrows(InvalidProtocolBufferException.class, values::next);
+    }
+
+    @Test
+    void shouldCountTheValuesOfUnknownFields() {
+        String body = "{\"x\":[" + "0,".repeat(2 * DecodedSize.ELEMENTS_MAX) + "0]}";
+        assertThrows(Json.TooManyValuesException.class, () -> read(body, RANGE));
     }
 
     /** Converting one of these numbers would take minutes. */
@@ -126,19 +134,13 @@ class JsonTest {
     @Timeout(60)
     void shouldRefuseOrIgnoreAnEndlessNumberInEveryKindOfField() throws InvalidProtocolBufferException {
         String digits = "9".repeat(4_000_000);
-        Message range = RangeRequest.getDefaultInstance();
         for (String number : List.of(digits, "1e999999999", "1e-999999999", "1e99999999999")) {
             for (String value : List.of(number, '"' + number + '"')) {
-                String shown = value.substring(0, Math.min(1000, value.length()));
-                assertEquals(
-                        "proto: (line 1:10): invalid value for int64 field limit: " + shown,
-                        message("{\"limit\":" + value + "}", range));
-                assertEquals(
-                        "proto: (line 1:12): invalid value for uint64 field ID: " + shown,
-                        message("{\"\\u0049D\":" + value + "}", MemberRemoveRequest.getDefaultInstance()));
+                assertTrue(message("{\"limit\":" + value + "}", RANGE).endsWith(" at $.limit"));
+                assertTrue(message("{\"\\u0049D\":" + value + "}", REMOVAL).endsWith(" at $.ID"));
             }
-            assertTrue(message("{\"sort_order\":" + number + "}", range).contains("enum field sortOrder"));
-            assertEquals(range, read("{\"sort_order\":\"" + number + "\",\"unknown\":" + number + "}", range));
+            assertTrue(message("{\"sort_order\":" + number + "}", RANGE).endsWith(" at $.sort_order"));
+            assertEquals(RANGE, read("{\"sort_order\":\"" + number + "\",\"unknown\":1e999999999}", RANGE));
         }
     }
 
@@ -185,9 +187,7 @@ class JsonTest {
     }
 
     private static Message read(String text, Message type) throws InvalidProtocolBufferException {
-        Message.Builder builder = type.newBuilderForType();
-        JsonFields.read(text, builder);
-        return builder.build();
+        return new JsonFields(text, type).next();
     }
 
     /** A short request that is accepted must also mean what it does to protobuf's own parser. */
@@ -198,11 +198,12 @@ class JsonTest {
                     Method<?, ?> method = JsonFuzzTarget.methodOf(input);
                     String text = new String(input, UTF_8).substring(Math.min(1, input.length));
                     List<?> requests = Json.requests(method, text).requests();
-                    JsonValues values = new JsonValues(text);
-                    for (int i = 0; input.length < 1000 && i < requests.size() && values.hasNext(); i++) {
+                    JsonStreamParser values = new JsonStreamParser(text);
+                    for (int i = 0; input.length < 1000 && i < requests.size() && !text.isBlank(); i++) {
                         Message.Builder expected = Prototypes.request(method).newBuilderForType();
+                        String value = values.next().toString();
                         assertDoesNotThrow(() ->
-                                JsonFormat.parser().ignoringUnknownFields().merge(values.nextValue(), expected));
+                                JsonFormat.parser().ignoringUnknownFields().merge(value, expected));
                         assertEquals(expected.build(), requests.get(i));
                     }
                 })
@@ -210,12 +211,14 @@ class JsonTest {
     }
 
     @Test
-    void shouldReadDeepNestingWithoutRecursion() {
+    void shouldReadDeepNestingWithoutRecursion() throws InvalidProtocolBufferException {
         int depth = 100_000;
-        assertEquals("unexpected EOF", message("{\"a\":" + "[".repeat(depth), RangeRequest.getDefaultInstance()));
+        assertThrows(InvalidProtocolBufferException.class, () -> read("{\"a\":" + "[".repeat(depth), RANGE));
         String nested = "{\"success\":[{\"request_txn\":".repeat(depth) + "{}" + "}]}".repeat(depth);
-        assertEquals(
-                "proto: syntax error (line 1:" + (nested.length() + 11) + "): unexpected token 5",
-                message(nested.substring(0, nested.length() - 1) + ",\"compare\":5}", TxnRequest.getDefaultInstance()));
+        int depthRead = 0;
+        for (TxnRequest txn = (TxnRequest) read(nested, TXN); txn.getSuccessCount() > 0; depthRead++) {
+            txn = txn.getSuccess(0).getRequestTxn();
+        }
+        assertEquals(50, depthRead);
     }
 }

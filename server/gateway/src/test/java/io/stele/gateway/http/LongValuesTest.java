@@ -30,9 +30,8 @@ class LongValuesTest {
                 json.replace("/", "\\/").replace("=", "\\u003d").replace("+", "\\u002B"),
                 json.replace('+', '-').replace('/', '_').replace("=", ""))) {
             LongValues values = new LongValues();
-            TxnRequest.Builder parsed = TxnRequest.newBuilder();
-            JsonFields.read(values.takeOut(Unpooled.copiedBuffer(spelling, UTF_8), REST_LENGTH_MAX), parsed);
-            assertEquals(txn, values.putBack(parsed.build()));
+            String rest = values.takeOut(Unpooled.copiedBuffer(spelling, UTF_8), REST_LENGTH_MAX);
+            assertEquals(txn, values.putBack(new JsonFields(rest, TxnRequest.getDefaultInstance()).next()));
         }
     }
 

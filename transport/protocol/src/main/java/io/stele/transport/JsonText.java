@@ -1,13 +1,15 @@
-package io.stele.ctl.text;
+package io.stele.transport;
 
-import io.stele.transport.JsonString;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Writes JSON as Go's encoder does, into one octet string. The caller keeps the nesting right; `…IfSet` leaves out
- * zero, as Go's omitempty.
+ * Writes JSON with the escapes of Go's encoder, as etcdctl and etcd's v2 API do; no setting of Gson gives those. The
+ * caller keeps the nesting right; `…IfSet` leaves out zero, as Go's omitempty.
  */
 public final class JsonText {
     private final StringBuilder out = new StringBuilder(256);
@@ -22,7 +24,7 @@ public final class JsonText {
 
     private JsonText name(String name) {
         separate();
-        out.append(JsonString.quotedForHtml(name));
+        quote(name);
         out.append(':');
         return this;
     }
@@ -124,7 +126,7 @@ public final class JsonText {
 
     public JsonText text(String name, String value) {
         name(name);
-        out.append(JsonString.quotedForHtml(value));
+        quote(value);
         return this;
     }
 
@@ -134,7 +136,7 @@ public final class JsonText {
 
     public JsonText text(String value) {
         separate();
-        out.append(JsonString.quotedForHtml(value));
+        quote(value);
         return this;
     }
 
@@ -152,10 +154,47 @@ public final class JsonText {
         return this;
     }
 
+    /** {@code octets}: one character for each byte. */
     private void base64(String octets) {
         out.append('"')
-                .append(Octets.of(Base64.getEncoder().encode(Octets.bytes(octets))))
+                .append(Base64.getEncoder().encodeToString(octets.getBytes(ISO_8859_1)))
                 .append('"');
+    }
+
+    private void quote(String text) {
+        out.append('"');
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            switch (c) {
+                case '"', '\\' -> out.append('\\').append(c);
+                case '\n' -> out.append("\\n");
+                case '\r' -> out.append("\\r");
+                case '\t' -> out.append("\\t");
+                case '\b' -> out.append("\\b");
+                case '\f' -> out.append("\\f");
+                default -> {
+                    if (c < ' ' || c == '<' || c == '>' || c == '&' || c == 0x2028 || c == 0x2029) {
+                        out.append("\\u").append(HexFormat.of().toHexDigits(c));
+                    } else {
+                        out.append(c);
+                    }
+                }
+            }
+        }
+        out.append('"');
+    }
+
+    /** The length of the text that has not been taken. */
+    public int length() {
+        return out.length();
+    }
+
+    /** Removes the text so far. */
+    public String take() {
+        String taken = out.toString();
+        out.setLength(0);
+        out.trimToSize(); // no budget counts the heap that a paused reader would keep here
+        return taken;
     }
 
     @Override
