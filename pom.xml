@@ -493,6 +493,10 @@
           <!-- Less inlining saves the optimizing compiler two thirds of its CPU time. A heap that has to grow
                costs the tests with simulated disks a quarter of theirs, in full collections. -->
           <argLine>-Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerInUse} -XX:InlineSmallCode=800 -XX:FreqInlineSize=150 -XX:MaxInlineLevel=9 ${jvm.flags}</argLine>
+          <!-- No test, and no process that a test starts, asks a cloud's metadata service for credentials. -->
+          <environmentVariables>
+            <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+          </environmentVariables>
           <systemPropertyVariables>
             <!-- For io.stele.harness.Tier. -->
             <test.excludedTags>${test.excludedTags}</test.excludedTags>

@@ -35,6 +35,7 @@ if [[ -n ${STELECTL:-} ]]; then read -ra stelectl <<<"$STELECTL"; fi
 if [[ -n ${BENCH:-} ]]; then read -ra bench <<<"$BENCH"; fi
 etcd=${ETCD:-etcd}
 export no_proxy=127.0.0.1,localhost${no_proxy:+,$no_proxy}
+export AWS_EC2_METADATA_DISABLED=true # no script asks a cloud's metadata service for credentials
 # A benchmark sets keep_warm_up before it sources the library.
 if [[ -z ${keep_warm_up:-} ]]; then export STELE_WARM_UP_TIMEOUT=${STELE_WARM_UP_TIMEOUT:-0}; fi
 

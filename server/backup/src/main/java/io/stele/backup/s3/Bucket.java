@@ -24,6 +24,9 @@ final class Bucket {
     /** Object metadata by which a writer recognizes its own object, when the response to its write was lost. */
     private static final String WRITE_ID = "stele-write-id";
 
+    /** Enough for the failures of all sources of credentials. */
+    private static final int TEXT_LENGTH_MAX = 4000;
+
     static final String CONTENT_TYPE = "application/octet-stream";
 
     /** A write with the values of {@code If-None-Match} and {@code If-Match}, either of which may be null. */
@@ -85,7 +88,8 @@ final class Bucket {
 
     private String textOf(Throwable failure) {
         String message = failure.getMessage();
-        return Refusal.printable(clients.secrets().redact(message == null ? failure.toString() : message));
+        return Refusal.printable(
+                clients.secrets().redact(message == null ? failure.toString() : message), TEXT_LENGTH_MAX);
     }
 
     /**

@@ -53,8 +53,12 @@ final class Refusal extends RefusedException {
 
     /** One short line, whatever the server sent. */
     static String printable(String text) {
+        return printable(text, TEXT_LENGTH_MAX);
+    }
+
+    static String printable(String text, int lengthMax) {
         String line = String.valueOf(text).replaceAll("\\p{Cntrl}", "?");
-        return line.length() > TEXT_LENGTH_MAX ? line.substring(0, TEXT_LENGTH_MAX) + "..." : line;
+        return line.length() > lengthMax ? line.substring(0, lengthMax) + "..." : line;
     }
 
     private static String textOf(S3Exception failure) {

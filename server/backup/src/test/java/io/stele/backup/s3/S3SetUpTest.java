@@ -4,19 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.stele.backup.BackupStore;
 import io.stele.backup.RefusedException;
 import io.stele.harness.Program;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.KeyStore;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.http.ExecutableHttpRequest;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.HttpExecuteResponse;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpResponse;
 
 /** Proxies, private CAs and credentials, all on loopback. */
 @Tag("slow")
@@ -99,6 +109,90 @@ class S3SetUpTest {
         } finally {
             System.clearProperty("aws.sessionToken");
         }
+    }
+
+    @Test
+    void shouldReadAProfileOrSayWhyThereAreNoCredentials(@TempDir Path root) throws IOException {
+        hideStaticCredentials();
+        Path file = Files.writeString(root.resolve("credentials"), "[default]\naws_secret_access_key=hidden-secret\n");
+        System.setProperty("aws.sharedCredentialsFile", file.toString());
+        String message = refusal(s3.endpoint(), Map.of());
+        assertTrue(message.contains("found no credentials") && !message.contains("hidden"), message);
+        assertTrue(message.contains("IMDS credentials have been disabled"), message);
+        Files.writeString(file, "aws_access_key_id=id\n", StandardOpenOption.APPEND);
+        assertEquals(List.of(), open(s3.endpoint(), Map.of()).list(""));
+    }
+
+    /** The member's HTTP client is the one that has the proxy and the CA. */
+    @Test
+    void shouldReachTheTokenServiceWithTheMembersHttpClient(@TempDir Path root) throws IOException {
+        hideStaticCredentials();
+        Map<String, String> properties = Map.of(
+                "aws.webIdentityTokenFile",
+                Files.writeString(root.resolve("token"), "test").toString(),
+                "aws.roleArn",
+                "arn:aws:iam::123456789012:role/test",
+                "aws.endpointUrlSts",
+                s3.endpoint());
+        properties.forEach(System::setProperty);
+        try {
+            List<URI> asked = new ArrayList<>();
+            String denial = "<ErrorResponse><Error><Code>AccessDenied</Code><Message>Not authorized</Message></Error>"
+                    + "</ErrorResponse>";
+            Credentials denied = new Credentials(Map.of(), () -> responding(403, denial, asked));
+            String message = assertThrows(IllegalStateException.class, denied::resolveCredentials)
+                    .getMessage();
+            assertTrue(message.matches(".*cannot get credentials from .*Not authorized .Service: Sts.*"), message);
+            String grant = "<Response><AssumeRoleWithWebIdentityResult><Credentials><AccessKeyId>id</AccessKeyId>"
+                    + "<SecretAccessKey>key</SecretAccessKey><SessionToken>token</SessionToken>"
+                    + "<Expiration>2099-01-01T00:00:00Z</Expiration></Credentials>"
+                    + "</AssumeRoleWithWebIdentityResult></Response>";
+            Credentials granted = new Credentials(Map.of(), () -> responding(200, grant, asked));
+            assertEquals("id", granted.resolveCredentials().accessKeyId());
+            assertEquals(
+                    List.of(URI.create(s3.endpoint()).getAuthority()),
+                    asked.stream().map(URI::getAuthority).distinct().toList());
+        } finally {
+            properties.keySet().forEach(System::clearProperty);
+        }
+    }
+
+    /** A client that opens no connection. */
+    private static SdkHttpClient responding(int status, String body, List<URI> asked) {
+        return new SdkHttpClient() {
+            @Override
+            public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+                asked.add(request.httpRequest().getUri());
+                return new ExecutableHttpRequest() {
+                    @Override
+                    public HttpExecuteResponse call() {
+                        return HttpExecuteResponse.builder()
+                                .response(SdkHttpResponse.builder()
+                                        .statusCode(status)
+                                        .build())
+                                .responseBody(
+                                        AbortableInputStream.create(new ByteArrayInputStream(body.getBytes(UTF_8))))
+                                .build();
+                    }
+
+                    @Override
+                    public void abort() {}
+                };
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    /** Until the next {@link FakeS3}. The instance's metadata stays off. */
+    private static void hideStaticCredentials() {
+        assumeTrue(
+                System.getenv().keySet().stream()
+                        .noneMatch(name -> name.matches("AWS_(ACCESS|CONTAINER|PROFILE|WEB|ROLE).*")),
+                "the environment names credentials of its own");
+        System.clearProperty("aws.accessKeyId");
+        System.clearProperty("aws.secretAccessKey");
     }
 
     @Test
