@@ -2,10 +2,8 @@ package io.stele.spring;
 
 import io.stele.client.KeyValue;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -24,8 +22,8 @@ final class ConfigDocuments {
     static List<PropertySource<?>> parse(KeyValue pair, ConfigLayout.Format format) {
         String key = pair.key().utf8();
         try {
-            String text = decode(pair.value().toArray(), format);
-            return format == ConfigLayout.Format.YAML ? yaml(key, text) : properties(key, text);
+            byte[] bytes = pair.value().toArray();
+            return format == ConfigLayout.Format.YAML ? yaml(key, bytes) : properties(key, bytes);
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException(
                     "the key " + key + " is not a valid " + format.name().toLowerCase(Locale.ROOT) + " document: "
@@ -34,34 +32,18 @@ final class ConfigDocuments {
         }
     }
 
-    /** UTF-8, or UTF-16 after a byte order mark. Properties may also be in their traditional ISO 8859-1. */
-    private static String decode(byte[] bytes, ConfigLayout.Format format) {
-        String latin = new String(bytes, StandardCharsets.ISO_8859_1);
-        boolean isWide = latin.startsWith("\u00ff\u00fe") || latin.startsWith("\u00fe\u00ff");
-        Charset charset = isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-        if (!isWide && latin.indexOf(0) >= 0) {
-            throw new IllegalArgumentException("it has NUL bytes; save it as UTF-8");
-        }
-        try {
-            return charset.newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString()
-                    .replaceFirst("^\ufeff", "");
-        } catch (CharacterCodingException e) {
-            if (isWide || format == ConfigLayout.Format.YAML) {
-                throw new IllegalArgumentException("it is not " + charset + " text", e);
-            }
-            return latin;
-        }
+    private static List<PropertySource<?>> yaml(String key, byte[] bytes) throws IOException {
+        YamlCheck.check(bytes);
+        return new YamlPropertySourceLoader().load(key, resource(key, bytes));
     }
 
-    private static List<PropertySource<?>> yaml(String key, String text) throws IOException {
-        YamlCheck.check(text);
-        return new YamlPropertySourceLoader().load(key, resource(key, text.getBytes(StandardCharsets.UTF_8)));
-    }
-
-    /** Spring Boot reads properties as ISO 8859-1, so other characters become escapes. */
-    private static List<PropertySource<?>> properties(String key, String text) throws IOException {
+    /** Takes UTF-8. Spring Boot reads properties as ISO 8859-1, so other characters become escapes. */
+    private static List<PropertySource<?>> properties(String key, byte[] bytes) throws IOException {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes) || text.indexOf(0) >= 0) {
+            throw new IllegalArgumentException("it is not UTF-8 text");
+        }
+        text = text.replaceFirst("^\ufeff", "");
         if (NESTED_YAML.matcher(text).find()) {
             throw new IllegalArgumentException("it is nested like YAML");
         }

@@ -1,6 +1,6 @@
 package io.stele.spring;
 
-import java.io.StringReader;
+import java.io.ByteArrayInputStream;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -9,6 +9,7 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /** Refuses YAML that Spring Boot would misread, or that would exhaust the heap. Only this class needs SnakeYAML. */
 final class YamlCheck {
@@ -25,11 +26,11 @@ final class YamlCheck {
 
     private YamlCheck() {}
 
-    static void check(String text) {
+    static void check(byte[] text) {
         LoaderOptions options = new LoaderOptions();
         options.setMaxAliasesForCollections(Integer.MAX_VALUE);
         YamlCheck check = new YamlCheck();
-        for (Node root : new Yaml(options).composeAll(new StringReader(text))) {
+        for (Node root : new Yaml(options).composeAll(new UnicodeReader(new ByteArrayInputStream(text)))) {
             if (!(root instanceof MappingNode)
                     && !(root instanceof ScalarNode empty && empty.getValue().isEmpty())) {
                 throw new IllegalArgumentException(

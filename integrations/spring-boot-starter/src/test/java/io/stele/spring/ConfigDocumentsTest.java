@@ -28,21 +28,30 @@ final class ConfigDocumentsTest {
                 .toList();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void shouldReadWhatWindowsSaves(String charset) {
+    @Test
+    void shouldReadWhatWindowsSaves() {
         for (ConfigLayout.Format format : List.of(ConfigLayout.Format.YAML, ConfigLayout.Format.PROPERTIES)) {
-            byte[] value = ("\ufeffa: " + TEXT + "\r\n").getBytes(Charset.forName(charset));
+            byte[] value = ("\ufeffa: " + TEXT + "\r\n").getBytes(StandardCharsets.UTF_8);
             assertEquals(List.of(Map.of("a", TEXT)), parse(value, format));
         }
     }
 
     @Test
-    void shouldReadThePartsOfPropertiesInLatin1() {
+    void shouldReadThePartsOfProperties() {
         String text = "a=\u00fc\n#---\nb=3";
         assertEquals(
                 List.of(Map.of("a", "\u00fc"), Map.of("b", "3")),
-                parse(text.getBytes(StandardCharsets.ISO_8859_1), ConfigLayout.Format.PROPERTIES));
+                parse(text.getBytes(StandardCharsets.UTF_8), ConfigLayout.Format.PROPERTIES));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ISO-8859-1", "UTF-16", "UTF-16LE"})
+    void shouldRefusePropertiesInAnotherCharset(String charset) {
+        byte[] value = (charset.startsWith("ISO") ? "a=\u00fc" : "a=b").getBytes(Charset.forName(charset));
+        String message = assertThrows(
+                        IllegalArgumentException.class, () -> parse(value, ConfigLayout.Format.PROPERTIES))
+                .getMessage();
+        assertTrue(message.endsWith("it is not UTF-8 text"), message);
     }
 
     @Test

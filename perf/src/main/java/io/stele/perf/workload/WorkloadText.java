@@ -1,11 +1,11 @@
 package io.stele.perf.workload;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.stele.server.config.BoundedYaml;
 import io.stele.transport.PrintableText;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,6 +22,7 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.ReaderException;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /** The YAML of a workload, as settings that know their lines. A nested name is joined with a dot. */
 final class WorkloadText {
@@ -69,12 +70,15 @@ final class WorkloadText {
         return thresholds;
     }
 
-    /** Every setting is ASCII, so a legacy encoding can only spoil a comment or the name. */
-    private static String decode(byte[] bytes) {
-        boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xFE) == 0xFE;
-        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : UTF_8)
-                .replace('\u00A0', ' ')
-                .replaceAll("(?m)(?<!\\h)\\h++$", "");
+    /** Text that is copied from a web page has no-break spaces, and SnakeYAML refuses a tab at the end of a line. */
+    private String decode(byte[] bytes) {
+        StringWriter text = new StringWriter();
+        try {
+            new UnicodeReader(new ByteArrayInputStream(bytes)).transferTo(text);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(source + ": it is not UTF-8 text", e);
+        }
+        return text.toString().replace('\u00A0', ' ').replaceAll("(?m)(?<!\\h)\\h++$", "");
     }
 
     private void readSection(String section, Node node) {

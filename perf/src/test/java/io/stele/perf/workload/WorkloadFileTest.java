@@ -29,12 +29,13 @@ class WorkloadFileTest {
             String text = new String(WorkloadFile.example(name), UTF_8);
             Map<String, String> expected = WorkloadFile.read(name).workload().options();
             String windows = "\uFEFF" + text.replace("\n", " \t\r\n");
-            for (byte[] bytes : List.of(
-                    windows.getBytes(UTF_8),
-                    windows.getBytes(StandardCharsets.UTF_16LE),
-                    ("# é\n" + text).getBytes(ISO_8859_1))) {
+            for (byte[] bytes : List.of(windows.getBytes(UTF_8), windows.getBytes(StandardCharsets.UTF_16LE))) {
                 assertEquals(expected, parse(bytes).options(), name);
             }
+            assertEquals(
+                    "w.yaml: it is not UTF-8 text",
+                    assertThrows(IllegalArgumentException.class, () -> parse(("# é\n" + text).getBytes(ISO_8859_1)))
+                            .getMessage());
         }
     }
 

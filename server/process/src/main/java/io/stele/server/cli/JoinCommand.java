@@ -178,11 +178,10 @@ final class JoinCommand implements Callable<Integer> {
             throw new ConfigException("give either a token or --token-file; 'stele token' on a member prints one");
         }
         if (tokenText != null) {
-            return JoinToken.parse(tokenText.replace("\uFEFF", "").strip());
+            return JoinToken.parse(tokenText.strip());
         }
         try (InputStream in = tokenFile.equals("-") ? System.in : Files.newInputStream(Path.of(tokenFile))) {
             StringWriter text = new StringWriter();
-            // Editors on Windows write a byte order mark, and PowerShell writes UTF-16.
             new UnicodeReader(new ByteArrayInputStream(in.readNBytes(Character.BYTES * JoinToken.LENGTH_MAX)))
                     .transferTo(text);
             return JoinToken.parse(text.toString().strip().replaceFirst("^stele join ", ""));
