@@ -1,7 +1,6 @@
 package io.stele.client;
 
 import io.stele.transport.dial.Dialer;
-import io.stele.transport.tls.NamelessCertificates;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsException;
 import io.stele.transport.tls.TlsProvider;
@@ -45,15 +44,6 @@ public final class ClientTls {
         this.keyFile = keyFile;
         this.serverName = serverName;
         this.skipsVerification = skipsVerification;
-    }
-
-    /**
-     * Lets this process connect to servers whose certificate, or whose CA's, has no subject. The JDK refuses to parse
-     * those, so this installs a security provider, which affects all X.509 parsing in the process. Call it before the
-     * first TLS connection. A client's own certificate and CA file need no such call.
-     */
-    public static void allowServerCertificatesWithoutSubject() {
-        NamelessCertificates.install();
     }
 
     /** Trusts only the certificate authorities in this bundle, like {@code etcdctl --cacert}. */

@@ -53,7 +53,6 @@ public record Access(
     private ClientContext context(List<String> endpoints, ClientTls provider) {
         ClientContext context = new ClientContext().endpoints(String.join(",", endpoints));
         if (usesTls) {
-            ClientTls.allowServerCertificatesWithoutSubject();
             ClientTls tls = caFile == null ? provider : provider.withTrustedCa(caFile);
             tls = certFile == null ? tls : tls.withCertificate(certFile, keyFile);
 
@@ -116,8 +115,6 @@ public record Access(
 
     /** Completes a TLS context with the certificates. */
     public SslContext tls(SslContextBuilder tls) {
-        ClientTls.allowServerCertificatesWithoutSubject();
-
         if (skipsVerification) {
             tls.trustManager(InsecureTrustManagerFactory.INSTANCE);
         } else if (caFile != null) {

@@ -7,8 +7,10 @@ import java.net.Socket;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
@@ -25,12 +27,12 @@ final class CertificateCheck extends X509ExtendedTrustManager implements Resumab
 
     private final TlsSettings settings;
     private final Supplier<TrustedAuthorities> authorities;
-    private final Supplier<List<RevocationList>> revocations;
+    private final Supplier<List<X509CRL>> revocations;
 
     CertificateCheck(
             TlsSettings settings,
             Supplier<TrustedAuthorities> authorities,
-            Supplier<List<RevocationList>> revocations) {
+            Supplier<List<X509CRL>> revocations) {
         this.settings = settings;
         this.authorities = authorities;
         this.revocations = revocations;
@@ -38,14 +40,14 @@ final class CertificateCheck extends X509ExtendedTrustManager implements Resumab
 
     /** As in etcd, the CRL file is trusted as it is: its signature and its dates are not checked. */
     boolean isRevoked(List<X509Certificate> chain) {
-        List<RevocationList> lists = revocations.get();
+        List<X509CRL> lists = revocations.get();
         if (lists.isEmpty()) {
             return false;
         }
         // A client need not send a revoked intermediate CA that is in the bundle.
-        Stream<X509Certificate> issuers =
-                authorities.get().certificates().stream().filter(ca -> RevocationList.anyRevokes(lists, ca));
-        return chain.stream().anyMatch(each -> RevocationList.anyRevokes(lists, each))
+        Predicate<X509Certificate> isListed = each -> lists.stream().anyMatch(list -> list.isRevoked(each));
+        Stream<X509Certificate> issuers = authorities.get().certificates().stream().filter(isListed);
+        return chain.stream().anyMatch(isListed)
                 || issuers.anyMatch(ca -> chain.stream().anyMatch(each -> Certificates.isSignedBy(each, ca)));
     }
 

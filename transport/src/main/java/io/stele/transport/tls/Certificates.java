@@ -1,20 +1,22 @@
 package io.stele.transport.tls;
 
 import io.netty.util.NetUtil;
-import io.stele.transport.tls.GeneralName.Kind;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECKey;
 import java.security.interfaces.RSAKey;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Stream;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
@@ -28,6 +30,10 @@ public final class Certificates {
 
     /** The OU of a member whose host lacks the CA's key. The member's ID follows, in hexadecimal. */
     static final String KEYLESS_UNIT = "stele-keyless-";
+
+    // Types of subject alternative names.
+    static final int DNS_NAME = 2;
+    private static final int IP_ADDRESS = 7;
 
     private Certificates() {}
 
@@ -83,14 +89,14 @@ public final class Certificates {
     public static boolean isValidFor(X509Certificate certificate, String host) {
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
         if (address != null) {
-            return names(certificate, Kind.IP).stream()
+            return names(certificate, IP_ADDRESS).stream()
                     .map(NetUtil::createInetAddressFromIpAddressString)
                     .anyMatch(address::equals);
         }
         String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
         int dot = name.indexOf('.');
         String wildcard = dot > 0 ? "*" + name.substring(dot) : name;
-        return names(certificate, Kind.DNS).stream()
+        return names(certificate, DNS_NAME).stream()
                 .anyMatch(each -> each.equalsIgnoreCase(name) || each.equalsIgnoreCase(wildcard));
     }
 
@@ -102,7 +108,7 @@ public final class Certificates {
         if (hosts(certificate).isEmpty() || isValidFor(certificate, remote.getHostAddress())) {
             return true;
         }
-        List<String> names = names(certificate, Kind.DNS);
+        List<String> names = names(certificate, DNS_NAME);
         if (names.stream().anyMatch(name -> !name.startsWith("*.") && resolvesTo(name, remote))) {
             return true;
         }
@@ -121,7 +127,7 @@ public final class Certificates {
 
     /** The DNS names and IP addresses that the certificate is valid for. */
     public static List<String> hosts(X509Certificate certificate) {
-        return Stream.concat(names(certificate, Kind.DNS).stream(), names(certificate, Kind.IP).stream())
+        return Stream.concat(names(certificate, DNS_NAME).stream(), names(certificate, IP_ADDRESS).stream())
                 .toList();
     }
 
@@ -162,10 +168,26 @@ public final class Certificates {
         }
     }
 
-    private static List<String> names(X509Certificate certificate, Kind kind) {
-        return GeneralName.alternativeNames(certificate).stream()
-                .filter(name -> name.kind() == kind)
-                .map(GeneralName::text)
+    /** Pairs of type and value. None if the JDK cannot parse one of them; such a certificate is not trusted. */
+    static Collection<List<?>> alternativeNames(X509Certificate certificate) {
+        try {
+            return Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
+        } catch (CertificateParsingException e) {
+            throw new TlsException("cannot read the subject alternative names of " + describe(certificate), e);
+        }
+    }
+
+    private static List<String> names(X509Certificate certificate, int type) {
+        return alternativeNames(certificate).stream()
+                .filter(name -> name.get(0).equals(type))
+                .map(name -> (String) name.get(1))
+                .map(name -> type == IP_ADDRESS ? shortest(name) : name)
                 .toList();
+    }
+
+    /** The JDK writes every group of an IPv6 address. */
+    private static String shortest(String address) {
+        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(address);
+        return bytes == null ? address : NetUtil.bytesToIpAddress(bytes);
     }
 }

@@ -1,21 +1,21 @@
 package io.stele.transport.tls;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.transport.DurableFiles;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -105,7 +105,7 @@ public final class Pem {
     }
 
     /** The revocation lists of a PEM file, or the one of a DER file. */
-    static List<RevocationList> revocationLists(Path file) {
+    static List<X509CRL> revocationLists(Path file) {
         byte[] content = read(file);
         List<Block> blocks = blocks(file, content);
         List<byte[]> encoded = blocks.isEmpty()
@@ -113,10 +113,11 @@ public final class Pem {
                 : select(file, blocks, "revocation list", "X509 CRL"::equals).stream()
                         .map(Block::der)
                         .toList();
-        List<RevocationList> lists = new ArrayList<>();
+        List<X509CRL> lists = new ArrayList<>();
         try {
             for (byte[] der : encoded) {
-                lists.add(RevocationList.parse(der));
+                Der.checkLengths(der);
+                lists.add((X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(der)));
             }
         } catch (GeneralSecurityException e) {
             throw new TlsException(file + " is not a revocation list in PEM or DER format: " + e.getMessage(), e);
@@ -132,14 +133,7 @@ public final class Pem {
 
     /** Replaces a file, atomically and durably, by one block that only the owner can read. */
     static void write(Path file, String type, byte[] der) throws IOException {
-        String text = text(type, der);
-        Path temporary = Files.createTempFile(file.toAbsolutePath().getParent(), ".pem", null);
-        try {
-            Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
+        DurableFiles.replace(file, text(type, der).getBytes(UTF_8));
     }
 
     static byte[] read(Path file) {
@@ -160,7 +154,10 @@ public final class Pem {
 
     private static X509Certificate certificate(Block block) {
         try {
-            return LenientCertificate.parse(block.der(), CertificateFactory.getInstance("X.509"));
+            byte[] der = block.der();
+            Der.checkLengths(der);
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
         } catch (CertificateException e) {
             throw block.invalid(e);
         }
@@ -171,7 +168,7 @@ public final class Pem {
                 blocks.stream().filter(block -> isWanted.test(block.type())).toList();
         if (selected.isEmpty()) {
             String found = blocks.isEmpty()
-                    ? "it is empty or not in PEM format"
+                    ? "it is empty or not in PEM format, which is ASCII or UTF-8 text"
                     : "found " + blocks.get(0).type() + " instead";
             throw new TlsException(file + " holds no " + wanted + ": " + found);
         }
@@ -179,8 +176,7 @@ public final class Pem {
     }
 
     private static List<Block> blocks(Path file, byte[] content) {
-        // Windows PowerShell redirects output as UTF-16, whose byte order mark starts with FE or FF.
-        String text = new String(content, content.length > 0 && (content[0] & 0xFE) == 0xFE ? UTF_16 : UTF_8);
+        String text = new String(content, UTF_8);
         List<Block> blocks = new ArrayList<>();
         Matcher begin = BEGIN.matcher(text);
         int line = 1;

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class TlsContext {
     private final WatchedFiles<Identity> identity;
     private final WatchedFiles<Identity> clientIdentity;
     private final WatchedFiles<TrustedAuthorities> authorities;
-    private final WatchedFiles<List<RevocationList>> revocations;
+    private final WatchedFiles<List<X509CRL>> revocations;
     private final CertificateCheck check;
     private final ProviderChoice choice = new ProviderChoice();
     private final List<Runnable> revocationListeners = new CopyOnWriteArrayList<>();
@@ -101,7 +102,7 @@ public final class TlsContext {
         return contexts.server().newHandler(allocator);
     }
 
-    /** Takes every client certificate that etcd does. {@code hello}: the client's first bytes, which stay unread. */
+    /** Also takes the keys that BoringSSL does not. {@code hello}: the client's first bytes, which stay unread. */
     @SuppressWarnings("FutureReturnValueIgnored") // the caller handles the result of the handshake
     public SslHandler newServerHandler(ByteBufAllocator allocator, InetAddress client, ByteBuf hello) {
         reload();

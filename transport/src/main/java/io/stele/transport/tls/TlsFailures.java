@@ -21,7 +21,7 @@ public final class TlsFailures {
 
     private static final Cause NAMELESS = new Cause(
             "Empty (issuer|subject) DN|subject field is empty",
-            "the remote end's certificate has no subject, which this JVM cannot parse: issue it with one, in"
+            "the remote end's certificate or its CA has no subject, which Java cannot parse: issue it with one, in"
                     + " cert-manager by setting spec.commonName or spec.subject.organizations");
 
     /** The first match counts. */

@@ -1,29 +1,25 @@
 package io.stele.transport.tls;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.bouncycastle.asn1.ASN1Encodable;
-import org.bouncycastle.asn1.ASN1Integer;
-import org.bouncycastle.asn1.DERBitString;
-import org.bouncycastle.asn1.DERSequence;
-import org.bouncycastle.asn1.DERUTCTime;
-import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CertificateCheckTest {
     @TempDir
@@ -62,18 +58,9 @@ class CertificateCheckTest {
     }
 
     @Test
-    void shouldApplyTheRevocationListOfACaWithoutASubject() throws Exception {
-        Path crl = Files.write(directory.resolve("crl.der"), crlWithoutIssuer(8));
-        assertEquals("", verdict("subject= > serial=7", crl));
-        assertEquals("", verdict(". > serial=8", crl), "another CA's certificate");
-        assertTrue(verdict("subject= > serial=8", crl).contains("revoked"));
-        assertTrue(verdict("subject= > subject= serial=8", crl).contains("revoked"));
-        assertTrue(verdict("subject= > serial=8 > .", crl).contains("revoked"));
-    }
-
-    @Test
     void shouldNameTheFileOfADamagedRevocationList() throws Exception {
-        byte[] whole = crlWithoutIssuer(8);
+        CertificateAuthority ca = CertificateAuthority.create(directory, "ca");
+        byte[] whole = Pem.revocationLists(ca.revoke(ca.issue("leaf"))).get(0).getEncoded();
         for (int length = 0; length < whole.length; length++) {
             Path crl = Files.write(directory.resolve("cut.der"), Arrays.copyOf(whole, length));
             assertTrue(assertThrows(TlsException.class, () -> Pem.revocationLists(crl))
@@ -82,53 +69,37 @@ class CertificateCheckTest {
         }
     }
 
-    /** etcd ignores the forms of name that Go does not read, so adding them to a chain must not change its verdict. */
     @Test
-    @Tag("slow")
-    void shouldIgnoreEveryOtherFormOfName() throws Exception {
-        List<String> constraints = List.of("dns:ok.test", "dns:", "email:", "email:ok.test", "uri:.ok.test");
-        List<String> names = List.of("dns:a.ok.test", "dns:other.test", "email:a@ok.test", "uri:x://a.ok.test/");
-        int acceptedCount = 0;
-        for (int seed = 0; seed < 120; seed++) {
-            SplittableRandom random = new SplittableRandom(seed);
-            StringBuilder row = new StringBuilder();
-            for (int caCount = random.nextInt(2, 4); caCount > 0; caCount--) {
-                row.append(random.nextInt(4) == 0 ? "exclude=" : "permit=")
-                        .append(withOtherForms(random, constraints))
-                        .append(" > ");
-            }
-            row.append(random.nextBoolean() ? "san=" : "subject= san!=").append(withOtherForms(random, names));
-            String verdict = verdict(row.toString(), null);
-            assertEquals(verdict(row.toString().replaceAll(",\\S*", ""), null), verdict, "seed " + seed + ": " + row);
-            acceptedCount += verdict.isEmpty() ? 1 : 0;
-        }
-        assertTrue(acceptedCount > 30 && acceptedCount < 110, acceptedCount + " were accepted");
+    void shouldNotParseIndefiniteLengthsForAHandshake() throws Exception {
+        CheckedCertificates.install();
+        CertificateFactory factory = CertificateFactory.getInstance("X.509");
+        InputStream nested = new ByteArrayInputStream(("0\200".repeat(100) + "\0".repeat(200)).getBytes(ISO_8859_1));
+        assertTrue(assertThrows(CertificateException.class, () -> factory.generateCertificate(nested))
+                .getMessage()
+                .contains("many elements of indefinite length"));
     }
 
-    private static String withOtherForms(SplittableRandom random, List<String> first) {
-        String others = "upn:@ok.test upn:a@ok.test upn: other:a x400:a edi:a edi:b rid:1.2.3 rid:1.2.4 dir:O=other";
-        return Stream.concat(
-                        Stream.of(first.get(random.nextInt(first.size()))),
-                        Stream.of(others.split(" ", -1)).filter(form -> random.nextInt(4) == 0))
-                .collect(Collectors.joining(","));
-    }
-
-    private String verdict(String row, Path crl) throws Exception {
+    /** The causes that the manual lists, for chains in the notation of {@code certificates.txt}. */
+    @ParameterizedTest
+    @CsvSource({
+        ". > forged, signed by an unknown authority",
+        ". > from=-5 > ., expired",
+        ". > from=1, is not valid before",
+        ". > purpose=server, lacks clientAuth",
+        "purpose=server > ., lacks clientAuth",
+        "permit=dns:ok.test > san=dns:other.test, name constraints of CA .* do not permit other.test",
+        ". > permit=dns:ok.test > san=dns:other.test, name constraints of CA .* do not permit other.test",
+        ". > permit=dns:ok.test > subject=CN=root, name constraints .* do not permit .* its CN counts",
+        ". > signature=SHA1withECDSA, insecure or unsupported",
+        "key=rsa768 > ., unsupported key",
+        ". > san=uri:no-scheme, malformed subject alternative name"
+    })
+    void shouldNameTheCause(String row, String cause) throws Exception {
         TestChain chain = TestChain.generate(directory, "a chain", row);
         Path ca = Files.writeString(directory.resolve("trusted.pem"), chain.trustedPem());
-        return verdict(
-                TlsSettings.builder().trustedCaFile(ca).crlFile(crl),
-                chain.files().certFile());
-    }
-
-    /** The library refuses to build it. Its signature is not checked. */
-    private static byte[] crlWithoutIssuer(int serial) throws IOException {
-        ASN1Encodable algorithm = new DERSequence(X9ObjectIdentifiers.ecdsa_with_SHA256);
-        ASN1Encodable time = new DERUTCTime("250101000000Z");
-        ASN1Encodable revoked = new DERSequence(new DERSequence(new ASN1Encodable[] {new ASN1Integer(serial), time}));
-        ASN1Encodable body =
-                new DERSequence(new ASN1Encodable[] {new ASN1Integer(1), algorithm, new DERSequence(), time, revoked});
-        return new DERSequence(new ASN1Encodable[] {body, algorithm, new DERBitString(new byte[8])}).getEncoded();
+        String verdict =
+                verdict(TlsSettings.builder().trustedCaFile(ca), chain.files().certFile());
+        assertTrue(verdict.matches(".*" + cause + ".*"), verdict);
     }
 
     @Test

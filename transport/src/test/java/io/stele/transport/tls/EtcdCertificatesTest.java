@@ -12,6 +12,7 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslHandler;
 import io.stele.harness.Program;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -30,11 +32,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Handshakes with each client of {@code certificates.txt}. {@code -Detcd=PROGRAM} checks the table against etcd. */
+/** Checks each client of {@code certificates.txt}. {@code -Detcd=PROGRAM} checks the table against etcd. */
 @Tag("slow")
 class EtcdCertificatesTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-    private static final Map<String, CertificateFiles> CLIENTS = new LinkedHashMap<>();
+    private static final Map<String, TestChain> CLIENTS = new LinkedHashMap<>();
 
     @TempDir
     static Path directory;
@@ -43,13 +45,12 @@ class EtcdCertificatesTest {
 
     @BeforeAll
     static void generate() throws Exception {
-        NamelessCertificates.install();
         StringBuilder bundle = new StringBuilder();
         for (String row : Files.readAllLines(Path.of("src/test/resources/certificates.txt"))) {
             if (!row.isBlank() && !row.startsWith("#")) {
                 TestChain chain = TestChain.generate(directory, "c" + CLIENTS.size(), row.split(" ", 2)[1]);
                 bundle.append(chain.trustedPem());
-                CLIENTS.put(row, chain.files());
+                CLIENTS.put(row, chain);
             }
         }
         CertificateAuthority ca = CertificateAuthority.create(directory, "ca");
@@ -59,9 +60,25 @@ class EtcdCertificatesTest {
     }
 
     @Test
-    void shouldAcceptAndRefuseWhatEtcdDoes() {
-        TlsContext tls = TlsContext.forServer(server, (files, cause) -> {});
-        assertTable(files -> handshake(tls, client(files).newClientHandler(ByteBufAllocator.DEFAULT, "h", 1)));
+    void shouldAcceptAndRefuseWhatEtcdDoesUnlessListed() {
+        assertTable(EtcdCertificatesTest::isServedByStele, "accept", "stele-only");
+    }
+
+    private static boolean isServedByStele(TestChain chain) {
+        try {
+            Path ca = Files.writeString(directory.resolve("trusted.pem"), chain.trustedPem());
+            TlsSettings settings = server.toBuilder()
+                    .trustedCaFile(chain.trustedPem().isEmpty() ? server.certFile() : ca)
+                    .build();
+            return handshake(
+                    TlsContext.forServer(settings, (files, cause) -> {}),
+                    client(chain.files()).newClientHandler(ByteBufAllocator.DEFAULT, "h", 1));
+        } catch (TlsException e) {
+            assertTrue(e.getMessage().contains("invalid CERTIFICATE block"), e::getMessage);
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Test
@@ -127,16 +144,16 @@ class EtcdCertificatesTest {
                 assertTrue(etcd.isAlive(), Files.readString(log));
                 Thread.sleep(100);
             }
-            assertTable(files -> isServed(port, files));
+            assertTable(chain -> isServed(port, chain.files()), "accept", "etcd-only");
         } finally {
             etcd.destroyForcibly().waitFor();
         }
     }
 
-    private static void assertTable(Predicate<CertificateFiles> accepts) {
+    private static void assertTable(Predicate<TestChain> accepts, String... accepted) {
         List<String> wrong = new ArrayList<>();
-        CLIENTS.forEach((row, files) -> {
-            if (accepts.test(files) != row.startsWith("accept")) {
+        CLIENTS.forEach((row, chain) -> {
+            if (accepts.test(chain) != Stream.of(accepted).anyMatch(row::startsWith)) {
                 wrong.add(row);
             }
         });

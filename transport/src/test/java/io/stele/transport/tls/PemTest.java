@@ -2,7 +2,6 @@ package io.stele.transport.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -19,6 +18,8 @@ import java.security.KeyPairGenerator;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
@@ -93,7 +94,7 @@ class PemTest {
                 text.replace("\n", ""),
                 "Bag Attributes\n  name: é\n" + text,
                 text + text.replaceAll("(?m)^", "# "))) {
-            Files.writeString(file, variant, variant.contains("\r") ? UTF_16 : UTF_8);
+            Files.writeString(file, variant);
             assertEquals(
                     List.of("leaf", "ca"),
                     new Identity(file, file)
@@ -107,6 +108,7 @@ class PemTest {
         assertRefused(
                 "encrypted",
                 () -> Pem.privateKey(Files.writeString(file, key.replace("PRIVATE", "ENCRYPTED PRIVATE"))));
+        assertRefused("UTF-8", () -> Pem.certificates(Files.writeString(file, text, UTF_16)));
         assertRefused("found PRIVATE KEY instead", () -> Pem.certificates(leaf.keyFile()));
         assertRefused("no such file", () -> Pem.certificates(directory.resolve("missing")));
         assertRefused("not a revocation list", () -> Pem.revocationLists(Files.writeString(file, "")));
@@ -114,8 +116,9 @@ class PemTest {
         Path der = Files.write(
                 file, Base64.getMimeDecoder().decode(Files.readString(pem).replaceAll("-----.*-----", "")));
         for (Path list : List.of(pem, der)) {
-            assertTrue(RevocationList.anyRevokes(
-                    Pem.revocationLists(list), Pem.certificates(leaf.certFile()).get(0)));
+            assertTrue(Pem.revocationLists(list)
+                    .get(0)
+                    .isRevoked(Pem.certificates(leaf.certFile()).get(0)));
         }
     }
 
@@ -148,7 +151,7 @@ class PemTest {
         };
         new ParserFuzz(TlsException.class, der -> read(type, der)).check(List.of(valid), 64 << 10);
         byte[] indefinite = ("0\200".repeat(10_000) + "\0".repeat(20_000)).getBytes(ISO_8859_1);
-        for (byte[] der : List.of(indefinite, new Der(0x30, new Der(0x04, indefinite).encoded()).encoded())) {
+        for (byte[] der : List.of(indefinite, new DERSequence(new DEROctetString(indefinite)).getEncoded())) {
             assertRefused("indefinite length", () -> read(type, der));
         }
     }

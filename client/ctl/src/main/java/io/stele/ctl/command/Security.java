@@ -92,7 +92,6 @@ public record Security(
     ClientContext context(List<String> endpoints) {
         ClientContext context = new ClientContext().endpoints(Octets.text(String.join(",", endpoints)));
         if (isAnyTls(endpoints)) {
-            ClientTls.allowServerCertificatesWithoutSubject();
             ClientTls tls = caFile.isEmpty() ? ClientTls.DEFAULT : ClientTls.DEFAULT.withTrustedCa(Path.of(caFile));
             tls = certFile.isEmpty() ? tls : tls.withCertificate(Path.of(certFile), Path.of(keyFile));
             context.tls(skipsVerification ? tls.withInsecureSkipVerify() : tls);

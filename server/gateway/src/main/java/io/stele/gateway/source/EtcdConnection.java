@@ -14,7 +14,6 @@ import io.stele.transport.ApiError;
 import io.stele.transport.ErrorTexts;
 import io.stele.transport.HostAndPort;
 import io.stele.transport.source.KeySourceException;
-import io.stele.transport.tls.NamelessCertificates;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsException;
 import io.stele.transport.tls.TlsSettings;
@@ -64,7 +63,6 @@ final class EtcdConnection implements AutoCloseable {
     }
 
     private static void secure(NettyChannelBuilder builder, TlsSettings tls) {
-        NamelessCertificates.install(); // only the stele command connects to an etcd
         try {
             builder.sslContext(TlsContext.forClient(tls).http2ClientContext());
         } catch (TlsException e) {

@@ -33,7 +33,7 @@ import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.platform.DirectMemory;
 import io.stele.transport.snapshot.SnapshotException;
-import io.stele.transport.tls.NamelessCertificates;
+import io.stele.transport.tls.CheckedCertificates;
 import io.stele.transport.tls.TlsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -500,7 +500,7 @@ public final class Main implements Callable<Integer> {
     /** An error would leave the threads that did start running, and so the process alive without serving. */
     static Server launch(ServerConfig config, LaunchSettings settings) {
         if (config.clientTls().hasCertificate() || config.peerTls().hasCertificate()) {
-            NamelessCertificates.install(); // it loads every security provider
+            CheckedCertificates.install(); // it loads every security provider
         }
         try {
             return Server.launch(config, Main::halt, settings);

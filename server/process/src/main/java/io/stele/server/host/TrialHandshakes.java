@@ -3,7 +3,6 @@ package io.stele.server.host;
 import io.netty.buffer.ByteBufAllocator;
 import io.stele.server.config.ListenUrl;
 import io.stele.transport.tls.CertificateFiles;
-import io.stele.transport.tls.NamelessCertificates;
 import io.stele.transport.tls.Pem;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsException;
@@ -132,7 +131,6 @@ public final class TrialHandshakes {
         if (!url.isTls() || url.isUnix()) {
             return;
         }
-        NamelessCertificates.install();
         TlsContext listener = TlsContext.forServer(server, TlsProvider.JDK, (files, cause) -> refuse(cause));
         SSLEngine accepting = listener.newPeerHandler(ByteBufAllocator.DEFAULT).engine();
         SSLEngine dialling = TlsContext.forClient(client)

@@ -19,7 +19,6 @@ import io.stele.storage.wal.ClusterOrigin;
 import io.stele.transport.PrintableText;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
-import io.stele.transport.tls.NamelessCertificates;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;
@@ -76,7 +75,6 @@ public final class Surveyor {
     }
 
     public static TlsContext clientTls(TlsSettings settings) {
-        NamelessCertificates.install();
         boolean isSelfSigned = settings.autoTls() && settings.certFile() == null;
         return TlsContext.forClient(
                 isSelfSigned ? TlsSettings.builder().insecureSkipVerify(true).build() : settings);

@@ -15,16 +15,16 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Lets TLS handshakes receive certificates with an empty subject or issuer, and the others that
- * {@link LenientCertificate} describes. Both the JDK and Netty parse the remote end's certificates with the process's
- * first X.509 factory, so only a command or an application may install this, never a library.
+ * Applies {@link Der#checkLengths} to the certificates of a handshake, which come from a client that is not yet
+ * authenticated. Both the JDK and Netty parse them with the process's first X.509 factory, so only a command may
+ * install this, never a library.
  */
 @SuppressWarnings("serial") // providers are not serialized
-public final class NamelessCertificates extends Provider {
+public final class CheckedCertificates extends Provider {
     private static final String X509 = "X.509";
 
-    private NamelessCertificates(CertificateFactory jdk) {
-        super("SteleX509", "1", "X.509 certificates with an empty subject or issuer");
+    private CheckedCertificates(CertificateFactory jdk) {
+        super("SteleX509", "1", "The JDK's X.509 parser, for DER only");
         putService(new Service(this, "CertificateFactory", X509, Factory.class.getName(), null, null) {
             @Override
             public Object newInstance(Object unused) {
@@ -36,7 +36,7 @@ public final class NamelessCertificates extends Provider {
     /** Call it before the first use of TLS. A second call does nothing. */
     public static void install() {
         try {
-            Security.insertProviderAt(new NamelessCertificates(CertificateFactory.getInstance(X509)), 1);
+            Security.insertProviderAt(new CheckedCertificates(CertificateFactory.getInstance(X509)), 1);
         } catch (CertificateException e) {
             throw new TlsException("this JVM cannot read X.509 certificates", e);
         }
@@ -52,18 +52,12 @@ public final class NamelessCertificates extends Provider {
         /** A handshake passes each certificate as an array of its own. */
         @Override
         public Certificate engineGenerateCertificate(InputStream in) throws CertificateException {
-            if (!(in instanceof ByteArrayInputStream array)) {
-                return jdk.generateCertificate(in);
-            }
-            array.mark(0);
-            Der.checkLengths(array.readAllBytes());
-            array.reset();
-            try {
-                return jdk.generateCertificate(array);
-            } catch (CertificateException e) {
+            if (in instanceof ByteArrayInputStream array) {
+                array.mark(0);
+                Der.checkLengths(array.readAllBytes());
                 array.reset();
-                return LenientCertificate.parse(array.readAllBytes(), jdk);
             }
+            return jdk.generateCertificate(in);
         }
 
         @Override
