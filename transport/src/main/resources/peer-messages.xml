@@ -53,7 +53,7 @@
         | Introduction{incarnation, bootId, asks=1}  ====> |    persisted if it is higher
         | <====   Introduction{knownIncarnation, knownBootId} |
 
-  ORIGIN. Each Introduction carries the origin of the sender's timeline; a member that sends none has the legacy origin.
+  ORIGIN. Each Introduction carries the origin of the sender's timeline.
   Until a peer's Introduction has shown an acceptable origin, a member sends it no Raft message and drops what it sends.
 
   PROVISIONAL PEERS. A member that was down while others were added does not know them, and one of them may lead. If its
@@ -64,7 +64,7 @@
         | <====  ProvisionalPeer{index, memberId, url} *n |    from a known member, about possibly unknown ones
   A member that listens elsewhere than the member list says names itself, with index 0 and its URLs joined by commas.
 
-  FEATURE LEVEL. Each Introduction carries the sender's levels; a member that sends none is at level 1. When all members
+  FEATURE LEVEL. Each Introduction carries the sender's levels. When all members
   offer a higher level, the leader writes it to its superblock, and its followers do the same. When all report it as
   their diskLevel, no older release can start on any member's directory, and the leader proposes the level.
 
@@ -175,19 +175,7 @@
         <field name="term" id="1" type="int64"/>
     </sbe:message>
 
-    <sbe:message name="RaftMessage" id="1" description="Any Raft message, below feature level 5; see LegacyCodec">
-        <field name="term" id="1" type="int64"/>
-        <field name="logIndex" id="2" type="int64"/>
-        <field name="logTerm" id="3" type="int64"/>
-        <field name="commit" id="4" type="int64"/>
-        <field name="round" id="5" type="int64"/>
-        <field name="hint" id="6" type="int64"/>
-        <field name="entryCount" id="7" type="int32" description="LogEntry messages that follow"/>
-        <field name="messageType" id="8" type="int8" description="Code of consensus.MessageType"/>
-        <field name="flag" id="9" type="int8" description="0 or 1"/>
-        <field name="entryType" id="10" type="int8" description="Unused: 0 or empty"/>
-        <data name="payload" id="11" type="varBytes" description="Unused: 0 or empty"/>
-    </sbe:message>
+    <!-- ID 1 is reserved: releases up to 0.9.0 send all Raft messages with it below feature level 5. -->
 
     <sbe:message name="LogEntry" id="2" description="One entry of an append; its index follows from its position">
         <field name="term" id="1" type="int64"/>
@@ -199,8 +187,8 @@
         <field name="requestId" id="1" type="int64" description="Chosen by the sender; unique within its process"/>
         <field name="term" id="2" type="int64" description="The term in which the sender believes the receiver to lead"/>
         <field name="bootId" id="4" type="int64" description="The sender's boot ID"/>
-        <field name="hasPrincipal" id="5" type="uint8" sinceVersion="4" description="1: the frame ends with a principal, see PrincipalEntry; feature level 2"/>
-        <field name="expandsOutlines" id="6" type="uint8" sinceVersion="5" description="1: a long reply may be sent as its outline, which the sender expands from its own history"/>
+        <field name="hasPrincipal" id="5" type="uint8" sinceVersion="4" description="1: the frame ends with a principal, see PrincipalEntry"/>
+        <field name="expandsOutlines" id="6" type="uint8" sinceVersion="5" description="Always 1: the sender expands the outline of a long reply from its own history"/>
         <field name="traceIdHigh" id="7" type="int64" sinceVersion="5" description="The sender's span. The block ends here unless the request is sampled or has a timeout"/>
         <field name="traceIdLow" id="8" type="int64" sinceVersion="5"/>
         <field name="spanId" id="9" type="int64" sinceVersion="5"/>
@@ -302,7 +290,7 @@
     <sbe:message name="ForwardedReply" id="4" description="The leader's reply to a ForwardedRequest">
         <field name="requestId" id="1" type="int64"/>
         <field name="partial" id="2" type="int8" description="1: more frames follow"/>
-        <field name="outcome" id="3" type="int8" description="0: there is a frame; 1: the receiver does not lead, and the frame is the request (empty before 0.3.0)"/>
+        <field name="outcome" id="3" type="int8" description="0: there is a frame; 1: the receiver does not lead, and the frame is the request"/>
         <field name="piece" id="5" type="int32" description="Which frame of the reply this is, from 0"/>
         <field name="bootId" id="6" type="int64" description="The boot ID of the process that sent the request"/>
         <data name="frame" id="4" type="varBytes" description="The reply, as for the client"/>

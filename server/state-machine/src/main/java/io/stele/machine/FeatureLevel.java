@@ -7,7 +7,7 @@ import io.stele.machine.record.MachineMetadata;
  * rises, and never exceeds the level of the oldest member.
  */
 public final class FeatureLevel {
-    /** The first release. A member that reports no level has this one. */
+    /** The first release, and an empty state. */
     public static final int BASE = 1;
 
     /** Enforced authentication (principals, tokens, session owners), https peer URLs, requests over 8 MiB. */
@@ -19,35 +19,14 @@ public final class FeatureLevel {
     /** Page format 3: immutable values in extents. */
     public static final int VALUE_EXTENTS = MachineMetadata.VALUE_EXTENTS_LEVEL;
 
-    /** Peers with TLS authenticate every datagram. */
-    public static final int AUTHENTICATED_DATAGRAMS = 3;
-
-    /** Every member knows its cluster's origin. Members that know it compare it at any level. */
-    public static final int CLUSTER_ORIGIN = 4;
-
     /** Learners that the leader promotes by itself, and replacing a member in one change. */
     public static final int AUTO_PROMOTION = 3;
-
-    /** Peers with TLS encrypt datagrams instead of frames, and bundle packets. */
-    public static final int ENCRYPTED_DATAGRAMS = 4;
-
-    /** Only memory limits the outlines that a follower expands at once. An older one aborts those beyond 1,024. */
-    public static final int MANY_OUTLINES = 4;
-
-    /** Each type of Raft message has its own layout on the wire. */
-    public static final int RAFT_MESSAGE_TYPES = 5;
 
     /**
      * Log surveys and the revision jump. They are used while there is no leader to raise the level, so all members must
      * offer it.
      */
     public static final int CONTINUE = 5;
-
-    /**
-     * Every member asks its silent peers for their lineage, and stops if it was declared lost. A member whose release
-     * can do so does it at any level.
-     */
-    public static final int LINEAGE = 5;
 
     /** The tables of sessions and tokens hold a fleet, and only entries that the leader has found idle leave them. */
     public static final int NO_EVICTION = MachineMetadata.NO_EVICTION_LEVEL;

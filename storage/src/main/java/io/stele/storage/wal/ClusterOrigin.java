@@ -18,11 +18,6 @@ public record ClusterOrigin(long id, Status status) {
     /** The origin of every cluster that a release without origins has created. */
     public static final ClusterOrigin LEGACY = new ClusterOrigin(0, Status.LEGACY);
 
-    /** The bits below the tag count handshakes and minutes, which is enough for centuries. */
-    private static final int TAG_SHIFT = 28;
-
-    private static final long TAG_COUNT = 1 << 22;
-
     /** The codes are stored and sent to peers. */
     public enum Status {
         /** A release without origins has taken part in the timeline, so other members may have no ID or another. */
@@ -79,24 +74,6 @@ public record ClusterOrigin(long id, Status status) {
     /** Whether both name the same timeline. */
     public boolean matches(ClusterOrigin other) {
         return (id != 0 && id == other.id) || (isLegacy() && other.isLegacy());
-    }
-
-    /**
-     * Whether an incarnation number has this origin's tag in its middle bits. A release without origins keeps counting
-     * from such a number and reports it, which tells a member that was rolled back from one of another cluster.
-     */
-    public boolean isTagOf(long incarnation) {
-        return (incarnation >>> TAG_SHIFT) % TAG_COUNT == tag();
-    }
-
-    /** The lowest number with this origin's tag above an incarnation that lacks it. */
-    public long taggedAfter(long incarnation) {
-        long high = incarnation >>> TAG_SHIFT;
-        return Math.multiplyExact(high + Math.floorMod(tag() - high, TAG_COUNT), 1L << TAG_SHIFT);
-    }
-
-    private long tag() {
-        return 1 + id % (TAG_COUNT - 1);
     }
 
     @Override

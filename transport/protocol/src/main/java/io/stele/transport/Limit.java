@@ -20,7 +20,6 @@ public enum Limit {
     LONG_RESPONSES("long-responses", "the long responses in progress take 64 MiB of heap"),
     SORTED_KEYS("sorted-keys", "the sorted ranges and lease lists in progress have too many rows"),
     GRPC_MESSAGE("grpc-message", "the response is longer than the 2 GiB of a gRPC message"),
-    OLD_FOLLOWER("old-follower", "a member before 0.5.0 takes at most 20 MiB as the reply to a forwarded request"),
     STALLED_READER("stalled-reader", "the client has read nothing for 10 minutes"),
     BLOCKING_READER("blocking-reader", "the client is behind with its response, and others need what that holds"),
     MEMORY("memory", "the member's memory budget is used up"),

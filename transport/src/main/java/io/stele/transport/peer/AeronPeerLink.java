@@ -18,7 +18,6 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongArrayList;
-import org.agrona.collections.LongHashSet;
 
 /**
  * The peer link on Aeron UDP.
@@ -27,9 +26,8 @@ import org.agrona.collections.LongHashSet;
  * addresses and the order of joining do not matter. The media driver runs inside {@link #poll} and {@link #flush}, on
  * the polling thread, unless it has a {@link PeerThread}.
  *
- * <p>With https peer URLs the frames are encrypted: see {@link PeerKeys} and {@link KeyExchange}. The {@link
- * DatagramLayer} authenticates each datagram, Aeron's control frames included. From feature level 4 it encrypts them
- * in place of the frames.
+ * <p>With https peer URLs the {@link DatagramLayer} encrypts the streams and authenticates Aeron's replies: see {@link
+ * PeerKeys} and {@link KeyExchange}.
  *
  * <p>The driver is launched only when the first peer is added, unless {@link PeerLinkContext#listensAlone} is set.
  */
@@ -56,8 +54,8 @@ public final class AeronPeerLink implements PeerLink {
     private final FrameSealer sealer;
     private final FrameGate gate;
     private final PeerSessions sessions;
-    private final FrameEncrypter encrypter = new FrameEncrypter();
-    private final FrameAuthenticator authenticator;
+    private final PieceNumberer numberer = new PieceNumberer();
+    private final PieceFilter pieces;
     private final KeyExchange keyExchange;
     private final PeerListeners listeners;
     private final IncomingStreams incoming = new IncomingStreams(this::onPiece, this::isRepairable, this::reset);
@@ -86,16 +84,8 @@ public final class AeronPeerLink implements PeerLink {
      */
     private final Map<Destination, Integer> unusedAttempts = new HashMap<>();
 
-    /**
-     * Removed peers whose streams have accepted unauthenticated bytes. Those streams may still exist if the peer
-     * returns.
-     */
-    private final LongHashSet unauthenticatedPeers = new LongHashSet();
-
     private boolean isOwnUrlSecure;
     private boolean wasLaunched;
-    private boolean authenticatesDatagrams;
-    private boolean encryptsDatagrams;
     private boolean hasUnflushed;
     private boolean isClosed;
 
@@ -106,7 +96,7 @@ public final class AeronPeerLink implements PeerLink {
         gate = new FrameGate(context.identity, context.frameLengthMax, counters, this::onRefused, new GateOutlet());
         sessions = new PeerSessions(context.identity);
         datagrams = new DatagramLayer(context, counters, refusalLog, sessions, this::onSetup);
-        authenticator = new FrameAuthenticator(gate, this::keysOf, this::isSpeaking);
+        pieces = new PieceFilter(gate, this::keysOf, this::isEncryptedBy);
         keyExchange = new KeyExchange(context.identity, context.clock, context.dialer::isRevoked);
         backing = new BufferBacking(context);
         listeners = new PeerListeners(context.listen, incoming, backing::add, this::onError);
@@ -128,18 +118,6 @@ public final class AeronPeerLink implements PeerLink {
         for (Peer peer : inOrder) {
             peer.keys.onUrls(isOwnUrlSecure, peer.route.isSecure(), context.clock.nanoTime());
         }
-    }
-
-    @Override
-    public void authenticateDatagrams() {
-        authenticatesDatagrams = true;
-        inOrder.forEach(peer -> peer.keys.offerDatagramAuthentication());
-    }
-
-    @Override
-    public void encryptDatagrams() {
-        encryptsDatagrams = true;
-        inOrder.forEach(peer -> peer.keys.allowDatagramEncryption());
     }
 
     @Override
@@ -174,18 +152,9 @@ public final class AeronPeerLink implements PeerLink {
     private Peer register(long memberId) {
         gate.addPeer(memberId);
         PeerKeys keys = new PeerKeys(context.dialer.hasCertificate(), () -> gate.acceptedBootId(memberId));
-        if (authenticatesDatagrams) {
-            keys.offerDatagramAuthentication();
-        }
-        if (encryptsDatagrams) {
-            keys.allowDatagramEncryption();
-        }
-        if (unauthenticatedPeers.remove(memberId)) {
-            keys.onUnauthenticatedDatagram();
-        }
         PeerStream[] streams = {
-            new PeerStream(memberId, StreamKind.URGENT, sealer, encrypter, keys),
-            new PeerStream(memberId, StreamKind.BULK, sealer, encrypter, keys)
+            new PeerStream(memberId, StreamKind.URGENT, sealer, numberer, keys),
+            new PeerStream(memberId, StreamKind.BULK, sealer, numberer, keys)
         };
         PeerRoute route = new PeerRoute(streams, this::openStreams, context, this::onError);
         datagrams.addPeer(memberId, keys);
@@ -208,9 +177,6 @@ public final class AeronPeerLink implements PeerLink {
             inOrder.remove(peer);
             peer.route.close();
             datagrams.removePeer(memberId);
-            if (!peer.keys.acceptsEncryptedDatagrams()) {
-                unauthenticatedPeers.add(memberId);
-            }
             unusedAttempts.keySet().removeIf(destination -> destination.memberId == memberId);
             keyExchange.removePeer(memberId);
             refusalLog.removePeer(memberId);
@@ -254,19 +220,20 @@ public final class AeronPeerLink implements PeerLink {
         Destination destination = new Destination(streams[0].receiver(), source, place);
         int attempt = unusedAttempts.computeIfAbsent(destination, none -> streamsOpened++);
         int overhead = context.dialer.hasCertificate() ? AuthenticatedDatagramDescriptor.OVERHEAD : 0;
+        boolean isEncrypted = keysOf(destination.memberId).shouldEncrypt();
         for (PeerStream stream : streams) {
             if (!stream.isConnected()) {
                 String channel = PeerDriver.channel(place)
                         .mtu(PeerDriver.datagramLength(context.pathMtu) - overhead)
                         .controlEndpoint(PeerTarget.endpoint(source))
-                        .tags((long) attempt, null)
+                        .tags(PeerSendEndpoint.tag(attempt, isEncrypted), null)
                         .alias(Long.toString(stream.receiver()))
                         .sessionId(sessions.outgoing(stream.receiver(), stream.streamKind(), attempt))
                         .termLength(PeerDriver.termLength(stream.streamKind()))
                         .build();
                 ExclusivePublication publication =
                         driver.aeron().addExclusivePublication(channel, PeerDriver.streamId(stream.streamKind()));
-                stream.open(publication, attempt);
+                stream.open(publication, isEncrypted);
                 unusedAttempts.remove(destination);
                 backing.add(publication);
             }
@@ -306,9 +273,9 @@ public final class AeronPeerLink implements PeerLink {
             if (peer.keys.hasAdded()) {
                 peer.keys.update(nowNs);
             }
-            int pieces = peer.route.resume();
-            hasUnflushed |= pieces > 0;
-            workCount += pieces;
+            int sentCount = peer.route.resume();
+            hasUnflushed |= sentCount > 0;
+            workCount += sentCount;
         }
         unreportedBytes += (long) fragmentCount * context.pathMtu;
         hasUnflushed |= unreportedBytes >= UNREPORTED_BYTES_MAX;
@@ -374,7 +341,7 @@ public final class AeronPeerLink implements PeerLink {
         }
         speaking = (Image) header.context();
         try {
-            authenticator.onPiece(buffer, offset, length, nowNs, handler);
+            pieces.onPiece(buffer, offset, length, nowNs, handler);
         } catch (AeronException e) {
             onError(e); // an error of the link itself, which restarts the driver
         } catch (RuntimeException e) {
@@ -382,9 +349,10 @@ public final class AeronPeerLink implements PeerLink {
         }
     }
 
-    private boolean isSpeaking(long memberId) {
-        return sessions.isFrom(
-                memberId, PeerDriver.streamKind(speaking.subscription().streamId()), speaking.sessionId());
+    private boolean isEncryptedBy(long memberId) {
+        StreamKind streamKind = PeerDriver.streamKind(speaking.subscription().streamId());
+        return sessions.isFrom(memberId, streamKind, speaking.sessionId())
+                && !datagrams.filter().hasTakenPlaintext(speaking.sessionId());
     }
 
     private void throwFailure() {
@@ -415,7 +383,7 @@ public final class AeronPeerLink implements PeerLink {
         @Override
         public void refuse(long memberId) {
             if (speaking != null) {
-                SessionKeys keys = authenticator.delivering();
+                SessionKeys keys = pieces.delivering();
                 speaking.reject(keys == null ? CLONE : CLONE + keys.peer().duplicateToken());
             }
         }

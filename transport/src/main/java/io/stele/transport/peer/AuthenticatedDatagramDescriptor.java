@@ -3,15 +3,15 @@ package io.stele.transport.peer;
 import org.agrona.DirectBuffer;
 
 /**
- * The trailer that follows Aeron's bytes in an authenticated datagram; feature level 3. Little endian. The tag is
- * AES-256-GCM's over no plaintext (GMAC), with all bytes of the datagram before it as additional data. The nonce is the
- * sequence number and the flow, which is never 0 as it is in the nonces of {@link EncryptedFrameDescriptor}.
+ * The trailer that follows Aeron's bytes in the reply to an encrypted stream. Little endian. The tag is AES-256-GCM's
+ * over no plaintext (GMAC), with all bytes of the datagram before it as additional data. The nonce is the sequence
+ * number and the flow.
  *
  * <pre>
  *   +---------------------------------------------------------------+
  *  0|                 low half of the key ID                        |
  *   +---------------+---------------+-------------------------------+
- *  4|     0xA5      |     flow      |               0               |
+ *  4|     0xA5      |    flow: 2    |               0               |
  *   +---------------+---------------+-------------------------------+
  *  8|   sequence number, 8 bytes: counts the datagrams of the flow  |
  *   +---------------------------------------------------------------+

@@ -1,6 +1,5 @@
 package io.stele.transport.peer;
 
-import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_STREAM;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.OVERHEAD;
 
 import io.aeron.logbuffer.FrameDescriptor;
@@ -10,11 +9,12 @@ import java.net.InetSocketAddress;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.IntHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Splits what one read of a listening socket returned, and passes on only well-formed packets of a known peer's
- * streams, authenticated if that peer must authenticate them. Used by the driver's thread only.
+ * streams, encrypted if that peer must encrypt them. Used by the driver's thread only, except where a method says so.
  */
 final class DatagramFilter {
     /**
@@ -40,6 +40,9 @@ final class DatagramFilter {
 
     private final ExpandableArrayBuffer plaintext = new ExpandableArrayBuffer();
     private final StatusMessageFlyweight status = new StatusMessageFlyweight();
+    /** The streams that have taken plaintext. Never changed, but replaced, because the polling thread reads it. */
+    private volatile IntHashSet plaintextStreams = new IntHashSet();
+
     private DatagramPeer sender;
     private int datagramCount;
 
@@ -64,13 +67,16 @@ final class DatagramFilter {
                 layer.refuse(PeerRefusal.MALFORMED_DATAGRAM, source);
                 break;
             }
-            boolean hasTrailer = AuthenticatedDatagramDescriptor.isTrailer(buffer, at + packetLength, length);
-            DatagramPeer peer = admit(buffer, at, packetLength, hasTrailer, source);
+            if (AuthenticatedDatagramDescriptor.isTrailer(buffer, at + packetLength, length)) {
+                layer.refuse(PeerRefusal.OLD_ENCRYPTION, source);
+                break;
+            }
+            DatagramPeer peer = admitPlaintext(buffer, at, source);
             if (peer != null && deliver(peer, buffer, at, packetLength, source, sink)) {
                 sender = peer;
                 datagramCount += peer.datagramCount(packetLength);
             }
-            at += packetLength + (hasTrailer ? OVERHEAD : 0);
+            at += packetLength;
         } while (at < length);
         if (sender == null) {
             layer.onIdleRead();
@@ -79,7 +85,7 @@ final class DatagramFilter {
         }
     }
 
-    /** The keys of the stream's latest packet, which its sender is sure to have; null if that packet had no tag. */
+    /** The keys of the stream's latest packet, which its sender is sure to have; null if it was plaintext. */
     DatagramKeys replyKeys(int sessionId) {
         return replyKeys.get(sessionId);
     }
@@ -129,22 +135,17 @@ final class DatagramFilter {
     }
 
     /** The packet's sender, or null if it is rejected. A session ID has 20 bits for its sender, so two may match. */
-    private DatagramPeer admit(DirectBuffer buffer, int at, int length, boolean hasTrailer, InetSocketAddress source) {
+    private DatagramPeer admitPlaintext(DirectBuffer buffer, int at, InetSocketAddress source) {
         int sessionId = AeronFrames.sessionId(buffer, at);
         PeerRefusal refusal = PeerRefusal.UNKNOWN_STREAM;
         for (DatagramPeer peer : layer.peers()) {
             if (!sessions.isFrom(peer.memberId(), AeronFrames.streamKind(buffer, at), sessionId)) {
                 continue;
             }
-            SessionKeys keys = hasTrailer ? peer.verify(FLOW_STREAM, buffer, at, length) : null;
-            if (keys != null) {
-                remember(sessionId, keys, false);
-                return peer;
-            }
-            if (!hasTrailer && peer.keys().allowsUnauthenticatedDatagrams()) {
+            if (peer.keys().allowsPlaintext()) {
                 replyKeys.remove(sessionId);
                 established.remove(sessionId);
-                onUnauthenticated(AeronFrames.streamKind(buffer, at), sessionId);
+                notePlaintext(sessionId);
                 return peer;
             }
             refusal = PeerRefusal.UNAUTHENTIC_DATAGRAM;
@@ -166,12 +167,19 @@ final class DatagramFilter {
         }
     }
 
-    private void onUnauthenticated(StreamKind streamKind, int sessionId) {
-        for (DatagramPeer peer : layer.peers()) {
-            if (sessions.isFrom(peer.memberId(), streamKind, sessionId)) {
-                peer.keys().onUnauthenticatedDatagram();
-            }
+    /** Must precede handing the packet to Aeron. */
+    private void notePlaintext(int sessionId) {
+        if (!plaintextStreams.contains(sessionId)) {
+            IntHashSet streams = new IntHashSet();
+            streams.addAll(plaintextStreams);
+            streams.add(sessionId);
+            plaintextStreams = streams;
         }
+    }
+
+    /** Any thread. Whether the stream's buffer may hold bytes that any host could have sent. */
+    boolean hasTakenPlaintext(int sessionId) {
+        return plaintextStreams.contains(sessionId);
     }
 
     private boolean deliver(

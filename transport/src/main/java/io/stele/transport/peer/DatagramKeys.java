@@ -28,16 +28,19 @@ import org.agrona.ExpandableArrayBuffer;
  * Protects datagrams under the keys of one exchange: see {@link AuthenticatedDatagramDescriptor} and {@link
  * EncryptedDatagramDescriptor}. Used by the driver's thread only.
  *
- * <p>No nonce repeats. Only this process sends with the key, and only this object uses nonces with a flow other than 0.
+ * <p>No nonce repeats. Only this object sends with the key, and each flow has nonces of its own.
  * {@link #begin} takes the flow's next sequence number for every use of the cipher, a retransmission included.
  */
 final class DatagramKeys {
+    private static final String TRANSFORMATION = "AES/GCM/NoPadding";
+    private static final int NONCE_LENGTH = 12;
+
     private final int sendKeyId;
     private final SecretKeySpec sendKey;
     private final SecretKeySpec receiveKey;
-    private final Cipher tagging = SessionKeys.newCipher();
-    private final Cipher checking = SessionKeys.newCipher();
-    private final byte[] nonce = new byte[EncryptedFrameDescriptor.NONCE_LENGTH];
+    private final Cipher tagging = newCipher();
+    private final Cipher checking = newCipher();
+    private final byte[] nonce = new byte[NONCE_LENGTH];
     private final ExpandableArrayBuffer datagram = new ExpandableArrayBuffer();
     private final ReplayWindow streamWindow = new ReplayWindow();
     private final ReplayWindow replyWindow = new ReplayWindow();
@@ -51,12 +54,20 @@ final class DatagramKeys {
         receiveKey = peer.key();
     }
 
-    /** Writes the payload and its trailer at {@code targetAt}. No position or limit changes. */
-    void wrap(byte flow, ByteBuffer payload, int at, int length, ByteBuffer target, int targetAt) {
+    private static Cipher newCipher() {
+        try {
+            return Cipher.getInstance(TRANSFORMATION);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this Java runtime has no " + TRANSFORMATION, e);
+        }
+    }
+
+    /** Writes a reply and its trailer at the start of the target. No position or limit changes. */
+    void wrap(ByteBuffer payload, int at, int length, ByteBuffer target) {
         datagram.checkLimit(length + OVERHEAD);
         byte[] bytes = datagram.byteArray();
         payload.get(at, bytes, 0, length);
-        begin(MARKER, flow, length);
+        begin(MARKER, FLOW_REPLY, length);
         try {
             tagging.init(Cipher.ENCRYPT_MODE, sendKey, parameters(bytes, length));
             tagging.updateAAD(bytes, 0, length + TAG_OFFSET);
@@ -64,14 +75,13 @@ final class DatagramKeys {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot authenticate a peer datagram", e);
         }
-        target.put(targetAt, bytes, 0, length + OVERHEAD);
+        target.put(0, bytes, 0, length + OVERHEAD);
     }
 
-    /** Whether a payload, which its trailer follows, is authentic, of this flow, and no replay. */
-    boolean verify(byte flow, DirectBuffer buffer, int at, int length) {
-        ReplayWindow window = flow == FLOW_REPLY ? replyWindow : streamWindow;
+    /** Whether a reply, which its trailer follows, is authentic and no replay. */
+    boolean verify(DirectBuffer buffer, int at, int length) {
         long sequence = buffer.getLong(at + length + SEQUENCE_OFFSET, LITTLE_ENDIAN);
-        if (buffer.getByte(at + length + FLOW_OFFSET) != flow || !window.isNew(sequence)) {
+        if (buffer.getByte(at + length + FLOW_OFFSET) != FLOW_REPLY || !replyWindow.isNew(sequence)) {
             return false;
         }
         datagram.putBytes(0, buffer, at, length + OVERHEAD);
@@ -85,7 +95,7 @@ final class DatagramKeys {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot verify a peer datagram", e);
         }
-        window.add(sequence);
+        replyWindow.add(sequence);
         return true;
     }
 

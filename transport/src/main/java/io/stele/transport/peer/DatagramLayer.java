@@ -15,7 +15,7 @@ import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 /**
- * The state that the sockets beneath Aeron share. They batch datagrams, and with peer TLS authenticate them: see
+ * The state that the sockets beneath Aeron share. They batch datagrams, and with peer TLS encrypt them: see
  * {@link PeerSendEndpoint} and {@link PeerReceiveEndpoint}. The polling thread adds and removes peers and collects the
  * port-unreachable reports. The driver's thread, which may be the same one, uses the rest.
  */

@@ -32,13 +32,11 @@ final class DatagramPeer {
         return counts;
     }
 
-    /** The keys under which a payload with its trailer is this peer's, authentic and no replay; else null. */
-    SessionKeys verify(byte flow, DirectBuffer buffer, int at, int length) {
+    /** The keys under which a reply with its trailer is this peer's, authentic and no replay; else null. */
+    SessionKeys verify(DirectBuffer buffer, int at, int length) {
         int keyId = buffer.getInt(at + length + KEY_ID_OFFSET, LITTLE_ENDIAN);
         for (SessionKeys session : keys.valid()) {
-            if ((int) session.peer().keyId() == keyId
-                    && session.datagrams() != null
-                    && session.datagrams().verify(flow, buffer, at, length)) {
+            if ((int) session.peer().keyId() == keyId && session.datagrams().verify(buffer, at, length)) {
                 session.confirm();
                 return session;
             }
@@ -50,9 +48,7 @@ final class DatagramPeer {
     SessionKeys decrypt(DirectBuffer buffer, int at, int length, byte[] plaintext) {
         int keyId = buffer.getInt(at + KEY_ID_OFFSET, LITTLE_ENDIAN);
         for (SessionKeys session : keys.valid()) {
-            if ((int) session.peer().keyId() == keyId
-                    && session.datagrams() != null
-                    && session.datagrams().decrypt(buffer, at, length, plaintext)) {
+            if ((int) session.peer().keyId() == keyId && session.datagrams().decrypt(buffer, at, length, plaintext)) {
                 session.confirm();
                 return session;
             }

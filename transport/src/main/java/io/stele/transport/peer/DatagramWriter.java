@@ -1,6 +1,5 @@
 package io.stele.transport.peer;
 
-import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_STREAM;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.OVERHEAD;
 
 import java.io.IOException;
@@ -12,7 +11,7 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Sends the datagrams of one connected socket in batches. The kernel cuts a write into datagrams of one length, so a
- * batch is full datagrams and at most one shorter one: the fragments of a message. Unauthenticated datagrams are
+ * batch is full datagrams and at most one shorter one: the fragments of a message. Plaintext datagrams are
  * adjacent in Aeron's term buffer, and are sent from there. Used by the driver's thread only.
  */
 final class DatagramWriter implements AutoCloseable {
@@ -42,7 +41,7 @@ final class DatagramWriter implements AutoCloseable {
     private final int payloadLengthMax;
     private final DatagramCounts counts;
     private final NanoClock clock;
-    private ByteBuffer authenticated;
+    private ByteBuffer encrypted;
 
     /** Holds the batch, from start to end; null if there is none. */
     private ByteBuffer batch;
@@ -64,37 +63,26 @@ final class DatagramWriter implements AutoCloseable {
      * Sends a datagram, or keeps a full one for the batch; its bytes must then stay as they are. Changes the buffer's
      * position and limit.
      *
-     * @param keys null to send it without a tag
+     * @param keys null to send plaintext. An encrypted payload must be on the heap, and may be reused at once.
      * @return false if it was not taken, and is to be offered again
      */
-    boolean send(ByteBuffer payload, int at, int length, DatagramKeys keys) {
-        return add(payload, at, length, keys, false);
-    }
-
-    /** Like {@link #send}, but encrypts the payload, which must be on the heap and may be reused at once. */
-    boolean sendEncrypted(ByteBuffer payload, int at, int length, DatagramKeys keys) {
-        return add(payload, at, length, keys, true);
-    }
-
     @SuppressWarnings("ReferenceEquality") // compares identity, not contents
-    private boolean add(ByteBuffer payload, int at, int length, DatagramKeys keys, boolean isEncrypted) {
+    boolean send(ByteBuffer payload, int at, int length, DatagramKeys keys) {
         int overhead = keys == null ? 0 : OVERHEAD;
         boolean joins = batch != null
                 && hasCapacity()
-                && (keys == null ? batch == payload && end == at : batch == authenticated);
+                && (keys == null ? batch == payload && end == at : batch == encrypted);
         if (!joins) {
             if (!flush()) {
                 return false;
             }
             configure(payloadLengthMax + overhead);
-            batch = keys == null ? payload : authenticated();
+            batch = keys == null ? payload : encrypted();
             start = keys == null ? at : 0;
             end = start;
         }
-        if (isEncrypted) {
+        if (keys != null) {
             keys.encrypt(payload.array(), payload.arrayOffset() + at, length, batch.clear(), end);
-        } else if (keys != null) {
-            keys.wrap(FLOW_STREAM, payload.clear(), at, length, batch.clear(), end);
         }
         end += length + overhead;
         if ((length == payloadLengthMax && hasCapacity()) || flush()) {
@@ -110,11 +98,11 @@ final class DatagramWriter implements AutoCloseable {
         return isSegmenting && next - start <= BATCH_COUNT_MAX * segmentLength && next - start <= BATCH_LENGTH_MAX;
     }
 
-    private ByteBuffer authenticated() {
-        if (authenticated == null) {
-            authenticated = ByteBuffer.allocateDirect(2 * BATCH_LENGTH_MAX); // a batch may have been sent in part
+    private ByteBuffer encrypted() {
+        if (encrypted == null) {
+            encrypted = ByteBuffer.allocateDirect(2 * BATCH_LENGTH_MAX); // a batch may have been sent in part
         }
-        return authenticated;
+        return encrypted;
     }
 
     private void configure(int length) {
@@ -169,7 +157,7 @@ final class DatagramWriter implements AutoCloseable {
     @Override
     public void close() {
         batch = null;
-        BufferUtil.free(authenticated);
-        authenticated = null;
+        BufferUtil.free(encrypted);
+        encrypted = null;
     }
 }

@@ -5,7 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import org.agrona.DirectBuffer;
 
 /**
- * The layout of an encrypted datagram; feature level 4. Little endian. The plaintext is a {@link DatagramBundle} of
+ * The layout of an encrypted datagram. Little endian. The plaintext is a {@link DatagramBundle} of
  * Aeron's packets, and the header is the additional data of AES-256-GCM.
  *
  * <pre>
@@ -19,8 +19,7 @@ import org.agrona.DirectBuffer;
  * 16|              ciphertext ..., then a 16-byte tag
  * </pre>
  *
- * <p>The fields, the nonce, the counter of sequence numbers and the overhead are those of {@link
- * AuthenticatedDatagramDescriptor}, so a stream can change from one format to the other.
+ * <p>The fields, the nonce and the overhead are those of {@link AuthenticatedDatagramDescriptor}.
  */
 final class EncryptedDatagramDescriptor {
     static final byte MARKER = (byte) 0xA6;

@@ -37,7 +37,9 @@ public final class KeyExchange {
         OTHER_CLUSTER(2, "cluster ID mismatch"),
         OTHER_MEMBER(3, "a different member listens at this address"),
         UNKNOWN_SENDER(4, "the peer's member list does not contain this member"),
-        BUSY(5, "too many key exchanges are pending");
+        BUSY(5, "too many key exchanges are pending"),
+        /** The peer reads this code as {@link #UNSUPPORTED}. */
+        OLD_PEER(1, PeerRefusal.OLD_ENCRYPTION.text());
 
         private final byte code;
         private final String text;
@@ -50,7 +52,7 @@ public final class KeyExchange {
         static Status of(byte code) {
             return Arrays.stream(values())
                     .filter(each -> each.code == code)
-                    .findAny()
+                    .findFirst()
                     .orElse(UNSUPPORTED);
         }
     }
@@ -93,7 +95,7 @@ public final class KeyExchange {
             return refusal(Status.UNKNOWN_SENDER);
         }
         SessionKeys keys =
-                new SessionKeys(newOffer(offer.sender(), peer), offer, () -> isRevoked.test(chain), clock.nanoTime());
+                new SessionKeys(newOffer(offer.sender()), offer, () -> isRevoked.test(chain), clock.nanoTime());
         if (!peer.add(keys)) {
             return refusal(Status.BUSY);
         }
@@ -106,7 +108,7 @@ public final class KeyExchange {
         List<X509Certificate> chain = Stream.of(socket.getSession().getPeerCertificates())
                 .map(X509Certificate.class::cast)
                 .toList();
-        KeyOffer own = newOffer(memberId, peer);
+        KeyOffer own = newOffer(memberId);
         socket.getOutputStream().write(own.bytes());
         int code = socket.getInputStream().read();
         if (code < 0) {
@@ -127,12 +129,8 @@ public final class KeyExchange {
         require(peer.add(keys) ? Status.OK : Status.BUSY);
     }
 
-    KeyOffer newOffer(long memberId, PeerKeys peer) {
-        KeyOffer offer = KeyOffer.generate(identity, memberId);
-        if (peer.acceptsEncryptedDatagrams()) {
-            offer.acceptEncryptedDatagrams();
-        }
-        return peer.offersDatagramAuthentication() ? offer.offerDatagramAuthentication() : offer;
+    KeyOffer newOffer(long memberId) {
+        return KeyOffer.generate(identity, memberId);
     }
 
     private Status check(KeyOffer offer) {
@@ -142,7 +140,10 @@ public final class KeyExchange {
         if (offer.clusterId() != identity.clusterId()) {
             return Status.OTHER_CLUSTER;
         }
-        return offer.receiver() == identity.memberId() ? Status.OK : Status.OTHER_MEMBER;
+        if (offer.receiver() != identity.memberId()) {
+            return Status.OTHER_MEMBER;
+        }
+        return offer.takesEncryptedStreams() ? Status.OK : Status.OLD_PEER;
     }
 
     private static Response refusal(Status status) {

@@ -15,10 +15,8 @@ import javax.crypto.spec.SecretKeySpec;
  *   48  AES-256 key        80  duplicate token, 16 bytes
  * </pre>
  *
- * <p>A key ID whose high half is "AUTH" offers to authenticate datagrams. Earlier releases draw
- * all of it at random, and attach no meaning to it. A pair authenticates its datagrams if both offers say so.
- *
- * <p>Likewise, a token that begins with "ENCR" says that the sender accepts frames which only their datagrams protect.
+ * <p>The key ID begins with "AUTH" and the token with "ENCR". An offer that lacks these marks is from a process that
+ * cannot take encrypted streams.
  *
  * <p>Each process draws its own sending keys and never stores them, so neither a restart nor a peer can make it repeat
  * a nonce.
@@ -28,8 +26,8 @@ final class KeyOffer {
     static final int LENGTH = 96;
 
     private static final int VERSION = 1;
-    private static final int AUTHENTICATES_DATAGRAMS = 0x41555448;
-    private static final int ACCEPTS_ENCRYPTED_DATAGRAMS = 0x454E4352;
+    private static final int KEY_ID_MARK = 0x41555448;
+    private static final int TOKEN_MARK = 0x454E4352;
     private static final int VERSION_OFFSET = 4;
     private static final int CLUSTER_OFFSET = 8;
     private static final int SENDER_OFFSET = 16;
@@ -56,26 +54,14 @@ final class KeyOffer {
                 .putLong(CLUSTER_OFFSET, sender.clusterId())
                 .putLong(SENDER_OFFSET, sender.memberId())
                 .putLong(RECEIVER_OFFSET, receiver)
-                .putLong(BOOT_OFFSET, sender.bootId());
+                .putLong(BOOT_OFFSET, sender.bootId())
+                .putInt(KEY_ID_OFFSET, KEY_ID_MARK)
+                .putInt(TOKEN_OFFSET, TOKEN_MARK);
         return offer;
     }
 
-    KeyOffer offerDatagramAuthentication() {
-        fields.putInt(KEY_ID_OFFSET, AUTHENTICATES_DATAGRAMS);
-        return this;
-    }
-
-    boolean offersDatagramAuthentication() {
-        return fields.getInt(KEY_ID_OFFSET) == AUTHENTICATES_DATAGRAMS;
-    }
-
-    KeyOffer acceptEncryptedDatagrams() {
-        fields.putInt(TOKEN_OFFSET, ACCEPTS_ENCRYPTED_DATAGRAMS);
-        return this;
-    }
-
-    boolean acceptsEncryptedDatagrams() {
-        return fields.getInt(TOKEN_OFFSET) == ACCEPTS_ENCRYPTED_DATAGRAMS;
+    boolean takesEncryptedStreams() {
+        return fields.getInt(KEY_ID_OFFSET) == KEY_ID_MARK && fields.getInt(TOKEN_OFFSET) == TOKEN_MARK;
     }
 
     boolean isWellFormed() {
@@ -115,7 +101,7 @@ final class KeyOffer {
 
     /**
      * The secret that the receiver must quote to tell the sender that it is a duplicate member. That message stops the
-     * sender's process and travels in an Aeron error frame, which is not authenticated below feature level 3.
+     * sender's process, and travels in an Aeron error frame.
      */
     String duplicateToken() {
         return HexFormat.of().formatHex(bytes, TOKEN_OFFSET, LENGTH);

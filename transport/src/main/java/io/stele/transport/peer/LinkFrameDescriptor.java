@@ -26,8 +26,8 @@ import org.agrona.MutableDirectBuffer;
  * 40   bytes received before it
  * </pre>
  *
- * <p>They need no feature level. Releases up to 0.6.0 ignore a reply of an unknown type, and a ping goes only to a
- * receiver whose status messages have a {@linkplain #echoingReceiverId marked} receiver ID.
+ * <p>Release 0.9.0 pings only a receiver whose status messages have a {@linkplain #echoingReceiverId marked} receiver
+ * ID.
  */
 final class LinkFrameDescriptor {
     static final int LENGTH = 48;
@@ -72,9 +72,5 @@ final class LinkFrameDescriptor {
     /** Aeron's receiver ID is random, and a sender only compares it. The mark replaces its upper half. */
     static long echoingReceiverId(long receiverId) {
         return (ECHOING_MARK << Integer.SIZE) | Integer.toUnsignedLong((int) receiverId);
-    }
-
-    static boolean isEchoing(long receiverId) {
-        return receiverId >>> Integer.SIZE == ECHOING_MARK;
     }
 }

@@ -26,19 +26,11 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
  * </ul>
  *
  * <p>Without keys nothing is then sent or accepted: a failed exchange never leads to plaintext. A pair that is
- * exchanging plaintext when the requirement begins has {@link #SWITCH_NS} to switch, so that no request is lost.
+ * exchanging plaintext when the requirement begins has {@link #SWITCH_NS} to switch, so that the frames in
+ * flight still arrive.
  *
- * <p>Where encryption is required, datagrams must be authenticated too. The exception is a peer whose latest
- * exchange did not offer it: an earlier release below feature level 3.
- *
- * <p>From feature level 4, datagrams are encrypted and the frames in them are not. Aeron's buffers outlive any keys,
- * so two rules are permanent:
- *
- * <ul>
- *   <li>A socket whose streams may hold such a frame never sends an unencrypted datagram again.
- *   <li>A process that has let one unauthenticated datagram into a peer's streams does not trust such frames from that
- *       peer, which goes on encrypting each frame.
- * </ul>
+ * <p>Datagrams are encrypted, and the frames in them are not. Aeron's buffers outlive any keys, so a stream is
+ * encrypted or plaintext for its whole life, and a pair switches by opening new streams.
  *
  * <p>Several sets of keys are valid at once: during a rekey, when both sides dial, and when two processes claim to be
  * the member.
@@ -55,8 +47,6 @@ final class PeerKeys {
      * overloaded host. For this long after an exchange, unknown keys therefore prompt no new one.
      */
     static final long UNKNOWN_KEY_GRACE_NS = TimeUnit.SECONDS.toNanos(10);
-    /** When a pair starts to authenticate its datagrams, untagged ones may be in flight for this long. */
-    private static final long DATAGRAM_SWITCH_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final boolean hasCertificate;
     private final LongSupplier acceptedBootId;
@@ -77,18 +67,11 @@ final class PeerKeys {
     private long switchDeadlineNs;
     private boolean isOutOfSync;
     private boolean isUnanswered;
-    private long unauthenticatedUntilNs;
 
     /** The installed keys and those that wait to be installed, newest first. */
     private volatile SessionKeys[] valid = {};
 
-    private volatile boolean offersDatagramAuthentication;
-    private volatile boolean allowsUnauthenticatedDatagrams;
-    private volatile boolean hasUnauthenticatedBytes;
-    private boolean mayEncryptDatagrams;
-
-    /** The sockets to the peer have rising numbers. Those up to this one send only encrypted datagrams. */
-    private volatile long lastEncryptedSocket = -1;
+    private volatile boolean allowsPlaintext;
 
     /** @param acceptedBootId the boot ID of the process that is accepted as the member; 0 if there is none yet */
     PeerKeys(boolean hasCertificate, LongSupplier acceptedBootId) {
@@ -135,57 +118,6 @@ final class PeerKeys {
         return null;
     }
 
-    void offerDatagramAuthentication() {
-        offersDatagramAuthentication = true;
-    }
-
-    /** Any thread. */
-    boolean offersDatagramAuthentication() {
-        return offersDatagramAuthentication;
-    }
-
-    /** Any thread. */
-    boolean allowsUnauthenticatedDatagrams() {
-        return allowsUnauthenticatedDatagrams;
-    }
-
-    /** The cluster has feature level 4. */
-    void allowDatagramEncryption() {
-        mayEncryptDatagrams = true;
-    }
-
-    /** Whether the sockets to the peer should encrypt their datagrams. */
-    boolean shouldEncryptDatagrams() {
-        SessionKeys newest = newestOf(0);
-        return mayEncryptDatagrams && !allowsUnauthenticatedDatagrams && newest != null && newest.canEncryptDatagrams();
-    }
-
-    void encryptSocket(long number) {
-        lastEncryptedSocket = Math.max(lastEncryptedSocket, number);
-    }
-
-    /** Any thread. */
-    boolean isSocketEncrypted(long number) {
-        return number <= lastEncryptedSocket;
-    }
-
-    /** Any thread. Must precede handing an unauthenticated datagram to Aeron. */
-    void onUnauthenticatedDatagram() {
-        if (!hasUnauthenticatedBytes) {
-            hasUnauthenticatedBytes = true;
-        }
-    }
-
-    /** Whether the peer's streams may hold bytes from another host. */
-    boolean hasUnauthenticatedBytes() {
-        return hasUnauthenticatedBytes;
-    }
-
-    /** Any thread. Whether this process offers to trust frames that only their datagrams protect. */
-    boolean acceptsEncryptedDatagrams() {
-        return offersDatagramAuthentication && !allowsUnauthenticatedDatagrams && !hasUnauthenticatedBytes;
-    }
-
     /**
      * This member dials a disconnected peer, which may have restarted without keys behind a firewall that blocks it.
      */
@@ -222,17 +154,17 @@ final class PeerKeys {
             Arrays.fill(isStreamPlaintext, isSwitching);
         }
         isSwitching &= nowNs - switchDeadlineNs < 0;
-        SessionKeys newest = newestOf(0);
-        if (allowsPlaintext() || (newest == null ? !offersDatagramAuthentication : newest.datagrams() == null)) {
-            unauthenticatedUntilNs = nowNs + DATAGRAM_SWITCH_NS;
-            allowsUnauthenticatedDatagrams = true;
-        } else if (nowNs - unauthenticatedUntilNs >= 0) {
-            allowsUnauthenticatedDatagrams = false;
-        }
+        allowsPlaintext = !isRequired || isSwitching;
     }
 
+    /** Any thread. */
     boolean allowsPlaintext() {
-        return !isRequired || isSwitching;
+        return allowsPlaintext;
+    }
+
+    /** Whether the streams to the peer should be encrypted ones. */
+    boolean shouldEncrypt() {
+        return !allowsPlaintext || forSending() != null;
     }
 
     boolean canSend() {
@@ -310,12 +242,7 @@ final class PeerKeys {
             return false;
         }
         SessionKeys keys = forSending();
-        return keys == null
-                || isOutOfSync
-                || isUnanswered
-                || acceptsEncryptedDatagrams() != keys.own().acceptsEncryptedDatagrams()
-                || keys.needsRekey(nowNs, rekeyAgeNs)
-                || (offersDatagramAuthentication && !keys.own().offersDatagramAuthentication());
+        return keys == null || isOutOfSync || isUnanswered || keys.needsRekey(nowNs, rekeyAgeNs);
     }
 
     /** Whether a notice that this process is a duplicate comes from the peer; see {@link KeyOffer#duplicateToken}. */

@@ -36,18 +36,12 @@ public interface PeerLink extends AutoCloseable {
     /** Sets this member's own peer URLs as the member list has them. Called before the peers of that list are added. */
     default void ownAddresses(List<PeerAddress> addresses) {}
 
-    /** Lets pairs that encrypt their frames authenticate their datagrams too, if both members offer it. */
-    default void authenticateDatagrams() {}
-
-    /** Encrypts datagrams instead of frames, for the peers that accept it. Needs feature level 4. */
-    default void encryptDatagrams() {}
-
     /** Removes a member. Its frames are no longer accepted. */
     void removePeer(long memberId);
 
     /**
      * Does pending I/O and delivers at most {@code limit} frames, URGENT ones first. Returns the work count. An
-     * exception from the handler is rethrown, and nothing is delivered after it. Frames that were encrypted together
+     * exception from the handler is rethrown, and nothing is delivered after it. Frames that were batched
      * count as one.
      */
     int poll(PeerHandler handler, int limit);

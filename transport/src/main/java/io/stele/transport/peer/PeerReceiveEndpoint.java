@@ -1,6 +1,5 @@
 package io.stele.transport.peer;
 
-import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_REPLY;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.OVERHEAD;
 
 import io.aeron.driver.DataPacketDispatcher;
@@ -230,7 +229,7 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         DatagramPeer peer = layer.senderOf(streamKind, sessionId);
         DatagramKeys keys = layer.filter().replyKeys(sessionId);
         if (keys != null) {
-            keys.wrap(FLOW_REPLY, buffer, buffer.position(), length, authenticatedReply.clear(), 0);
+            keys.wrap(buffer, buffer.position(), length, authenticatedReply.clear());
         }
         boolean isSent =
                 super.sendTo(keys == null ? buffer : authenticatedReply.limit(length + OVERHEAD), destination) > 0;

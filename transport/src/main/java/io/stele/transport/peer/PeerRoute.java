@@ -179,7 +179,7 @@ final class PeerRoute {
     /** Follows the member to another address, and reopens streams that failed or got no response. */
     void onTick(long nowNs) {
         for (PeerStream stream : streams) {
-            stream.updateEncryption();
+            stream.closeIfOutdated();
         }
         if (isConnected()) {
             onConnected(nowNs);

@@ -1,6 +1,5 @@
 package io.stele.transport.peer;
 
-import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_REPLY;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.OVERHEAD;
 
 import io.aeron.CommonContext;
@@ -31,10 +30,10 @@ import org.agrona.concurrent.status.AtomicCounter;
 /**
  * The socket for the streams to one peer, whose member ID is the channel's alias. Runs on the driver's thread.
  *
- * <p>Datagrams are authenticated with the keys of the process that replies here. While no process replies, the peer may
- * have restarted. Each process that has exchanged keys since then gets a copy that it can verify.
+ * <p>Datagrams are encrypted with the keys of the process that replies here. While no process replies, the peer may
+ * have restarted. Each process that has exchanged keys since then gets a copy that it can decrypt.
  *
- * <p>Once its streams may hold unencrypted frames, the socket sends only encrypted datagrams, for as long as it exists.
+ * <p>The channel's {@linkplain #tag tag} says whether the socket encrypts, which never changes.
  *
  * <p>A host answers a packet for a closed port, and the kernel reports that with the next call on the socket. Aeron
  * ignores it; here it is passed on, because it shows the end of a peer's process much sooner than silence does.
@@ -53,6 +52,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private final DriverSockets.Socket reads = new DriverSockets.Socket();
     private final NanoClock clock;
     private final int mtu;
+    private final boolean isEncrypted;
     private final UnsafeBuffer reply = new UnsafeBuffer(0, 0);
     private final List<NetworkPublication> publications = new ArrayList<>();
 
@@ -64,7 +64,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     /** Null while the socket has no BULK stream. It never has two. */
     private NetworkPublication bulkPublication;
 
-    /** Null unless the receiver echoes pings. Releases up to 0.6.0 do not, and get Aeron's fixed window. */
+    /** Null until the BULK stream has a receiver. */
     private BulkSender bulk;
 
     private long bulkReceiverId;
@@ -79,11 +79,17 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         super(channel, statusIndicator, context);
         this.layer = layer;
         peer = layer.peer(Long.parseLong(channel.channelUri().get(CommonContext.ALIAS_PARAM_NAME)));
+        isEncrypted = (channel.tag() & 1) != 0;
         clock = context.senderCachedNanoClock();
         repliedNs = clock.nanoTime() - SILENCE_NS;
         mtu = (int) SystemUtil.parseSize("mtu", channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME));
         writer = new DatagramWriter(new Socket(), mtu, peer.counts(), clock);
         bundle = new DatagramBundle(mtu, this::sendEncrypted);
+    }
+
+    /** The tag of a channel. The driver opens one socket for each tag. */
+    static long tag(int socketNumber, boolean isEncrypted) {
+        return 2L * socketNumber + (isEncrypted ? 1 : 0);
     }
 
     @Override
@@ -114,7 +120,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         for (int i = 0; hasSent && i < publications.size(); i++) {
             isDrained &= PublicationSender.drain(publications.get(i), clock.nanoTime());
         }
-        if (bulk != null && !isSilent()) { // a silent peer may restart with an older release, which refuses pings
+        if (bulk != null && !isSilent()) { // a silent peer would echo no ping
             layer.runWithin(bulk.endCycle(System.nanoTime()));
         }
         hasSent = false;
@@ -168,7 +174,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private boolean transmit(ByteBuffer buffer) {
         int at = buffer.position();
         int length = buffer.remaining();
-        if (isEncrypted()) {
+        if (isEncrypted) {
             packet.wrap(buffer, at, length);
             boolean isTaken = (AeronFrames.isHeartbeat(packet)
                             && bundle.defer(AeronFrames.streamKind(packet, 0), packet, clock.nanoTime()))
@@ -176,19 +182,12 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
             hasSent |= isTaken;
             return isTaken;
         }
-        SessionKeys keys = sendingKeys();
-        DatagramKeys tagging = keys == null ? null : keys.datagrams();
-        if (keys == null && !peer.keys().allowsUnauthenticatedDatagrams()) {
+        if (!peer.keys().allowsPlaintext()) {
             return true; // lost, as it would be at the peer
         }
-        if (!writer.send(buffer, at, length, tagging)) {
-            return false;
-        }
-        hasSent = true;
-        if (keys != null && isSilent()) {
-            sendCopies(buffer, at, length, keys, false);
-        }
-        return true;
+        boolean isTaken = writer.send(buffer, at, length, null);
+        hasSent |= isTaken;
+        return isTaken;
     }
 
     private boolean sendEncrypted(ByteBuffer payload, int at, int length) {
@@ -196,17 +195,13 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         if (keys == null) {
             return true; // lost, as it would be at the peer
         }
-        if (keys.canEncryptDatagrams() && !writer.sendEncrypted(payload, at, length, keys.datagrams())) {
+        if (!writer.send(payload, at, length, keys.datagrams())) {
             return false;
         }
         if (isSilent()) {
-            sendCopies(payload, at, length, keys, true);
+            sendCopies(payload, at, length, keys);
         }
         return true;
-    }
-
-    private boolean isEncrypted() {
-        return peer.keys().isSocketEncrypted(udpChannel().tag());
     }
 
     private boolean isSilent() {
@@ -226,23 +221,14 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         return keys == null ? peer.keys().newestOf(0) : keys;
     }
 
-    private void sendCopies(ByteBuffer buffer, int at, int length, SessionKeys used, boolean isEncrypted) {
+    private void sendCopies(ByteBuffer buffer, int at, int length, SessionKeys used) {
         for (SessionKeys keys : peer.keys().valid()) {
             if (keys.equals(used) && keys.peer().bootId() == replierBootId) {
                 break; // older keys belong to the peer's earlier processes, and it would reject them as forged
             }
-            if (keys.datagrams() != null
-                    && !keys.equals(used)
-                    && keys.equals(peer.keys().newestOf(keys.peer().bootId()))) {
-                if (!isEncrypted) {
-                    writer.send(buffer, at, length, keys.datagrams());
-                } else if (keys.canEncryptDatagrams()) {
-                    writer.sendEncrypted(buffer, at, length, keys.datagrams());
-                }
+            if (!keys.equals(used) && keys.equals(peer.keys().newestOf(keys.peer().bootId()))) {
+                writer.send(buffer, at, length, keys.datagrams());
             }
-        }
-        if (!isEncrypted && used.datagrams() != null && peer.keys().allowsUnauthenticatedDatagrams()) {
-            writer.send(buffer, at, length, null);
         }
     }
 
@@ -250,7 +236,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     boolean bundlesFor(SessionKeys keys) {
         return keys.peer().sender() == peer.memberId()
                 && keys.peer().bootId() == replierBootId
-                && isEncrypted()
+                && isEncrypted
                 && !isSilent();
     }
 
@@ -282,9 +268,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         conductor = proxy;
         if (isBulk(status.sessionId()) && status.receiverId() != bulkReceiverId) {
             bulkReceiverId = status.receiverId();
-            bulk = LinkFrameDescriptor.isEchoing(bulkReceiverId)
-                    ? new BulkSender(status.sessionId(), mtu, bulkPublication, this::transmit, clock.nanoTime())
-                    : null;
+            bulk = new BulkSender(status.sessionId(), mtu, bulkPublication, this::transmit, clock.nanoTime());
         }
         super.onStatusMessage(status, buffer, length, source, proxy);
     }
@@ -338,13 +322,14 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         boolean hasTrailer = length > 0
                 && reply.getInt(HeaderFlyweight.FRAME_LENGTH_FIELD_OFFSET, ByteOrder.LITTLE_ENDIAN) == length
                 && AuthenticatedDatagramDescriptor.isTrailer(reply, length, buffer.position());
-        SessionKeys keys = hasTrailer ? peer.verify(FLOW_REPLY, reply, 0, length) : null;
+        SessionKeys keys = hasTrailer ? peer.verify(reply, 0, length) : null;
         if (keys != null) {
             buffer.position(length);
             replierBootId = keys.peer().bootId();
         } else if (!hasTrailer
+                && !isEncrypted
                 && !HolePunch.is(reply, buffer.position())
-                && peer.keys().allowsUnauthenticatedDatagrams()) {
+                && peer.keys().allowsPlaintext()) {
             replierBootId = 0;
         } else {
             return false;

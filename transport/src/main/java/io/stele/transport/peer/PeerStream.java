@@ -4,7 +4,6 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.SendResult;
-import java.util.Collection;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -14,13 +13,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class PeerStream {
     private static final int ATTEMPTS = 4;
 
-    /** Small BULK frames are encrypted together up to this length, because each use of the cipher has a fixed cost. */
+    /** Small BULK frames of an encrypted stream share one numbered piece of up to this length. */
     private static final int BATCH_LENGTH_MAX = 8000;
 
     private final long receiver;
     private final StreamKind streamKind;
     private final FrameSealer sealer;
-    private final FrameEncrypter encrypter;
+    private final PieceNumberer numberer;
     private final PeerKeys keys;
     /** The end of a long frame: at least the part that has not been sent. */
     private final UnsafeBuffer unfinished = new UnsafeBuffer(0, 0);
@@ -28,18 +27,18 @@ final class PeerStream {
     private final ExpandableArrayBuffer batch = new ExpandableArrayBuffer();
     private int batchLength;
     private ExclusivePublication publication;
-    private int socketNumber;
+    private boolean isEncrypted;
     private int pieceLengthMax;
     private int frameNumber;
     private int frameLength;
     private int sent;
     private boolean isUnfinished;
 
-    PeerStream(long receiver, StreamKind streamKind, FrameSealer sealer, FrameEncrypter encrypter, PeerKeys keys) {
+    PeerStream(long receiver, StreamKind streamKind, FrameSealer sealer, PieceNumberer numberer, PeerKeys keys) {
         this.receiver = receiver;
         this.streamKind = streamKind;
         this.sealer = sealer;
-        this.encrypter = encrypter;
+        this.numberer = numberer;
         this.keys = keys;
     }
 
@@ -61,7 +60,7 @@ final class PeerStream {
 
     /** Whether no datagram can be exchanged with the peer until a key exchange succeeds. */
     boolean awaitsKeys() {
-        return !keys.canSend() && !keys.allowsUnauthenticatedDatagrams();
+        return !keys.canSend();
     }
 
     /** Whether the peer is connected but the stream is full. */
@@ -70,25 +69,18 @@ final class PeerStream {
     }
 
     /** Switches to a new publication. The previous one, if any, has ended. */
-    void open(ExclusivePublication newPublication, int newSocketNumber) {
+    void open(ExclusivePublication newPublication, boolean isNewEncrypted) {
         close();
-        socketNumber = newSocketNumber;
+        isEncrypted = isNewEncrypted;
         publication = newPublication;
         pieceLengthMax = newPublication.maxMessageLength()
                 - PeerFrameDescriptor.HEADER_LENGTH
-                - EncryptedFrameDescriptor.OVERHEAD;
+                - NumberedPieceDescriptor.HEADER_LENGTH;
     }
 
-    /**
-     * Starts to encrypt datagrams. A socket never returns to plaintext, so a peer that needs that gets a new stream.
-     */
-    void updateEncryption() {
-        if (publication == null) {
-            return;
-        }
-        if (keys.shouldEncryptDatagrams()) {
-            keys.encryptSocket(socketNumber);
-        } else if (keys.isSocketEncrypted(socketNumber) && !isConnected()) {
+    /** Closes a plaintext stream that should be encrypted, or the reverse. Aeron still sends what it has taken. */
+    void closeIfOutdated() {
+        if (publication != null && isEncrypted != keys.shouldEncrypt()) {
             close();
         }
     }
@@ -101,8 +93,10 @@ final class PeerStream {
             return isConnected() ? SendResult.BACK_PRESSURED : SendResult.NOT_CONNECTED;
         }
         int pieceLength = PeerFrameDescriptor.HEADER_LENGTH + length;
-        boolean isBatched =
-                streamKind == StreamKind.BULK && pieceLength <= BATCH_LENGTH_MAX && keys.forSending() != null;
+        boolean isBatched = streamKind == StreamKind.BULK
+                && pieceLength <= BATCH_LENGTH_MAX
+                && isEncrypted
+                && keys.forSending() != null;
         if (!isBatched || batchLength + pieceLength > BATCH_LENGTH_MAX) {
             int flushed = flush();
             if (flushed != SendResult.QUEUED) {
@@ -138,7 +132,7 @@ final class PeerStream {
     }
 
     private int sendAlone(DirectBuffer buffer, int offset, int length) {
-        frameNumber = encrypter.nextFrameNumber();
+        frameNumber = numberer.nextFrameNumber();
         frameLength = length;
         int first = Math.min(length, pieceLengthMax);
         int result = offer(0, buffer, offset, first);
@@ -163,11 +157,11 @@ final class PeerStream {
             return;
         }
         sealer.sealChallenge(receiver, kind, number);
-        Collection<SessionKeys> processes = keys.forEachProcess();
-        for (SessionKeys session : processes) {
-            publish(session, sealer.header(), sealer.challenge(), 0, PeerFrameDescriptor.CHALLENGE_LENGTH);
-        }
-        if (processes.isEmpty()) {
+        if (isEncrypted) {
+            for (SessionKeys session : keys.forEachProcess()) {
+                publish(session, sealer.header(), sealer.challenge(), 0, PeerFrameDescriptor.CHALLENGE_LENGTH);
+            }
+        } else {
             publish(null, sealer.header(), sealer.challenge(), 0, PeerFrameDescriptor.CHALLENGE_LENGTH);
         }
     }
@@ -226,24 +220,18 @@ final class PeerStream {
         return SendResult.BACK_PRESSURED;
     }
 
-    /** Offers a header and a body, in plaintext if there are no keys and that is allowed. */
+    /** Offers a header and a body, unless the stream lacks its keys, or its plaintext is no longer allowed. */
     private long publish(SessionKeys session, DirectBuffer header, DirectBuffer body, int offset, int length) {
-        if (session == null) {
+        if (!isEncrypted) {
             return keys.allowsPlaintext()
                     ? publication.offer(header, 0, PeerFrameDescriptor.HEADER_LENGTH, body, offset, length, null)
                     : Publication.NOT_CONNECTED;
         }
-        if (!publication.isClosed() && publication.availableWindow() <= 0) { // do not encrypt what cannot be sent
-            return publication.isConnected() ? Publication.BACK_PRESSURED : Publication.NOT_CONNECTED;
+        if (session == null) {
+            return Publication.NOT_CONNECTED;
         }
-        if (keys.isSocketEncrypted(socketNumber)
-                && session.canEncryptDatagrams()
-                && !keys.allowsUnauthenticatedDatagrams()) {
-            int headersLength = encrypter.number(session, streamKind, frameNumber, header);
-            return publication.offer(encrypter.piece(), 0, headersLength, body, offset, length, null);
-        }
-        int pieceLength = encrypter.encrypt(session, streamKind, frameNumber, header, body, offset, length);
-        return publication.offer(encrypter.piece(), 0, pieceLength);
+        DirectBuffer headers = numberer.number(session, streamKind, frameNumber, header);
+        return publication.offer(headers, 0, headers.capacity(), body, offset, length, null);
     }
 
     void close() {

@@ -1,17 +1,7 @@
 package io.stele.transport.peer;
 
-import static io.stele.transport.peer.EncryptedFrameDescriptor.HEADER_LENGTH;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.NONCE_LENGTH;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.SEQUENCE_OFFSET;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.TAG_LENGTH;
-
-import java.security.GeneralSecurityException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import javax.crypto.AEADBadTagException;
-import javax.crypto.Cipher;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The result of one key exchange between two processes: a key for each direction, with its sequence numbers. Created on
@@ -29,16 +19,9 @@ final class SessionKeys {
     /** Below the volume that TLS 1.3 allows for one AES-GCM key. */
     static final long BYTES_MAX = 256L << 30;
 
-    private static final String TRANSFORMATION = "AES/GCM/NoPadding";
-
     private final KeyOffer own;
     private final KeyOffer peer;
-    private final SecretKeySpec sendKey;
-    private final SecretKeySpec receiveKey;
-    private final Cipher encryption = newCipher();
-    private final Cipher decryption = newCipher();
     private final DatagramKeys datagrams;
-    private final byte[] nonce = new byte[NONCE_LENGTH];
     private final BooleanSupplier isRevoked;
     private final long createdNs;
 
@@ -46,7 +29,6 @@ final class SessionKeys {
     private final long[] receivedSequences = new long[StreamKind.values().length];
 
     private long sentSequence;
-    private long usedBytes;
     private volatile boolean isConfirmed;
 
     /** @param isRevoked whether the peer's certificate has been revoked since the exchange */
@@ -54,19 +36,8 @@ final class SessionKeys {
         this.isRevoked = isRevoked;
         this.own = own;
         this.peer = peer;
-        sendKey = own.key();
-        receiveKey = peer.key();
         createdNs = nowNs;
-        boolean isAgreed = own.offersDatagramAuthentication() && peer.offersDatagramAuthentication();
-        datagrams = isAgreed ? new DatagramKeys(own, peer) : null;
-    }
-
-    static Cipher newCipher() {
-        try {
-            return Cipher.getInstance(TRANSFORMATION);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime has no " + TRANSFORMATION, e);
-        }
+        datagrams = new DatagramKeys(own, peer);
     }
 
     KeyOffer own() {
@@ -77,14 +48,8 @@ final class SessionKeys {
         return peer;
     }
 
-    /** Null if one of the two processes did not offer to authenticate datagrams. */
     DatagramKeys datagrams() {
         return datagrams;
-    }
-
-    /** Whether the peer accepts encrypted datagrams under these keys. */
-    boolean canEncryptDatagrams() {
-        return datagrams != null && peer.acceptsEncryptedDatagrams();
     }
 
     /** Records that the peer has these keys too, so that they can be used for sending. */
@@ -103,15 +68,11 @@ final class SessionKeys {
     }
 
     boolean needsRekey(long nowNs, long rekeyAgeNs) {
-        return ageNs(nowNs) >= rekeyAgeNs || totalBytes() >= REKEY_BYTES;
+        return ageNs(nowNs) >= rekeyAgeNs || datagrams.usedBytes() >= REKEY_BYTES;
     }
 
     boolean isExpired(long nowNs) {
-        return ageNs(nowNs) >= AGE_NS_MAX || totalBytes() >= BYTES_MAX || isRevoked.getAsBoolean();
-    }
-
-    private long totalBytes() {
-        return usedBytes + (datagrams == null ? 0 : datagrams.usedBytes());
+        return ageNs(nowNs) >= AGE_NS_MAX || datagrams.usedBytes() >= BYTES_MAX || isRevoked.getAsBoolean();
     }
 
     long nextSequence() {
@@ -125,35 +86,5 @@ final class SessionKeys {
         }
         receivedSequences[streamKind.code()] = sequence;
         return true;
-    }
-
-    /** Encrypts into {@code piece}, after the header that it already holds. */
-    void encrypt(byte[] plaintext, int length, byte[] piece) {
-        try {
-            encryption.init(Cipher.ENCRYPT_MODE, sendKey, parameters(piece));
-            encryption.updateAAD(piece, 0, HEADER_LENGTH);
-            usedBytes += encryption.doFinal(plaintext, 0, length, piece, HEADER_LENGTH);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot encrypt a peer frame", e);
-        }
-    }
-
-    /** Returns false if the piece is not authentic. */
-    boolean decrypt(byte[] piece, int length, byte[] plaintext) {
-        try {
-            decryption.init(Cipher.DECRYPT_MODE, receiveKey, parameters(piece));
-            decryption.updateAAD(piece, 0, HEADER_LENGTH);
-            usedBytes += decryption.doFinal(piece, HEADER_LENGTH, length - HEADER_LENGTH, plaintext, 0) + TAG_LENGTH;
-            return true;
-        } catch (AEADBadTagException e) {
-            return false;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot decrypt a peer frame", e);
-        }
-    }
-
-    private GCMParameterSpec parameters(byte[] piece) {
-        System.arraycopy(piece, SEQUENCE_OFFSET, nonce, 0, Long.BYTES);
-        return new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, nonce);
     }
 }

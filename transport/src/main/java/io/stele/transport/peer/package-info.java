@@ -20,8 +20,7 @@
  * </ul>
  *
  * <p>With TLS, each datagram has a tag and a nonce of its own, 32 bytes in all. It is checked, with a window against
- * replay, before Aeron sees the datagram. From feature level 4 the same pass encrypts it ({@code
- * EncryptedDatagramDescriptor}). Below that, each frame is encrypted and the tag is added ({@code
- * AuthenticatedDatagramDescriptor}). Each side offers these inside the TLS exchange, where no other host can interfere.
+ * replay, before Aeron sees the datagram. The same pass encrypts a stream's datagram ({@code
+ * EncryptedDatagramDescriptor}). A reply holds no data, and has only the tag ({@code AuthenticatedDatagramDescriptor}).
  */
 package io.stele.transport.peer;

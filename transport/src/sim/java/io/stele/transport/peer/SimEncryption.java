@@ -1,6 +1,5 @@
 package io.stele.transport.peer;
 
-import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_STREAM;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.OVERHEAD;
 
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -38,13 +36,10 @@ public final class SimEncryption {
     /** A sealed piece on its way. A network that duplicates it delivers the same object twice. */
     public static final class Datagram {
         private final byte[] bytes;
-        private final boolean isTagged;
-        private boolean isEncrypted;
         private boolean wasDelivered;
 
-        private Datagram(byte[] bytes, boolean isTagged) {
+        private Datagram(byte[] bytes) {
             this.bytes = bytes;
-            this.isTagged = isTagged;
         }
 
         public byte[] bytes() {
@@ -80,11 +75,9 @@ public final class SimEncryption {
     private final FrameGate gate;
     private final Dialer dialer;
     private final KeyExchange exchange;
-    private final FrameEncrypter encrypter = new FrameEncrypter();
-    private final FrameAuthenticator authenticator;
+    private final PieceNumberer numberer = new PieceNumberer();
+    private final PieceFilter pieces;
     private final Map<Long, Peer> peers = new TreeMap<>();
-    private boolean authenticatesDatagrams;
-    private boolean encryptsDatagrams;
 
     public SimEncryption(PeerIdentity identity, NanoClock clock, FrameGate gate, Dialer dialer) {
         this.identity = identity;
@@ -92,20 +85,14 @@ public final class SimEncryption {
         this.gate = gate;
         this.dialer = dialer;
         exchange = new KeyExchange(identity, clock, chain -> false);
-        authenticator =
-                new FrameAuthenticator(gate, id -> peers.containsKey(id) ? peers.get(id).keys : null, id -> true);
+        pieces =
+                new PieceFilter(gate, id -> peers.containsKey(id) ? peers.get(id).keys : null, id -> true);
     }
 
     public void addPeer(long memberId) {
         if (!peers.containsKey(memberId)) {
             PeerKeys keys = new PeerKeys(true, () -> gate.acceptedBootId(memberId));
             keys.rekeyAgeNs(REKEY_AGE_NS);
-            if (authenticatesDatagrams) {
-                keys.offerDatagramAuthentication();
-            }
-            if (encryptsDatagrams) {
-                keys.allowDatagramEncryption();
-            }
             keys.onUrls(true, true, clock.nanoTime());
             peers.put(memberId, new Peer(keys, clock.nanoTime() - RETRY_NS));
             exchange.addPeer(memberId, keys);
@@ -115,16 +102,6 @@ public final class SimEncryption {
     public void removePeer(long memberId) {
         peers.remove(memberId);
         exchange.removePeer(memberId);
-    }
-
-    public void authenticateDatagrams() {
-        authenticatesDatagrams = true;
-        peers.values().forEach(peer -> peer.keys.offerDatagramAuthentication());
-    }
-
-    public void encryptDatagrams() {
-        encryptsDatagrams = true;
-        peers.values().forEach(peer -> peer.keys.allowDatagramEncryption());
     }
 
     public boolean canSend(long memberId) {
@@ -142,7 +119,7 @@ public final class SimEncryption {
             if (nowNs - peer.dialledNs >= RETRY_NS && (peer.connection != null || peer.keys.needsExchange(nowNs))) {
                 peer.dialledNs = nowNs;
                 if (peer.connection == null) {
-                    peer.connection = new Connection(exchange.newOffer(memberId, peer.keys), nowNs);
+                    peer.connection = new Connection(exchange.newOffer(memberId), nowNs);
                 }
                 Connection connection = peer.connection;
                 dialer.send(memberId, listener -> listener.onRequest(this, connection));
@@ -187,65 +164,43 @@ public final class SimEncryption {
         PeerKeys peer = peers.get(memberId).keys;
         List<Datagram> datagrams = new ArrayList<>();
         for (SessionKeys keys : isChallenge ? peer.forEachProcess() : List.of(peer.forSending())) {
-            if (peer.shouldEncryptDatagrams() && keys.canEncryptDatagrams()) {
-                datagrams.add(encrypt(keys, kind, header, body));
-                continue;
-            }
-            int length = encrypter.encrypt(keys, kind, encrypter.nextFrameNumber(), header, body, 0, body.capacity());
-            boolean isTagged = keys.datagrams() != null;
-            byte[] bytes = new byte[length + (isTagged ? OVERHEAD : 0)];
-            encrypter.piece().getBytes(0, bytes, 0, length);
-            if (isTagged) {
-                keys.datagrams().wrap(FLOW_STREAM, ByteBuffer.wrap(bytes), 0, length, ByteBuffer.wrap(bytes), 0);
-            }
-            datagrams.add(new Datagram(bytes, isTagged));
+            datagrams.add(encrypt(keys, kind, header, body));
         }
         return datagrams;
     }
 
     private Datagram encrypt(SessionKeys keys, StreamKind kind, DirectBuffer header, DirectBuffer body) {
-        int bodyAt = encrypter.number(keys, kind, encrypter.nextFrameNumber(), header);
+        DirectBuffer headers = numberer.number(keys, kind, numberer.nextFrameNumber(), header);
+        int bodyAt = headers.capacity();
         byte[] piece = new byte[bodyAt + body.capacity()];
-        encrypter.piece().getBytes(0, piece, 0, bodyAt);
+        headers.getBytes(0, piece, 0, bodyAt);
         body.getBytes(0, piece, bodyAt, body.capacity());
-        Datagram datagram = new Datagram(new byte[piece.length + OVERHEAD], true);
-        datagram.isEncrypted = true;
+        Datagram datagram = new Datagram(new byte[piece.length + OVERHEAD]);
         keys.datagrams().encrypt(piece, 0, piece.length, ByteBuffer.wrap(datagram.bytes), 0);
         return datagram;
     }
 
     /** Receives {@code arrived} in place of what was sent, and fails if it accepts an altered or repeated piece. */
     public void onDatagram(SimEncryption from, Datagram sent, UnsafeBuffer arrived, PeerHandler handler) {
-        int length = arrived.capacity() - (sent.isTagged ? OVERHEAD : 0);
+        int length = arrived.capacity() - OVERHEAD;
         Peer peer = peers.get(from.identity.memberId());
-        UnsafeBuffer piece = sent.isEncrypted ? new UnsafeBuffer(new byte[arrived.capacity()]) : arrived;
-        if (peer == null && sent.isEncrypted) {
+        if (peer == null) {
             gate.refuse(PeerRefusal.STRANGER, from.identity.memberId(), 0);
             return;
         }
-        if (peer != null && !sent.isTagged) {
-            peer.keys.onUnauthenticatedDatagram();
-        } else if (peer != null) {
-            if (Arrays.stream(peer.keys.valid())
-                    .map(SessionKeys::datagrams)
-                    .filter(Objects::nonNull)
-                    .noneMatch(keys -> sent.isEncrypted
-                            ? keys.decrypt(arrived, 0, length, piece.byteArray())
-                            : keys.verify(FLOW_STREAM, arrived, 0, length))) {
-                peer.keys.onConnection(false, clock.nanoTime());
-                return;
-            }
-            requireFirstAndIntact(sent, arrived, arrived.capacity());
+        UnsafeBuffer piece = new UnsafeBuffer(new byte[arrived.capacity()]);
+        if (Arrays.stream(peer.keys.valid())
+                .noneMatch(keys -> keys.datagrams().decrypt(arrived, 0, length, piece.byteArray()))) {
+            peer.keys.onConnection(false, clock.nanoTime());
+            return;
         }
-        authenticator.onPiece(piece, 0, length, clock.nanoTime(), handler);
-        if (authenticator.delivering() != null) {
-            requireFirstAndIntact(sent, arrived, length);
-            sent.wasDelivered = true;
-        }
+        requireFirstAndIntact(sent, arrived);
+        pieces.onPiece(piece, 0, length, clock.nanoTime(), handler);
+        sent.wasDelivered = pieces.delivering() != null;
     }
 
-    private void requireFirstAndIntact(Datagram sent, UnsafeBuffer arrived, int length) {
-        if (sent.wasDelivered || !Arrays.equals(sent.bytes, 0, length, arrived.byteArray(), 0, length)) {
+    private void requireFirstAndIntact(Datagram sent, UnsafeBuffer arrived) {
+        if (sent.wasDelivered || !Arrays.equals(sent.bytes, arrived.byteArray())) {
             throw new IllegalStateException("member " + identity.memberId() + " accepted a sealed piece that was "
                     + (sent.wasDelivered ? "replayed" : "altered"));
         }

@@ -1,8 +1,6 @@
 package io.stele.transport.peer;
 
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_OFFSET;
-import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_REPLY;
-import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_STREAM;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.OVERHEAD;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.SEQUENCE_OFFSET;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -49,7 +47,7 @@ class DatagramKeysTest {
     }
 
     @Test
-    void shouldRepeatNoNonceAcrossFormatsAndFlows() {
+    void shouldRepeatNoNonceAcrossFlows() {
         Set<String> nonces = new HashSet<>();
         Random random = new Random(2);
         for (int i = 0; i < 1000; i++) {
@@ -57,16 +55,9 @@ class DatagramKeysTest {
             if (fieldsAt == 0) {
                 sender.encrypt(payload, 0, LENGTH, datagram, 0);
             } else {
-                sender.wrap(
-                        random.nextBoolean() ? FLOW_STREAM : FLOW_REPLY,
-                        ByteBuffer.wrap(payload),
-                        0,
-                        LENGTH,
-                        datagram,
-                        0);
+                sender.wrap(ByteBuffer.wrap(payload), 0, LENGTH, datagram);
             }
             byte flow = datagram.get(fieldsAt + FLOW_OFFSET);
-            assertTrue(flow != 0, "the nonces of frames have 0 here");
             assertTrue(nonces.add(flow + "/" + datagram.getLong(fieldsAt + SEQUENCE_OFFSET)));
         }
     }

@@ -31,10 +31,10 @@ class DatagramWriterTest {
     @ParameterizedTest
     @CsvSource({"false, 0", "true, 0", "false, 3", "true, 3"})
     @Tag("slow")
-    void shouldSendTheSameDatagramsInOrderThroughFullBuffersAndRefusals(boolean isTagged, int troubleIn10) {
+    void shouldSendTheSameDatagramsInOrderThroughFullBuffersAndRefusals(boolean isEncrypted, int troubleIn10) {
         KeyOffer own = KeyOffer.generate(new PeerIdentity(7, 1, 11), 2);
         KeyOffer peer = KeyOffer.generate(new PeerIdentity(7, 2, 22), 1);
-        DatagramKeys keys = isTagged ? new DatagramKeys(own, peer) : null;
+        DatagramKeys keys = isEncrypted ? new DatagramKeys(own, peer) : null;
         DatagramKeys peerKeys = new DatagramKeys(peer, own);
         random.nextBytes(term);
         socket.fullIn10 = troubleIn10;
@@ -56,12 +56,13 @@ class DatagramWriterTest {
 
         assertEquals(expected.size(), socket.wire.size());
         assertEquals(expected.size(), counts.sent());
-        int margin = isTagged ? AuthenticatedDatagramDescriptor.OVERHEAD : 0;
+        int margin = isEncrypted ? AuthenticatedDatagramDescriptor.OVERHEAD : 0;
         for (int i = 0; i < expected.size(); i++) {
             byte[] datagram = socket.wire.get(i);
-            assertEquals(expected.get(i), ByteBuffer.wrap(datagram, 0, datagram.length - margin));
-            byte flow = AuthenticatedDatagramDescriptor.FLOW_STREAM;
-            assertTrue(!isTagged || peerKeys.verify(flow, new UnsafeBuffer(datagram), 0, datagram.length - margin));
+            int length = datagram.length - margin;
+            byte[] payload = datagram.clone();
+            assertTrue(!isEncrypted || peerKeys.decrypt(new UnsafeBuffer(datagram), 0, length, payload));
+            assertEquals(expected.get(i), ByteBuffer.wrap(payload, 0, length));
         }
         assertTrue(troubleIn10 > 0 || counts.sendCalls() * 10 < counts.sent());
     }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.NettyClientLink;
@@ -56,8 +58,6 @@ class EncryptedPeerLinkTest {
     private final AtomicLong skippedNs = new AtomicLong();
     private CertificateAuthority ca;
     private long lastBootId;
-    private boolean authenticatesDatagrams = true;
-    private boolean encryptsDatagrams;
     private boolean hasSpareCore;
     private boolean keepsStreams;
     private long livenessNs = TimeUnit.SECONDS.toNanos(10);
@@ -72,12 +72,9 @@ class EncryptedPeerLinkTest {
         CloseHelper.closeAll(List.copyOf(members));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4})
+    @Test
     @Tag("slow")
-    void shouldHideFramesFromConversionThroughRekeyAndRestart(int level) throws IOException {
-        authenticatesDatagrams = level >= 3;
-        encryptsDatagrams = level >= 4;
+    void shouldHideFramesFromConversionThroughRekeyAndRestart() throws IOException {
         Member one = new Member(1, trusted("one"), freePort());
         Member two = new Member(2, trusted("two"), freePort());
         introduce(one, two, false);
@@ -87,7 +84,7 @@ class EncryptedPeerLinkTest {
 
         introduce(one, two, true);
         assertTrue(one.link.isConnected(2), "the conversion interrupts replication");
-        awaitKeysNewerThan(one, two, TimeUnit.MINUTES.toNanos(1));
+        awaitEncryptedDatagrams(one, two);
         deliver(one, two, "secret".repeat(100_000));
         deliverBurst(one, two);
 
@@ -117,7 +114,7 @@ class EncryptedPeerLinkTest {
     }
 
     @Test
-    void shouldRejectAlteredReplayedAndUntaggedDatagramsBeforeAeronSeesThem() throws IOException {
+    void shouldRejectAlteredReplayedAndPlaintextDatagramsBeforeAeronSeesThem() throws IOException {
         Member one = new Member(1, trusted("one"), freePort());
         Member two = new Member(2, trusted("two"), freePort());
         introduce(one, two, true);
@@ -127,13 +124,12 @@ class EncryptedPeerLinkTest {
         Random random = new Random(3);
 
         for (byte[] datagram : genuine) {
-            assertTrue(hasTrailer(datagram));
+            assertEquals(EncryptedDatagramDescriptor.MARKER, datagram[AuthenticatedDatagramDescriptor.MARKER_OFFSET]);
             int length = datagram.length - AuthenticatedDatagramDescriptor.OVERHEAD;
             byte[] altered = datagram.clone();
-            altered[length + 14]++; // a sequence number that has not been used
-            altered[random.nextInt(length)] ^= 1;
-            byte[] untagged = Arrays.copyOf(datagram, length);
-            for (byte[] bad : List.of(altered, untagged)) {
+            altered[AuthenticatedDatagramDescriptor.SEQUENCE_OFFSET + 6]++; // a number that has not been used
+            altered[EncryptedDatagramDescriptor.HEADER_LENGTH + random.nextInt(length)] ^= 1;
+            for (byte[] bad : List.of(altered, plaintextHeartbeat(one, two, 0))) {
                 long before = two.link.counters().rejectedDatagrams();
                 two.tap.inject(bad);
                 until(() -> two.link.counters().rejectedDatagrams() > before);
@@ -152,50 +148,61 @@ class EncryptedPeerLinkTest {
     }
 
     @Test
-    @Tag("slow")
-    void shouldAuthenticateDatagramsOnceBothMembersOfferIt() throws IOException {
+    void shouldResetAnEncryptedStreamThatHasTakenPlaintext() throws IOException {
         Member one = new Member(1, trusted("one"), freePort());
-        authenticatesDatagrams = false;
+        Member two = new Member(2, trusted("two"), freePort());
+        introduce(one, two, false);
+        deliver(two, one, "visible");
+        for (int attempt = 0; attempt < 2; attempt++) { // the second is that of the first encrypted streams
+            two.tap.inject(plaintextHeartbeat(one, two, attempt));
+        }
+        deliver(one, two, "visible");
+
+        introduce(one, two, true);
+        awaitEncryptedDatagrams(one, two);
+        until(() -> {
+            one.send(2, "secret");
+            return !two.received.frames.isEmpty();
+        });
+
+        assertEquals(1, two.link.counters().streamResets());
+    }
+
+    @Test
+    void shouldNameTheUpgradeStepToAPeerThatOnlyTagsItsDatagrams() throws IOException {
+        Member one = new Member(1, trusted("one"), freePort());
         Member two = new Member(2, trusted("two"), freePort());
         introduce(one, two, true);
-        deliver(one, two, "mixed");
-        deliver(two, one, "mixed");
-        assertTrue(
-                two.tap.relayed().stream().noneMatch(EncryptedPeerLinkTest::hasTrailer),
-                "an older peer cannot read it");
+        byte[] packet = plaintextHeartbeat(one, two, 0);
+        byte[] tagged = Arrays.copyOf(packet, packet.length + AuthenticatedDatagramDescriptor.OVERHEAD);
+        tagged[packet.length + AuthenticatedDatagramDescriptor.MARKER_OFFSET] = AuthenticatedDatagramDescriptor.MARKER;
 
-        two.link.authenticateDatagrams();
-        until(() -> !one.link.keysOf(2).allowsUnauthenticatedDatagrams()
-                && !two.link.keysOf(1).allowsUnauthenticatedDatagrams());
-        deliver(one, two, "authenticated");
-        deliver(two, one, "authenticated");
+        while (!hasWarned("rejected", PeerRefusal.OLD_ENCRYPTION.text())) {
+            long before = two.link.counters().refused(PeerRefusal.OLD_ENCRYPTION);
+            skippedNs.addAndGet(TimeUnit.SECONDS.toNanos(1));
+            two.tap.inject(tagged);
+            until(() -> two.link.counters().refused(PeerRefusal.OLD_ENCRYPTION) > before);
+        }
+    }
 
-        two.close();
-        Member emptied = new Member(2, two.tls, two.port);
-        introduce(one, emptied, true);
-        until(() -> {
-            emptied.send(1, "without a state");
-            one.send(2, "a snapshot");
-            return one.received.events.contains("2: without a state")
-                    && emptied.received.events.contains("1: a snapshot");
-        });
+    private static byte[] plaintextHeartbeat(Member from, Member to, int attempt) {
+        byte[] packet = new byte[DataHeaderFlyweight.HEADER_LENGTH];
+        new DataHeaderFlyweight(new UnsafeBuffer(packet))
+                .sessionId(new PeerSessions(from.identity).outgoing(to.id, StreamKind.BULK, attempt))
+                .streamId(PeerDriver.streamId(StreamKind.BULK))
+                .headerType(HeaderFlyweight.HDR_TYPE_DATA);
+        return packet;
     }
 
     @Test
     @Tag("slow")
-    void shouldLoseAndShowNoFrameWhileItStartsToEncryptDatagramsOnALossyLink() throws IOException {
+    void shouldLoseAndShowNoFrameOnALossyLink() throws IOException {
         Member one = new Member(1, trusted("one"), freePort());
         Member two = new Member(2, trusted("two"), freePort());
         introduce(one, two, true);
         deliver(two, one, "secret");
         Random random = new Random(4);
-        two.tap.lose(() -> {
-            if (two.tap.relayed().size() >= 500) {
-                one.link.encryptDatagrams();
-                two.link.encryptDatagrams();
-            }
-            return random.nextInt(200) == 0;
-        });
+        two.tap.lose(() -> random.nextInt(200) == 0);
         deliverBurst(one, two);
         awaitEncryptedDatagrams(one, two);
         skippedNs.addAndGet(SessionKeys.REKEY_AGE_NS);
@@ -204,7 +211,6 @@ class EncryptedPeerLinkTest {
         deliver(one, two, "secret".repeat(100_000));
 
         Member duplicate = new Member(2, two.tls, freePort());
-        duplicate.link.encryptDatagrams();
         duplicate.link.addPeer(1, new PeerAddress(HOST, one.port, true));
         until(() -> {
             duplicate.send(1, "secret of a duplicate");
@@ -215,35 +221,11 @@ class EncryptedPeerLinkTest {
         assertFalse(one.tap.hasSeen("secret") || two.tap.hasSeen("secret"));
     }
 
-    @Test
-    @Tag("slow")
-    void shouldOpenNewStreamsForAProcessThatCannotDecryptDatagrams() throws IOException {
-        encryptsDatagrams = true;
-        livenessNs = TimeUnit.SECONDS.toNanos(2);
-        Member one = new Member(1, trusted("one"), freePort());
-        Member two = new Member(2, trusted("two"), freePort());
-        introduce(one, two, true);
-        awaitEncryptedDatagrams(one, two);
-        until(() -> two.send(1, "up") == SendResult.QUEUED && !one.received.frames.isEmpty());
-        two.close();
-        authenticatesDatagrams = false;
-        encryptsDatagrams = false;
-        Member older = new Member(2, two.tls, two.port);
-        introduce(one, older, true);
-        until(() -> {
-            older.send(1, "up");
-            one.send(2, "secret");
-            return older.received.events.contains("1: secret");
-        });
-        assertFalse(older.tap.hasSeen("secret"));
-    }
-
     /** The stream has a gap and is full when it disconnects, with a batch or the end of a long frame still waiting. */
     @ParameterizedTest
     @ValueSource(ints = {3_000, 5_000_000})
     @Tag("slow")
     void shouldDeliverEveryAcceptedFrameAfterAnOutage(int length) throws IOException {
-        encryptsDatagrams = true;
         livenessNs = TimeUnit.SECONDS.toNanos(1);
         keepsStreams = true;
         Member one = new Member(1, trusted("one"), freePort());
@@ -283,7 +265,6 @@ class EncryptedPeerLinkTest {
     @Test
     @Tag("slow")
     void shouldLoseNoFrameAndRepeatNoNonceOnThePeerThread() throws IOException {
-        encryptsDatagrams = true;
         hasSpareCore = true;
         Member one = new Member(1, trusted("one"), freePort());
         Member two = new Member(2, trusted("two"), freePort());
@@ -325,11 +306,9 @@ class EncryptedPeerLinkTest {
     }
 
     /** A stalled peer looks like one that may have restarted. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Test
     @Tag("slow")
-    void shouldSendAStalledPeerNothingUnderTheKeysOfItsPreviousProcess(boolean atLevelFour) throws IOException {
-        encryptsDatagrams = atLevelFour;
+    void shouldSendAStalledPeerNothingUnderTheKeysOfItsPreviousProcess() throws IOException {
         Member one = new Member(1, trusted("one"), freePort());
         Member two = new Member(2, trusted("two"), freePort());
         introduce(one, two, true);
@@ -342,7 +321,6 @@ class EncryptedPeerLinkTest {
             one.send(2, "welcome");
             return one.received.events.contains("2: up") && restarted.received.events.contains("1: welcome");
         });
-        until(() -> !one.link.keysOf(2).allowsUnauthenticatedDatagrams());
         long rejected = restarted.link.counters().rejectedDatagrams();
 
         members.remove(restarted);
@@ -374,11 +352,9 @@ class EncryptedPeerLinkTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Test
     @Tag("slow")
-    void shouldCutOffAMemberWhenItsCertificateIsRevoked(boolean atLevelFour) throws IOException {
-        encryptsDatagrams = atLevelFour;
+    void shouldCutOffAMemberWhenItsCertificateIsRevoked() throws IOException {
         CertificateFiles revoked = ca.issue("two", HOST);
         Member one = new Member(1, tls(ca.settings(ca.issue("one", HOST)).crlFile(ca.revoke())), freePort());
         Member two = new Member(2, tls(ca.settings(revoked)), freePort());
@@ -415,15 +391,6 @@ class EncryptedPeerLinkTest {
         assertEquals(SendResult.NOT_CONNECTED, one.send(2, "refused"));
         assertEquals(1, one.link.counters().sendFailures(2));
         assertFalse(one.received.events.contains("2: refused") || one.tap.hasSeen("refused"));
-    }
-
-    /** A trailer's zero bytes tell it from ciphertext, but for one chance in 2^32. */
-    private static boolean hasTrailer(byte[] datagram) {
-        int at = datagram.length
-                - AuthenticatedDatagramDescriptor.OVERHEAD
-                + AuthenticatedDatagramDescriptor.MARKER_OFFSET;
-        byte[] expected = {AuthenticatedDatagramDescriptor.MARKER, AuthenticatedDatagramDescriptor.FLOW_STREAM, 0, 0};
-        return Arrays.equals(datagram, at, at + expected.length, expected, 0, expected.length);
     }
 
     private boolean hasWarned(String subject, String cause) {
@@ -490,6 +457,7 @@ class EncryptedPeerLinkTest {
     private final class Member implements AutoCloseable {
         private final Received received = new Received();
         private final long id;
+        private final PeerIdentity identity;
         private final int port;
         private final TlsContext tls;
         private final AeronPeerLink link;
@@ -506,8 +474,9 @@ class EncryptedPeerLinkTest {
             this.port = port;
             int udpPort = freePort();
             lastBootId++;
+            identity = new PeerIdentity(7, id, lastBootId);
             PeerLinkContext context = new PeerLinkContext()
-                    .identity(new PeerIdentity(7, id, lastBootId))
+                    .identity(identity)
                     .listen(List.of(new PeerAddress(HOST, udpPort)))
                     .directory(directory.resolve("aeron-" + lastBootId))
                     .inMemory(true)
@@ -522,12 +491,6 @@ class EncryptedPeerLinkTest {
                 context.timeoutNs = TimeUnit.HOURS.toNanos(1);
             }
             link = new AeronPeerLink(context);
-            if (authenticatesDatagrams) {
-                link.authenticateDatagrams();
-            }
-            if (encryptsDatagrams) {
-                link.encryptDatagrams();
-            }
             listener = new NettyClientLink(new ClientLinkContext()
                     .identity(7, id, "m" + id, "test")
                     .address(

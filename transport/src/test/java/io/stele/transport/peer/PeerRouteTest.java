@@ -27,12 +27,9 @@ class PeerRouteTest {
             Assertions::fail);
 
     private static PeerStream stream(StreamKind streamKind) {
-        return new PeerStream(
-                2,
-                streamKind,
-                new FrameSealer(new PeerIdentity(1, 1, 1)),
-                new FrameEncrypter(),
-                new PeerKeys(false, () -> 0));
+        PeerKeys keys = new PeerKeys(false, () -> 0);
+        keys.onUrls(false, false, 0);
+        return new PeerStream(2, streamKind, new FrameSealer(new PeerIdentity(1, 1, 1)), new PieceNumberer(), keys);
     }
 
     private void start() {

@@ -11,7 +11,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The filter beneath Aeron, for a plaintext peer and for one that must authenticate its datagrams. */
+/** The filter beneath Aeron, for a plaintext peer and for one that must encrypt its datagrams. */
 public final class DatagramFuzzTarget implements FuzzTarget {
     private static final PeerIdentity OWN = new PeerIdentity(7, 1, 11);
     private static final PeerIdentity PEER = new PeerIdentity(7, 2, 12);
@@ -24,19 +24,16 @@ public final class DatagramFuzzTarget implements FuzzTarget {
 
     private static DatagramFilter filter(boolean isSecure) {
         PeerKeys keys = new PeerKeys(isSecure, PEER::bootId);
-        keys.offerDatagramAuthentication();
         keys.onUrls(isSecure, isSecure, 0);
         if (isSecure) {
             SessionKeys session = new SessionKeys(
-                    KeyOffer.generate(OWN, PEER.memberId()).offerDatagramAuthentication(),
-                    KeyOffer.generate(PEER, OWN.memberId()).offerDatagramAuthentication(),
+                    KeyOffer.generate(OWN, PEER.memberId()),
+                    KeyOffer.generate(PEER, OWN.memberId()),
                     () -> false,
                     0);
             session.confirm();
             keys.add(session);
             keys.update(0);
-            keys.update(2 * PeerKeys.SWITCH_NS);
-            keys.update(4 * PeerKeys.SWITCH_NS);
         }
         DatagramLayer layer = new DatagramLayer(
                 new PeerLinkContext(),

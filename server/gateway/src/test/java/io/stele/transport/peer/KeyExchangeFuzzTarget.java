@@ -14,7 +14,8 @@ public final class KeyExchangeFuzzTarget implements FuzzTarget {
     @Override
     public List<byte[]> seeds() {
         byte[] offer = KeyOffer.generate(PEER, OWN.memberId()).bytes();
-        Arrays.fill(offer, 40, offer.length, (byte) 1); // in place of the random key
+        Arrays.fill(offer, 44, 80, (byte) 1); // in place of the random key ID and key
+        Arrays.fill(offer, 84, offer.length, (byte) 1); // and of the token
         return List.of(offer);
     }
 

@@ -141,8 +141,7 @@ public final class NodeAgent implements Agent {
         long nowNs = time.advance();
         SnapshotSenders snapshots = new SnapshotSenders(
                 config, log, state, peers, diagnostics.counters().snapshots(), backup, nowNs);
-        sender = new RaftSender(
-                log, state, views, peers, snapshots, diagnostics.counters().roundTrips());
+        sender = new RaftSender(log, views, peers, snapshots, diagnostics.counters().roundTrips());
         applier = new Applier(
                 log, state, pipeline.completions(), views, time, diagnostics, backup, this::yieldBetweenLongSteps);
         provisionalPeers = new ProvisionalPeers(raft, state, peers);
@@ -167,7 +166,7 @@ public final class NodeAgent implements Agent {
         alarms = new AlarmKeeper(raft, state, state.integrity(), pipeline.quota(), pipeline);
         indexBuilder = new IndexBuilder(raft, state, pipeline, nowNs);
         sessionExpiry = new SessionExpiry(raft, state, pipeline, config.electionTimeoutNs(), nowNs);
-        upgrade = new FeatureLevelUpgrade(raft, log.level(), state, peers, pipeline, nowNs);
+        upgrade = new FeatureLevelUpgrade(raft, log.level(), state, peers, pipeline);
         stopQueue = new StopQueueKeeper(raft.memberId(), state, pipeline, nowNs);
         checkpoints = new Checkpoints(config, log, state, diagnostics.counters(), snapshots, backup);
         state.callbacks(this::yieldDuringApply, pipeline::afterSnapshotInstall);

@@ -84,6 +84,7 @@ final class PeerTraffic implements PeerHandler {
     private final Diagnostics diagnostics;
     private final PeerMonitor monitor;
     private final LeadershipLog leadership;
+    private final OldPeers oldPeers;
     private final MessageReader reader = new MessageReader();
     private final Message refusal = new Message();
     private final PeerHandler raftOnly = new RaftFrames(this);
@@ -116,6 +117,7 @@ final class PeerTraffic implements PeerHandler {
         raft = log.status();
         state = owners.state();
         peers = owners.peers();
+        oldPeers = new OldPeers(peers, log.level());
         pipeline = owners.pipeline();
         time = owners.time();
         roundTrips = owners.diagnostics().counters().roundTrips();
@@ -163,11 +165,15 @@ final class PeerTraffic implements PeerHandler {
     /** Only decoding reports a malformed frame. Any other exception is a fault of this member, and stops it. */
     @Override
     public void onFrame(long memberId, DirectBuffer buffer, int offset, int length) {
+        int templateId = reader.templateId(buffer, offset, length);
+        if (oldPeers.refuses(memberId, templateId, buffer, offset, time.nanoTime())) {
+            return;
+        }
         if (!origins.isRefused(memberId)) {
             monitor.onFrame(memberId, time.nanoTime());
         }
         try {
-            dispatch(memberId, buffer, offset, length, time.nanoTime());
+            dispatch(memberId, templateId, buffer, offset, length, time.nanoTime());
         } catch (MalformedMessageException e) {
             if (malformedCount++ % MALFORMED_PER_WARNING == 0) {
                 LOG.warn("dropped a malformed frame from member {}: {}", peers.describe(memberId), e.getMessage());
@@ -175,14 +181,10 @@ final class PeerTraffic implements PeerHandler {
         }
     }
 
-    private void dispatch(long from, DirectBuffer buffer, int offset, int length, long nowNs) {
-        int templateId = reader.templateId(buffer, offset, length);
+    private void dispatch(long from, int templateId, DirectBuffer buffer, int offset, int length, long nowNs) {
         origins.observeSaved();
         if (MessageReader.isRaft(templateId)) {
-            Message message = reader.read(from, raft.memberId(), buffer, offset, length);
-            if (message != null) {
-                onMessage(checked(message), nowNs);
-            }
+            onMessage(checked(reader.read(from, raft.memberId(), buffer, offset, length)), nowNs);
             return;
         }
         if (!mayReceive(from, templateId)) {

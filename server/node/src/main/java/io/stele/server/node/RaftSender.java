@@ -2,17 +2,14 @@ package io.stele.server.node;
 
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
-import io.stele.consensus.log.Entry;
 import io.stele.server.node.counters.RoundTrips;
 import io.stele.server.node.log.ReplicatedLog;
-import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.peer.CommitNotice;
 import io.stele.server.node.peer.MessageWriter;
 import io.stele.server.node.peer.PendingAppend;
 import io.stele.server.node.read.ViewPublisher;
 import io.stele.server.node.snapshot.SnapshotSenders;
-import io.stele.server.node.state.StateView;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.SendResult;
 import io.stele.transport.peer.StreamKind;
@@ -43,12 +40,10 @@ final class RaftSender {
     }
 
     private final ReplicatedLog log;
-    private final StateView state;
     private final ViewPublisher views;
     private final Peers peers;
     private final SnapshotSenders snapshots;
     private final RoundTrips roundTrips;
-    private final Entry entry = new Entry();
     private final MessageWriter writer;
     private final List<Outbox> outboxes = new ArrayList<>();
     private final ArrayDeque<PendingAppend> spare = new ArrayDeque<>();
@@ -58,13 +53,11 @@ final class RaftSender {
 
     RaftSender(
             ReplicatedLog log,
-            StateView state,
             ViewPublisher views,
             Peers peers,
             SnapshotSenders snapshots,
             RoundTrips roundTrips) {
         this.log = log;
-        this.state = state;
         this.views = views;
         this.peers = peers;
         this.snapshots = snapshots;
@@ -112,15 +105,14 @@ final class RaftSender {
     void send(Message message, long nowNs) {
         // A read probe must not return an older term or commit index than the peer is about to learn.
         views.publishRaft();
-        PeerVersion version = peers.version(message.to());
-        if (!peers.maySend(message.to(), message.type()) && message.type() != MessageType.SNAPSHOT) {
+        if (!peers.maySend(message.to()) && message.type() != MessageType.SNAPSHOT) {
             if (message.type() == MessageType.APPEND) {
                 unreachable.addLong(message.to());
             }
             return;
         }
         if (message.type() == MessageType.APPEND) {
-            append(message, version.diskLevel(), nowNs);
+            append(message, nowNs);
             return;
         }
         if (message.type() == MessageType.SNAPSHOT) {
@@ -130,15 +122,11 @@ final class RaftSender {
         if (message.type() == MessageType.HEARTBEAT) {
             roundTrips.onSent(message.term(), message.round(), nowNs);
         }
-        writer.write(message, version.diskLevel());
+        writer.write(message);
         peers.send(message.to(), StreamKind.URGENT, writer.buffer(), 0, writer.length());
     }
 
-    private void append(Message message, int receiverLevel, long nowNs) {
-        if (isTooNewForReceiver(message)) {
-            unreachable.addLong(message.to());
-            return;
-        }
+    private void append(Message message, long nowNs) {
         Outbox outbox = outbox(message.to());
         if (outbox.appends.size() >= APPENDS_WAITING_MAX) {
             return;
@@ -149,7 +137,7 @@ final class RaftSender {
             spare.add(outbox.appends.pollLast());
         }
         PendingAppend append = spare.isEmpty() ? new PendingAppend() : spare.poll();
-        outbox.appends.add(append.set(message, receiverLevel));
+        outbox.appends.add(append.set(message));
         if (append.isCommitNotice()) {
             outbox.notice.onNotice(nowNs);
         } else if (message.entryCount() > 0) {
@@ -161,21 +149,7 @@ final class RaftSender {
         drain(outbox, nowNs);
     }
 
-    /** The first release skips entries that it does not know, so it must never receive one. */
-    private boolean isTooNewForReceiver(Message append) {
-        int peerLevel = peers.featureLevel(append.to());
-        if (peerLevel >= log.level().onDisk()) {
-            return false;
-        }
-        boolean isTooNew = state.machine().featureLevel() > peerLevel;
-        for (int i = 1; i <= append.entryCount() && !isTooNew; i++) {
-            isTooNew = log.reader().read(append.logIndex() + i, entry)
-                    && log.level().of(entry) > peerLevel;
-        }
-        return isTooNew;
-    }
-
-    /** Queued appends were checked against the feature level of the member's previous process. */
+    /** Queued appends were meant for the member's previous process, which may have had another origin. */
     void onPeerRestarted(long memberId) {
         forget(outbox(memberId));
     }

@@ -7,7 +7,6 @@ import io.stele.server.config.MemberRules;
 import io.stele.server.node.Joining;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
-import io.stele.server.node.SimOlderRelease;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.lineage.LineageReport;
 import io.stele.server.node.lineage.LineageRequestDescriptor;
@@ -15,6 +14,7 @@ import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.client.sim.SimClientLink;
@@ -50,7 +50,6 @@ public final class SimHost {
     private long clientQueueBytes = 16 * 1024 * 1024;
     private long memberId;
     private Node node;
-    private SimOlderRelease release;
     private SimClientLink clients;
 
     SimHost(InitialMember self, List<InitialMember> initialCluster, Joining joining, SimPeerNetwork network) {
@@ -93,11 +92,9 @@ public final class SimHost {
     /** Starts a process. The context has its settings, clock and seed; the host adds the disk and the links. */
     public Node start(NodeContext context, Wiring wiring) {
         clients = new SimClientLink(clientInFlightMax, clientQueueBytes);
-        release = new SimOlderRelease(context);
         node = Node.open(withStorage(context, wiring)
-                .peers(identity -> release.peers(wiring.peers(bind(identity)), identity.bootId()))
+                .peers(identity -> wiring.peers(bind(identity)))
                 .clients(identity -> wiring.clients(clients)));
-        release.onOpened(node);
         node.writerAgent().wakers(Wakeable.NEVER_ASLEEP, Wakeable.NEVER_ASLEEP);
         wiring.beforeAgents(node);
         node.nodeAgent().onStart();
@@ -136,7 +133,7 @@ public final class SimHost {
     public LineageReport answerQuery(MemberTimeline sender) {
         ExpandableArrayBuffer request = new ExpandableArrayBuffer();
         LineageRequestDescriptor.encode(request, 0, 1, sender);
-        return release.answer(LineageRequestDescriptor.decode(request, 0));
+        return node.answerQuery(LineageRequestDescriptor.decode(request, 0));
     }
 
     public SimClient connect() {
@@ -207,6 +204,14 @@ public final class SimHost {
         try (FileStore files = copy.mount();
                 Superblock superblock = Superblock.open(files)) {
             return what.apply(superblock);
+        }
+    }
+
+    /** Gives a stopped host's directory the origin with which older releases have left it. */
+    public void saveOrigin(ClusterOrigin origin) {
+        try (FileStore files = disk.mount();
+                Superblock superblock = Superblock.open(files)) {
+            superblock.saveOrigin(origin);
         }
     }
 

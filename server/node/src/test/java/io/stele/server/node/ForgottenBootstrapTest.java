@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.machine.FeatureLevel;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.wal.ClusterOrigin;
@@ -107,34 +106,11 @@ final class ForgottenBootstrapTest {
         assertEquals(origin(candidate), origin(late));
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "1, 2, 9", // the old entries end in term 2, below all terms of the new cluster
-        "1, 3, 3", // they end in term 3, in which the new cluster begins
-        "1, 8, 1", // they span the terms 1 to 8, and so those of the new cluster
-        "9, 1, 1" // the only old entry has a term above all of the new cluster's
-    })
-    @Tag("slow")
-    void shouldTakeNoEntryIntoTheBootstrapOfAnOlderRelease(int lateTerm, int entryCount, int firstTerm) {
-        Member late = interruptBootstrap(lateTerm, entryCount);
-        cluster.members.stream().filter(member -> member.node != null).forEach(Member::kill);
-        cluster.others(late).forEach(member -> member.featureLevel = FeatureLevel.CLUSTER_ORIGIN - 1);
-        bootstrapAgain(late, firstTerm, false);
-
-        late.start();
-        cluster.untilReady(late);
-
-        for (int i = 0; i < KEY_COUNT; i++) {
-            assertEquals("v", late.getNow("k" + i, false));
-        }
-    }
-
     /** The member has taken the new origin, and has restarted, before it meets the peer that it remembers. */
     @Test
     void shouldAccuseNoPeerWithANumberFromTheForgottenBootstrap() {
         Member late = interruptBootstrap(1, 8);
         cluster.members.stream().filter(member -> member.node != null).forEach(Member::kill);
-        cluster.others(late).forEach(member -> member.featureLevel = FeatureLevel.CLUSTER_ORIGIN - 1);
         bootstrapAgain(late, 20, false);
         Member remembered = cluster.others(late).get(0);
         remembered.kill();
@@ -177,16 +153,16 @@ final class ForgottenBootstrapTest {
     @CsvSource({"5", "9"})
     void shouldRefuseALeaderWhoseTermsCannotFollowItsCommittedEntries(int term) {
         cluster.members.forEach(Member::kill);
-        cluster.members.forEach(member -> member.featureLevel = FeatureLevel.CLUSTER_ORIGIN - 1);
         startEmpty(cluster.members, term);
         Member late = cluster.leader();
         assertEquals("ok", late.putNow("old", "v"));
         cluster.members.forEach(Member::stop);
         bootstrapAgain(late, 1, false);
-        cluster.others(late).forEach(Member::restart);
+        cluster.others(late).forEach(Member::stop);
+        cluster.members.forEach(member -> member.host.saveOrigin(ClusterOrigin.LEGACY));
+        cluster.others(late).forEach(Member::start);
         cluster.leader();
 
-        late.featureLevel = FeatureLevel.CURRENT;
         late.start();
         cluster.rounds(3000);
 

@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 
 /** The link to a follower takes no appends for a while, but heartbeats still pass. */
 final class FullLinkTest implements SimPeerFaults {
+    private static final long SECOND_NS = 1_000_000_000L;
+
     private long followerId;
     private boolean isFull;
     private int frameCount;
@@ -31,7 +33,6 @@ final class FullLinkTest implements SimPeerFaults {
         try (SimCluster cluster = new SimCluster(3, this)) {
             followerId = cluster.follower().id();
             assertEquals("ok", cluster.leader().putNow("key", "first"));
-            cluster.rounds(1_000);
             int afterOneSecond = framesAfter(cluster, 1_000);
             assertTrue(afterOneSecond > 0);
             int afterThreeSeconds = framesAfter(cluster, 3_000);
@@ -40,6 +41,8 @@ final class FullLinkTest implements SimPeerFaults {
     }
 
     private int framesAfter(SimCluster cluster, int fullMs) {
+        long beginNs = (cluster.nowNs / SECOND_NS + 2) * SECOND_NS;
+        cluster.until("the same moment between two heartbeats", () -> cluster.nowNs >= beginNs);
         isFull = true;
         assertEquals("ok", cluster.leader().putNow("key", "after " + fullMs));
         cluster.rounds(fullMs);

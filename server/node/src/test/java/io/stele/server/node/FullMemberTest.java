@@ -32,7 +32,7 @@ final class FullMemberTest {
     private SimCluster cluster;
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.CLUSTER_ORIGIN, FeatureLevel.CURRENT})
+    @ValueSource(ints = {FeatureLevel.CURRENT - 1, FeatureLevel.CURRENT})
     void shouldHandOverWithoutFailingAWrite(int featureLevel) {
         Member full = start(3, featureLevel);
         long term = term();

@@ -11,6 +11,7 @@ import io.stele.server.node.lineage.LineageFile;
 import io.stele.server.node.lineage.LineageReport;
 import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.storage.file.FileStore;
+import io.stele.storage.wal.ClusterOrigin;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -45,11 +46,13 @@ final class LostMemberTest {
     private long cutOffId;
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.CLUSTER_ORIGIN - 1, FeatureLevel.CLUSTER_ORIGIN, FeatureLevel.CURRENT})
-    void shouldStopForGoodWhicheverReleaseBeganTheCluster(int level) {
-        begin(level);
+    @ValueSource(booleans = {false, true})
+    void shouldStopForGoodWhicheverReleaseBeganTheCluster(boolean isLegacy) {
+        begin();
         cluster.members.forEach(Member::kill);
-        cluster.members.forEach(member -> member.featureLevel = FeatureLevel.CURRENT);
+        if (isLegacy) {
+            cluster.members.forEach(member -> member.host.saveOrigin(ClusterOrigin.LEGACY));
+        }
         recover(m1);
         m2.start();
         m3.start();
@@ -59,7 +62,7 @@ final class LostMemberTest {
         m1.kill();
         long lastIndex = m2.node.raft().lastIndex();
         for (Member member : List.of(m2, m3)) {
-            member.host.cutPower(level);
+            member.host.cutPower(1);
             member.start();
             assertTrue(member.node.isLost());
         }
@@ -71,7 +74,7 @@ final class LostMemberTest {
 
     @Test
     void shouldStopMembersThatKeptServingAndLetTheOperatorGoBack() {
-        begin(FeatureLevel.CURRENT);
+        begin();
         cutOffId = m1.id();
         m1.kill();
         recover(m1);
@@ -88,11 +91,13 @@ final class LostMemberTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.CLUSTER_ORIGIN - 1, FeatureLevel.CURRENT})
-    void shouldLearnItFromAHostThatJoinedAgainAtALostAddress(int level) {
-        begin(level);
+    @ValueSource(booleans = {false, true})
+    void shouldLearnItFromAHostThatJoinedAgainAtALostAddress(boolean isLegacy) {
+        begin();
         cluster.members.forEach(Member::kill);
-        cluster.members.forEach(member -> member.featureLevel = FeatureLevel.CURRENT);
+        if (isLegacy) {
+            cluster.members.forEach(member -> member.host.saveOrigin(ClusterOrigin.LEGACY));
+        }
         recover(m1);
         Member joined = rejoin("m2");
         assertEquals(0, refusedPeers(m1) + refusedPeers(joined));
@@ -170,22 +175,8 @@ final class LostMemberTest {
     }
 
     @Test
-    void shouldAlertWhileMembersOfAnOlderReleaseRun() {
-        begin(FeatureLevel.LINEAGE - 1);
-        m1.kill();
-        m1.featureLevel = FeatureLevel.CURRENT;
-        recover(m1);
-        cluster.rounds(QUERIED_ROUNDS);
-        assertEquals(2, refusedPeers(m1));
-        m2.kill();
-        m3.kill();
-        cluster.rounds(2 * QUERIED_ROUNDS);
-        assertEquals(0, refusedPeers(m1));
-    }
-
-    @Test
     void shouldStopForAnotherClusterOnlyIfItWasRestoredInAMembersPlace() {
-        begin(FeatureLevel.CURRENT);
+        begin();
         MemberTimeline former = m1.node.lineage().member();
         m1.kill();
         elsewhere = new SimCluster(1);
@@ -203,7 +194,7 @@ final class LostMemberTest {
     @ParameterizedTest
     @ValueSource(strings = {"staging", "m3"})
     void shouldNotStopForACopyEvenIfAListedNameLeadsToIt(String address) {
-        begin(FeatureLevel.CURRENT);
+        begin();
         elsewhere = new SimCluster(3);
         elsewhere.members.forEach(Member::kill);
         Member copy = elsewhere.members.get(0);
@@ -222,7 +213,7 @@ final class LostMemberTest {
 
     @Test
     void shouldIgnoreARecoveryThatCrashedBeforeItChangedTheOrigin() {
-        begin(FeatureLevel.CURRENT);
+        begin();
         MemberTimeline former = m1.node.lineage().member();
         cluster.members.forEach(Member::kill);
         saveRecovery(m1, former);
@@ -231,26 +222,26 @@ final class LostMemberTest {
         cluster.members.forEach(member -> assertEquals("old", member.getNow("owner", false)));
     }
 
-    private void begin(int level) {
+    private void begin() {
         SimPeerFaults faults = new SimPeerFaults() {
             @Override
             public boolean isConnected(long from, long to) {
                 return from != cutOffId && to != cutOffId;
             }
         };
-        cluster = new SimCluster(3, faults, 0, member -> member.featureLevel = level);
+        cluster = new SimCluster(3, faults, 0, member -> {});
         m1 = cluster.members.get(0);
         m2 = cluster.members.get(1);
         m3 = cluster.members.get(2);
         assertEquals("ok", cluster.leader().putNow("owner", "old"));
         cluster.until("m1 reports its origin and level", () -> {
             MemberTimeline timeline = m1.node.lineage().member();
-            return !timeline.origin().isProvisional() && timeline.featureLevel() == level;
+            return !timeline.origin().isProvisional() && timeline.featureLevel() == FeatureLevel.CURRENT;
         });
     }
 
     private void recoverWithoutTheOthers() {
-        begin(FeatureLevel.CURRENT);
+        begin();
         cluster.members.forEach(Member::kill);
         recover(m1);
     }

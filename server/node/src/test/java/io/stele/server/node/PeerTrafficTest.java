@@ -9,7 +9,7 @@ import io.stele.consensus.RaftTrace;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.peer.MessageReader;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
-import io.stele.transport.peer.codec.RaftMessageDecoder;
+import io.stele.transport.peer.codec.RaftHeartbeatDecoder;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ final class PeerTrafficTest {
                 if (random.nextInt(8) == 0) {
                     frame.wrap(frame, 0, random.nextInt(1, frame.capacity()));
                 } else if (isRaft && random.nextInt(8) == 0) {
-                    frame.putLong(MessageHeaderDecoder.ENCODED_LENGTH + RaftMessageDecoder.termEncodingOffset(), -1);
+                    frame.putLong(MessageHeaderDecoder.ENCODED_LENGTH + RaftHeartbeatDecoder.termEncodingOffset(), -1);
                 }
             };
             for (int i = 1; i <= 200; i++) {

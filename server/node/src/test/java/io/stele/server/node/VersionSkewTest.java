@@ -7,25 +7,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.AuthRequests;
 import io.stele.machine.FeatureLevel;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.node.peer.MessageReader;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.LeaderDigestDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.codec.RaftAppendDecoder;
-import io.stele.transport.peer.codec.RaftMessageDecoder;
 import io.stele.transport.peer.codec.SnapshotChunkDecoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members of different releases in one cluster. */
 final class VersionSkewTest {
@@ -59,25 +58,44 @@ final class VersionSkewTest {
         assertEquals(before, files(first));
     }
 
-    @Test
-    void shouldSendOnlyTheOldFormOfRaftMessagesWhileAMemberCanRollBack() {
-        startOld();
-        Set<Integer> templates = new HashSet<>();
-        cluster.garbler =
-                frame -> templates.add(new MessageHeaderDecoder().wrap(frame, 0).templateId());
-        restart(cluster.members.get(0), NEW);
-        restart(cluster.members.get(1), NEW);
-        assertLevel(OLD);
-        assertEquals(
-                List.of(RaftMessageDecoder.TEMPLATE_ID),
-                templates.stream().filter(MessageReader::isRaft).toList());
+    @ParameterizedTest
+    @ValueSource(ints = {OLD, NEW - 1, NEW})
+    void shouldTakeTheFirstWriteAtTheLevelThatTheRunningMembersOffer(int levelMax) {
+        cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> {});
+        Member late = cluster.members.get(0);
+        late.kill();
+        Member heldBack = cluster.members.get(1);
+        heldBack.featureLevelMax = levelMax;
+        heldBack.killAndStart();
 
-        restart(cluster.members.get(2), NEW);
-        assertLevel(NEW);
-        templates.clear();
-        assertEquals("ok", cluster.follower().putNow("key", "value"));
-        assertTrue(templates.contains(RaftAppendDecoder.TEMPLATE_ID)
-                && !templates.contains(RaftMessageDecoder.TEMPLATE_ID));
+        Member leader = cluster.leader();
+        assertEquals("ok", leader.putNow("key", "value"));
+
+        assertEquals(levelMax, leader.machine().featureLevel());
+        late.start();
+        cluster.untilReady(late);
+        assertEquals("value", late.getNow("key", false));
+        assertEquals(levelMax, late.machine().featureLevel());
+    }
+
+    @Test
+    void shouldNotAdmitAPeerWithTheHandshakeOfAnOlderRelease() {
+        cluster = new SimCluster(3);
+        Member leader = cluster.leader();
+        Member upgraded = cluster.follower();
+        upgraded.stop();
+        assertEquals("ok", leader.putNow("key", "value"));
+        cluster.garbler = frame -> {
+            if (new MessageHeaderDecoder().wrap(frame, 0).templateId() == IntroductionDecoder.TEMPLATE_ID) {
+                new MessageHeaderEncoder().wrap(frame, 0).blockLength(IntroductionDecoder.listsVoterEncodingOffset());
+            }
+        };
+
+        upgraded.start();
+        cluster.rounds(3000);
+
+        assertEquals(0, upgraded.node.raft().leaderId());
+        assertTrue(upgraded.node.log().lastIndex() < leader.node.log().lastIndex());
     }
 
     @Test
@@ -105,24 +123,15 @@ final class VersionSkewTest {
 
     @Test
     void shouldNotProposeTheLevelUntilEveryMemberHasItOnDisk() {
-        cluster = new SimCluster(3);
-        cluster.garbler = frame ->
-                put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.diskLevelEncodingOffset(), OLD);
-        cluster.rounds(500);
+        stopBetweenTheTwoSteps();
         assertEquals(NEW, cluster.leader().node.superblock().featureLevel());
         assertEquals(OLD, cluster.leader().machine().featureLevel());
-        Member rolledBack = cluster.follower();
-        restart(rolledBack, OLD);
-        assertEquals("ok", rolledBack.putNow("key", "value"));
-        assertEquals("value", rolledBack.getNow("key", false));
+        assertEquals("ok", cluster.follower().putNow("key", "value"));
     }
 
     @Test
     void shouldNameAMemberThatStoppedBetweenTheTwoStepsOfAnUpgrade() {
-        cluster = new SimCluster(3);
-        cluster.garbler = frame ->
-                put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.diskLevelEncodingOffset(), OLD);
-        cluster.rounds(500);
+        stopBetweenTheTwoSteps();
         Member leader = cluster.leader();
         Member follower = cluster.follower();
         Member stopped = cluster.beside(leader, follower);
@@ -139,22 +148,16 @@ final class VersionSkewTest {
         assertLevel(NEW);
     }
 
-    /** The first release does not read the cluster's level, and would skip the entries that it does not know. */
     @Test
-    void shouldSendNothingToAnOldMemberThatJoinsLater() {
+    void shouldStopAMemberThatJoinsWithTooOldARelease() {
         cluster = new SimCluster(3);
         assertLevel(NEW);
-        cluster.garbler = frame ->
-                put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.clusterLevelEncodingOffset(), OLD);
         assertEquals("ok", cluster.leader().change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
-        Member old = cluster.join("m4", cluster.leader().idOf("m4"));
-        restart(old, OLD);
-        assertEquals("ok", cluster.leader().putNow("key", "value"));
-        cluster.rounds(500);
-        assertEquals(0, old.node.log().lastIndex());
 
-        cluster.garbler = frame -> {};
-        assertStops("the feature level of the cluster is " + NEW + ", but this release supports at most 1");
+        Member old = cluster.join("m4", cluster.leader().idOf("m4"), NEW - 1);
+
+        assertStops("the feature level of the cluster is " + NEW + ", but this release supports at most " + (NEW - 1));
+        assertEquals(0, old.node.log().lastIndex());
     }
 
     @Test
@@ -191,7 +194,16 @@ final class VersionSkewTest {
 
     private void startOld() {
         cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.featureLevel = OLD);
-        cluster.leader();
+        assertEquals("ok", cluster.leader().putNow("old", "value"));
+    }
+
+    /** All members are upgraded, but the leader does not learn that their disks have the new level. */
+    private void stopBetweenTheTwoSteps() {
+        startOld();
+        cluster.garbler = frame ->
+                put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.diskLevelEncodingOffset(), OLD);
+        cluster.members.forEach(member -> restart(member, NEW));
+        cluster.rounds(2500);
     }
 
     private void restart(Member member, int level) {

@@ -5,62 +5,47 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.machine.FeatureLevel;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.directory.SnapshotSalvage;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.snapshot.SnapshotRestore;
 import io.stele.server.node.state.SetAsideStates;
-import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.ClusterOrigin;
-import io.stele.storage.wal.Superblock;
-import io.stele.transport.codec.MemberOperation;
-import io.stele.transport.peer.codec.IntroductionDecoder;
-import io.stele.transport.peer.codec.MessageHeaderDecoder;
-import io.stele.transport.peer.codec.MessageHeaderEncoder;
-import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members with the same names, addresses and cluster ID, whose histories may differ. */
 final class ClusterOriginTest {
-    private static final int NEW = FeatureLevel.CURRENT;
-    private static final int OLD = FeatureLevel.CLUSTER_ORIGIN - 1;
 
     @AutoClose
     private SimCluster cluster;
 
     @ParameterizedTest
-    @CsvSource({"false, false", "true, false", "true, true"})
-    void shouldKeepTheSurvivorApartFromEmptiedMembers(boolean wasOld, boolean isStillOld) {
-        start(member -> member.featureLevel = wasOld ? OLD : NEW);
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheSurvivorApartFromEmptiedMembers(boolean isLegacy) {
+        start(isLegacy);
         Member survivor = cluster.leader();
         long clusterId = survivor.node.identity().clusterId();
         cluster.members.forEach(Member::kill);
         for (Member emptied : cluster.others(survivor)) {
             emptied.host.emptyDisk();
-            emptied.featureLevel = NEW;
             emptied.start();
         }
         for (int i = 0; i < 30; i++) {
             assertEquals("ok", cluster.leader().putNow("new" + i, "v"));
         }
         cluster.others(survivor).forEach(Member::restart);
-        survivor.featureLevel = isStillOld ? OLD : NEW;
         survivor.start();
         cluster.rounds(5000);
 
@@ -73,24 +58,21 @@ final class ClusterOriginTest {
         assertEquals("none", survivor.getNow("new0", false));
     }
 
-    /** An upgrade starts two members without their disks. One then gets its disk back, and perhaps its old release. */
-    @ParameterizedTest
-    @ValueSource(ints = {OLD, NEW})
-    void shouldRefuseTheRealDiskOfAMemberThatRanWithoutIt(int level) {
-        start(member -> member.featureLevel = OLD);
+    /** An upgrade starts two members without their disks. One then gets its disk back. */
+    @Test
+    void shouldRefuseTheRealDiskOfAMemberThatRanWithoutIt() {
+        start(true);
         Member remounted = cluster.members.get(0);
         Member empty = cluster.members.get(1);
         cluster.members.forEach(Member::kill);
         SimDisk real = remounted.host.image();
         for (Member member : List.of(remounted, empty)) {
             member.host.restore(new SimDisk());
-            member.featureLevel = NEW;
             member.start();
         }
         assertEquals("ok", cluster.leader().putNow("new", "v"));
         remounted.kill();
         remounted.host.restore(real);
-        remounted.featureLevel = level;
         remounted.start();
         cluster.rounds(5000);
         assertFalse(origin(empty).matches(origin(remounted)));
@@ -98,10 +80,10 @@ final class ClusterOriginTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {OLD, NEW})
+    @ValueSource(booleans = {false, true})
     @Tag("slow")
-    void shouldServeAgainOnceTheRealDisksAreMounted(int level) {
-        start(member -> member.featureLevel = level);
+    void shouldServeAgainOnceTheRealDisksAreMounted(boolean isLegacy) {
+        start(isLegacy);
         Member survivor = cluster.leader();
         List<Member> unmounted = cluster.others(survivor);
         cluster.members.forEach(Member::stop);
@@ -109,7 +91,6 @@ final class ClusterOriginTest {
                 unmounted.stream().map(member -> member.host.image()).toList();
         for (Member member : unmounted) {
             member.host.emptyDisk();
-            member.featureLevel = NEW;
             member.start();
         }
         assertEquals("ok", cluster.leader().putNow("new", "v"));
@@ -124,7 +105,7 @@ final class ClusterOriginTest {
 
     @Test
     void shouldDrawANewOriginForAForcedCluster() {
-        start(member -> {});
+        start(false);
         Member forced = cluster.leader();
         ClusterOrigin before = origin(forced);
         cluster.members.forEach(member -> assertEquals(before, origin(member)));
@@ -135,159 +116,43 @@ final class ClusterOriginTest {
     }
 
     @Test
-    void shouldStayOneClusterThroughARollbackAndAnUpgrade() {
-        start(member -> member.featureLevelMax = OLD);
-        for (int level : new int[] {OLD, NEW}) {
-            for (Member member : cluster.members) {
-                member.featureLevel = level;
-                member.restart();
-                cluster.untilReady(member);
-                assertEquals("ok", member.putNow("k", member.name));
-            }
-        }
+    void shouldGiveAnEmptiedMemberTheLegacyOrigin() {
+        start(true);
+        Member emptied = cluster.follower();
+        emptied.kill();
+        emptied.host.emptyDisk();
+        emptied.start();
+        cluster.untilReady(emptied);
+
+        assertEquals(ClusterOrigin.LEGACY, origin(emptied));
+        assertEquals("v", emptied.getNow("old", false));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"m1", "m2", "m3", "m1 m2", "m1 m3", "m2 m3"})
-    @Tag("slow")
-    void shouldBootstrapTogetherWithAnOlderRelease(String oldMembers) {
-        start(member -> member.featureLevel = oldMembers.contains(member.name) ? OLD : NEW);
-        for (Member member : cluster.members) {
-            member.featureLevel = NEW;
-            member.restart();
-            assertEquals("v", member.getNow("old", false));
-        }
-    }
-
+    /** One member ran a release without origins, one has met it, and one was down. */
     @Test
-    void shouldAdmitAMemberOfAnOlderReleaseThatHasOnlyTheFirstEntry() {
-        Member late = returnFromFailedBootstrap(1);
-
-        cluster.untilReady(late);
-        assertEquals("v", late.getNow("new", false));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    @Tag("slow")
-    void shouldRefuseAFirstEntryThatCouldWinAnElection(int term) {
-        Member late = returnFromFailedBootstrap(term);
-
+    void shouldUniteTheFormsOfALegacyOrigin() {
+        start(false);
+        ClusterOrigin drawn = origin(cluster.leader());
+        cluster.members.forEach(Member::kill);
+        cluster.members.get(0).host.saveOrigin(ClusterOrigin.LEGACY);
+        cluster.members.get(1).host.saveOrigin(drawn.with(ClusterOrigin.Status.LEGACY));
+        cluster.members.forEach(Member::start);
         cluster.rounds(3000);
-        assertTrue(origin(late).isLegacy());
-        assertEquals("v", cluster.leader().getNow("new", false));
-    }
 
-    /** A member has one entry of this term and ran an older release, while the others bootstrapped again. */
-    private Member returnFromFailedBootstrap(int term) {
-        cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> {});
-        cluster.members.forEach(Member::kill);
-        startOn(cluster.members, List.of(new SimDisk(), new SimDisk(), new SimDisk()));
-        for (Member member : cluster.members) {
-            member.kill();
-            try (FileStore files = member.disk.mount();
-                    Superblock superblock = Superblock.open(files)) {
-                superblock.save(term - 1L, 0);
-            }
-            member.start();
-        }
-        cluster.until("a durable entry", () -> cluster.members.stream().anyMatch(ClusterOriginTest::hasEntry));
-        Member late = cluster.members.stream()
-                .filter(ClusterOriginTest::hasEntry)
-                .findFirst()
-                .orElseThrow();
-        cluster.members.forEach(Member::kill);
-        late.featureLevel = OLD;
-        late.start();
-        late.stop();
-        startOn(cluster.others(late), List.of(new SimDisk(), new SimDisk()));
-        assertEquals("ok", cluster.leader().putNow("new", "v"));
-
-        late.featureLevel = NEW;
-        late.start();
-        return late;
-    }
-
-    private static boolean hasEntry(Member member) {
-        return member.node.raft().durableIndex() > 0;
-    }
-
-    /** The rise to the level of origins has reached the leader's disk, but not the log. */
-    @ParameterizedTest
-    @CsvSource({"1, ADD", "1, ADD_LEARNER", "3, ADD", "3, ADD_LEARNER"})
-    @Tag("slow")
-    void shouldAdmitAfterItsUpgradeAnOlderReleaseThatJoinedDuringTheRise(int level, MemberOperation addition) {
-        start(member -> member.featureLevelMax = level);
-        cluster.members.forEach(member -> member.featureLevelMax = NEW);
-        cluster.members.forEach(Member::restart);
-        Member leader = cluster.leader();
-        cluster.until("the rise begins", () -> leader.node.superblock().featureLevel() == NEW);
-        Member heldBack = cluster.follower();
-        heldBack.featureLevelMax = level;
-        heldBack.killAndStart();
-        cluster.rounds(6000);
-        assertEquals("ok", leader.change(addition, 0, "http://m4:2380"));
-        heldBack.kill();
-        cluster.garbler = ClusterOriginTest::loseVotingHandshakeOfOlderRelease;
-        Member late = cluster.join("m4", leader.idOf("m4"), level);
-        cluster.rounds(3000);
-        assertEquals(level, leader.machine().featureLevel());
-
-        late.featureLevel = NEW;
-        late.restart();
-        heldBack.start();
+        cluster.members.get(1).kill();
 
         assertEquals("ok", cluster.leader().putNow("new", "v"));
-        cluster.untilCaughtUp(late, cluster.leader());
-        assertEquals(origin(leader), origin(late));
-        assertFalse(origin(leader).isLegacy());
-    }
-
-    /** The leader then takes the member for empty for as long as a snapshot needs. */
-    private static void loseVotingHandshakeOfOlderRelease(UnsafeBuffer frame) {
-        MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(frame, 0);
-        if (header.templateId() == IntroductionDecoder.TEMPLATE_ID
-                && header.blockLength() < IntroductionDecoder.BLOCK_LENGTH) {
-            IntroductionDecoder handshake = new IntroductionDecoder().wrapAndApplyHeader(frame, 0, header);
-            if (handshake.incarnation() >= Superblock.FIRST_VOTING_INCARNATION) {
-                new MessageHeaderEncoder().wrap(frame, 0).blockLength(0);
-            }
-        }
-    }
-
-    /** It ran an older release, but met no peer before the others bootstrapped the cluster. */
-    @ParameterizedTest
-    @ValueSource(strings = {"pages", "wal.*", "pages|wal.*"})
-    @Tag("slow")
-    void shouldAdmitAMemberThatWasDamagedBeforeItsFirstTerm(String damagedFiles) {
-        cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.featureLevel = OLD);
-        cluster.expectsFences = true;
-        Member late = cluster.members.get(0);
-        cluster.members.forEach(Member::kill);
-        cluster.members.forEach(member -> member.host.restore(new SimDisk()));
-        late.start();
-        cluster.rounds(100);
-        late.stop();
-        cluster.members.forEach(member -> member.featureLevel = NEW);
-        cluster.others(late).forEach(Member::start);
-        assertEquals("ok", cluster.leader().putNow("new", "v"));
-
-        damage(late, damagedFiles);
-        late.start();
-
-        cluster.untilReady(late);
-        assertEquals("v", late.getNow("new", false));
+        assertEquals("v", cluster.leader().getNow("old", false));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"pages", "wal.*", "pages|wal.*"})
     @Tag("slow")
     void shouldKeepADamagedSurvivorApartFromEmptiedMembers(String damagedFiles) {
-        start(member -> member.featureLevel = OLD);
+        start(true);
         cluster.expectsFences = true;
         Member survivor = cluster.leader();
         cluster.members.forEach(Member::kill);
-        cluster.members.forEach(member -> member.featureLevel = NEW);
         startOn(cluster.others(survivor), List.of(new SimDisk(), new SimDisk()));
         assertEquals("ok", cluster.leader().putNow("new", "v"));
 
@@ -312,7 +177,7 @@ final class ClusterOriginTest {
     /** Two disks go back to old images, which have the cluster's origin, and outvote the third. */
     @Test
     void shouldRefuseAMajorityThatHasLostItsWrites() {
-        start(member -> {});
+        start(false);
         Member survivor = cluster.leader();
         loseAWriteOf(survivor);
 
@@ -325,7 +190,7 @@ final class ClusterOriginTest {
     /** The majority uses the term of the lost write again, so only the digests differ. */
     @Test
     void shouldSetAsideWritesThatTheMajorityHasLost(@TempDir Path directory) throws IOException {
-        start(member -> {});
+        start(false);
         cluster.expectsFences = true;
         Member survivor = cluster.follower();
         loseAWriteOf(survivor);
@@ -354,10 +219,18 @@ final class ClusterOriginTest {
         survivor.start();
     }
 
-    private void start(Consumer<Member> setUp) {
-        cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, setUp);
+    /** With {@code isLegacy}, the data is left as by a release without origins. */
+    private void start(boolean isLegacy) {
+        cluster = new SimCluster(3);
         assertEquals("ok", cluster.leader().putNow("old", "v"));
         cluster.rounds(500);
+        if (isLegacy) {
+            cluster.members.forEach(Member::kill);
+            cluster.members.forEach(member -> member.host.saveOrigin(ClusterOrigin.LEGACY));
+            cluster.members.forEach(Member::start);
+            cluster.members.forEach(cluster::untilReady);
+            cluster.rounds(500);
+        }
     }
 
     private static void startOn(List<Member> members, List<SimDisk> images) {

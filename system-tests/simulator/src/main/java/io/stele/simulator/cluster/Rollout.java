@@ -13,9 +13,6 @@ final class Rollout {
     private final Build old;
     private final Map<Integer, Build> installed = new TreeMap<>();
 
-    /** The build that a script has chosen for all members, or null. */
-    private Build chosen;
-
     Rollout(ClusterWorld world) {
         this.world = world;
         old = Build.release(world.options.oldLevel());
@@ -25,20 +22,16 @@ final class Rollout {
         }
     }
 
-    void installOnAll(Build build) {
-        chosen = build;
-    }
-
     /** The build that the member runs from its next start. */
     Build installedOn(SimMember member) {
-        if (chosen != null) {
-            return chosen;
-        }
         if (world.options.kind == ClusterKind.LEVEL_ONE) {
             return old;
         }
         if (world.options.rolloutNs == 0 || world.run.isFaultPhaseOver) {
             return Build.NEW;
+        }
+        if (world.levels.isClusterNew()) {
+            return old; // or the cluster would start at the new level, and no upgrade would follow
         }
         return installed.computeIfAbsent(member.number, number -> random.nextInt(3) == 0 ? Build.NEW : old);
     }
@@ -70,6 +63,9 @@ final class Rollout {
             return;
         }
         schedule();
+        if (world.levels.isClusterNew()) {
+            return;
+        }
         SimMember member = world.members.get(random.nextInt(world.members.size()));
         Build build = switch (random.nextInt(8)) {
             case 0 -> old;

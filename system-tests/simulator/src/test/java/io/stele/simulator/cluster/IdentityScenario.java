@@ -1,6 +1,5 @@
 package io.stele.simulator.cluster;
 
-import io.stele.simulator.Build;
 import io.stele.simulator.NodeLogs;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Violation;
@@ -28,9 +27,6 @@ import java.util.function.BooleanSupplier;
  * Otherwise no member can know of the loss: see "What Stele assumes" in {@code docs/design/safety.md}.
  */
 final class IdentityScenario {
-    /** The feature levels of the release that bootstraps the cluster, and of the one that runs afterwards. */
-    record Releases(int first, int later) {}
-
     private static final long STEP_NS = 2_000_000;
     private static final int MISTAKES = 3;
     private static final int STEPS_TO_MEET = 300;
@@ -69,19 +65,24 @@ final class IdentityScenario {
         events.add("seed " + world.prng.seed());
     }
 
-    /** Throws a {@link Violation}, or returns whether members refuse each other at the end. */
-    static boolean run(long seed, Releases releases) {
+    /**
+     * Throws a {@link Violation}, or returns whether members refuse each other at the end.
+     *
+     * @param isLegacy whether the first cluster's data is left as by a release without origins
+     */
+    static boolean run(long seed, boolean isLegacy) {
         NodeLogs.silence();
         Prng prng = new Prng(seed);
         ClusterWorld world = new ClusterWorld(prng, new ClusterOptions(prng), ClusterPorts.NO_BUGS, null);
         world.run.isFaultPhaseOver = true;
         IdentityScenario scenario = new IdentityScenario(world);
-        world.rollout.installOnAll(Build.release(releases.first()));
         scenario.bootstrap();
         world.members.forEach(scenario::stop);
+        if (isLegacy) {
+            world.members.forEach(member -> member.host.saveOrigin(ClusterOrigin.LEGACY));
+        }
         world.allowSeveralTimelines();
         scenario.meet();
-        world.rollout.installOnAll(Build.release(releases.later()));
         for (int i = 0; i < MISTAKES; i++) {
             scenario.mistake();
         }

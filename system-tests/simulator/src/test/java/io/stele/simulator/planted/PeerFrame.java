@@ -4,7 +4,6 @@ import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.LogReader;
-import io.stele.machine.FeatureLevel;
 import io.stele.server.node.peer.MessageReader;
 import io.stele.server.node.peer.MessageWriter;
 import io.stele.server.node.peer.PendingAppend;
@@ -44,9 +43,9 @@ final class PeerFrame {
         change.accept(message);
         MessageWriter writer = new MessageWriter((logIndex, crc) -> {});
         if (is(MessageType.APPEND)) {
-            writer.writeAppend(new PendingAppend().set(message, FeatureLevel.CURRENT), new Carried(message));
+            writer.writeAppend(new PendingAppend().set(message), new Carried(message));
         } else {
-            writer.write(message, FeatureLevel.CURRENT);
+            writer.write(message);
         }
         bytes.wrap(new byte[writer.length()]);
         bytes.putBytes(0, writer.buffer(), 0, writer.length());

@@ -22,16 +22,6 @@ public abstract class ForwardingPeerLink implements PeerLink {
     }
 
     @Override
-    public void authenticateDatagrams() {
-        link.authenticateDatagrams();
-    }
-
-    @Override
-    public void encryptDatagrams() {
-        link.encryptDatagrams();
-    }
-
-    @Override
     public void onAnnounced(long memberId, List<PeerAddress> addresses) {
         link.onAnnounced(memberId, addresses);
     }

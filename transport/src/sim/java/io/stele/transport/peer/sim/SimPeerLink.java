@@ -93,20 +93,6 @@ public final class SimPeerLink implements PeerLink {
     }
 
     @Override
-    public void authenticateDatagrams() {
-        if (encryption != null) {
-            encryption.authenticateDatagrams();
-        }
-    }
-
-    @Override
-    public void encryptDatagrams() {
-        if (encryption != null) {
-            encryption.encryptDatagrams();
-        }
-    }
-
-    @Override
     public void addPeer(long memberId, PeerAddress address) {
         gate.addPeer(memberId);
         peers.add(memberId);

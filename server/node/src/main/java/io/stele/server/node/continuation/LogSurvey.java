@@ -184,11 +184,8 @@ public final class LogSurvey {
     }
 
     public void onReport(long fromId, DirectBuffer source, int offset, int length) {
-        MessageHeaderDecoder header = header(source, offset, length, LogReportDecoder.mayRecoverEncodingOffset());
+        MessageHeaderDecoder header = header(source, offset, length, LogReportDecoder.BLOCK_LENGTH);
         LogReportDecoder report = new LogReportDecoder().wrapAndApplyHeader(source, offset, header);
-        boolean isOfOlderRelease = header.blockLength() < LogReportDecoder.BLOCK_LENGTH;
-        boolean mayRecover =
-                isOfOlderRelease ? report.mayLead() != 0 && report.logIndex() > 0 : report.mayRecover() == 1;
         if (report.roundId() == round.roundId() && (asked.contains(fromId) || unlistedIds.contains(fromId))) {
             alsoAsk(report.unlistedId());
             reports.put(
@@ -199,9 +196,9 @@ public final class LogSurvey {
                             new LogEnd(report.logTerm(), report.logIndex()),
                             new LogEnd(report.floorTerm(), report.floorIndex()),
                             report.mayLead() != 0,
-                            mayRecover,
+                            report.mayRecover() == 1,
                             report.hasLeader() != 0,
-                            isOfOlderRelease ? 0 : report.membersHash()));
+                            report.membersHash()));
         }
     }
 
@@ -214,6 +211,7 @@ public final class LogSurvey {
         return header;
     }
 
+    /** A continuation raises the level of the data, so a member that is held below that level takes no part. */
     private void send(long memberId, int length) {
         if (Math.min(log.level().offered(), peers.featureLevel(memberId)) >= FeatureLevel.CONTINUE) {
             peers.send(memberId, StreamKind.URGENT, buffer, 0, length);

@@ -1,6 +1,5 @@
 package io.stele.server.node.envelope;
 
-import io.stele.machine.FeatureLevel;
 import io.stele.server.node.member.Peers;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.ReplySplitter;
@@ -16,7 +15,6 @@ import io.stele.transport.client.SharedPool;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.ForwardedReplyEncoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
-import java.util.BitSet;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -66,9 +64,6 @@ public final class PeerConnections implements ClientLink {
     /** Parallel to {@link #members}: when the last request of that boot times out. */
     private final LongArrayList deadlinesNs = new LongArrayList();
 
-    /** The numbers of those boots that expand the outline of a long reply themselves. */
-    private final BitSet expanding = new BitSet();
-
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(4096);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final ForwardedReplyEncoder reply = new ForwardedReplyEncoder();
@@ -113,22 +108,9 @@ public final class PeerConnections implements ClientLink {
         return Long.MIN_VALUE | ((long) (number & PEER_MASK) << PEER_SHIFT) | (requestId & REQUEST_MASK);
     }
 
-    /** Notes that the process behind this connection expands outlines. Releases before 0.5.0 do not. */
-    public void onExpandsOutlines(long connectionId) {
-        expanding.set((int) (connectionId >>> PEER_SHIFT) & PEER_MASK);
-    }
-
     /** Whether an outline of this length may be sent in place of a long reply. */
     public boolean takesOutline(long connectionId, int length) {
-        return isPeer(connectionId)
-                && expanding.get((int) (connectionId >>> PEER_SHIFT) & PEER_MASK)
-                && REPLY_HEADER_LENGTH + length <= peers.frameLengthMax();
-    }
-
-    /** Whether a whole burst of replies may be sent as outlines. */
-    public boolean takesManyOutlines(long connectionId) {
-        return takesOutline(connectionId, 0)
-                && peers.featureLevel(forwardedBy(connectionId)) >= FeatureLevel.MANY_OUTLINES;
+        return isPeer(connectionId) && REPLY_HEADER_LENGTH + length <= peers.frameLengthMax();
     }
 
     @Override

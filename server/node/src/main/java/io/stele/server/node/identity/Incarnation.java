@@ -72,7 +72,7 @@ public record Incarnation(long stored, long used) {
                 : PeerAdmission.asksForVote(message.type()) && voteFloorTerm != 0 && message.logTerm() > voteFloorTerm;
     }
 
-    /** The number to rise to. Older releases take one below the voting range for that of a new directory. */
+    /** The number to rise to. One below the voting range stands for a new or rolled-back directory. */
     public long next() {
         return Math.max(Math.max(stored, used), Superblock.FIRST_VOTING_INCARNATION) + 1;
     }

@@ -28,9 +28,6 @@ public interface LocalMember {
     /** Whether damage or a rollback may have cost the member entries. */
     boolean hasLostEntries();
 
-    /** Whether a release without origins could still open the data directory. */
-    boolean allowsOlderReleases();
-
     /** Whether a quorum has saved this process's incarnation. */
     boolean isAcknowledged();
 

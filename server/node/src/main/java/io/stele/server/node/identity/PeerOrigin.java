@@ -7,10 +7,5 @@ import io.stele.storage.wal.ClusterOrigin;
  *
  * @param leaderTerm the term in which the peer leads; 0 if it does not
  * @param isBlank whether it is known to have no timeline
- * @param olderReleaseIncarnation its incarnation number if it runs a release without origins; else 0
  */
-public record PeerOrigin(ClusterOrigin origin, long leaderTerm, boolean isBlank, long olderReleaseIncarnation) {
-    boolean isOlderRelease() {
-        return olderReleaseIncarnation > 0;
-    }
-}
+public record PeerOrigin(ClusterOrigin origin, long leaderTerm, boolean isBlank) {}

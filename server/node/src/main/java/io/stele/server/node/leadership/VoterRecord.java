@@ -57,9 +57,6 @@ final class VoterRecord implements SuccessorRule.Voter {
         delayMs = isConnected ? reportedMs() : WriteDelay.UNBOUNDED;
         if (!keepsUp || priority < 0 || nowNs - retryNs < 0) {
             delayMs = Math.max(delayMs, WriteDelay.BEHIND);
-        } else if (priority > 0 && !raft.hasNormalPriority(memberId)) {
-            // Releases up to 0.6.0 report pauses and the warm-up only in this way.
-            delayMs = Math.max(delayMs, SuccessorRule.SLOW_MS);
         }
     }
 

@@ -271,17 +271,9 @@ public final class ReplicatedLog {
         return canAppend(length) && reserve(length) ? raft.appendUnelected(type, payload, 0, length) : 0;
     }
 
-    /**
-     * See {@link Raft#discardUncommitted}. No restart brings back an entry once this method has returned.
-     *
-     * @param mayBeCounted whether a leader may count on the entries, so that a vote floor has to cover them
-     */
-    public void discardUncommitted(boolean mayBeCounted) {
+    /** See {@link Raft#discardUncommitted}. No restart brings back an entry once this method has returned. */
+    public void discardUncommitted() {
         long first = raft.commitIndex() + 1;
-        if (mayBeCounted && first <= raft.lastIndex()) {
-            metadata.raiseVoteFloor(raft.lastIndex(), raft.lastTerm());
-            raft.raiseVoteFloor(metadata.voteFloorIndex(), metadata.voteFloorTerm());
-        }
         raft.discardUncommitted();
         if (first <= wal.lastIndex()) {
             setAside.keepFrom(first);

@@ -2,6 +2,7 @@ package io.stele.server.node.maintenance;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.server.node.envelope.InternalRequests;
+import io.stele.server.node.member.FirstLevel;
 import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.metadata.MemberLevel;
@@ -24,16 +25,13 @@ import org.slf4j.LoggerFactory;
  *
  * Without the first step, a member could be rolled back between its offer and the entry.
  *
- * <p>A member that reports no level is 0.1.0. The superblock is the guard because 0.1.0 refuses an unknown superblock
- * version, but would skip an unknown entry and erase a WAL of an unknown version.
+ * <p>A new cluster has nothing to roll back to, so its leader proposes the {@link FirstLevel} at once.
  */
 public final class FeatureLevelUpgrade {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelUpgrade.class);
 
     /** Members report every two seconds. An older report may be from a member that is being rolled back. */
     private static final long REPORT_AGE_NS_MAX = TimeUnit.SECONDS.toNanos(3);
-
-    private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final RaftStatus raft;
     private final MemberLevel level;
@@ -44,17 +42,15 @@ public final class FeatureLevelUpgrade {
     private int loggedLevel;
     private long proposedTerm;
     private long proposedIndex;
-    private long nextWarningNs;
 
     public FeatureLevelUpgrade(
-            RaftStatus raft, MemberLevel level, StateView state, Peers peers, InternalRequests requests, long nowNs) {
+            RaftStatus raft, MemberLevel level, StateView state, Peers peers, InternalRequests requests) {
         this.raft = raft;
         this.level = level;
         this.state = state;
         this.peers = peers;
         this.requests = requests;
         loggedLevel = state.machine().featureLevel();
-        nextWarningNs = nowNs;
     }
 
     public int onTick(long nowNs) {
@@ -67,7 +63,6 @@ public final class FeatureLevelUpgrade {
             followLeader();
             return 0;
         }
-        warnOfOldMembers(current, nowNs);
         return current < level.offered() && isSettled() ? raise(current, nowNs) : 0;
     }
 
@@ -87,6 +82,10 @@ public final class FeatureLevelUpgrade {
     }
 
     private int raise(int current, long nowNs) {
+        int first = FirstLevel.of(raft, level, state, peers);
+        if (first > current) {
+            return level.request("the cluster", first) ? propose(first) : 0;
+        }
         int target = level.offered();
         int onAllDisks = target;
         for (long memberId : raft.membership().memberIds()) {
@@ -117,25 +116,5 @@ public final class FeatureLevelUpgrade {
         proposedTerm = raft.term();
         proposedIndex = raft.lastIndex();
         return 1;
-    }
-
-    /** The first release cannot detect that it is too old, so the leader logs the warning. */
-    private void warnOfOldMembers(int current, long nowNs) {
-        if (nowNs - nextWarningNs < 0) {
-            return;
-        }
-        nextWarningNs = nowNs + REPORT_AGE_NS_MAX;
-        for (long memberId : raft.membership().memberIds()) {
-            PeerVersion version = peers.version(memberId);
-            if (version != null && version.offeredLevel() < current) {
-                nextWarningNs = nowNs + WARNING_INTERVAL_NS;
-                LOG.error(
-                        "member {} supports feature level {}, but the cluster is at level {}: it receives no entries or"
-                                + " snapshots; upgrade or remove it",
-                        peers.describe(memberId),
-                        version.offeredLevel(),
-                        current);
-            }
-        }
     }
 }

@@ -27,8 +27,7 @@ final class ForeignMembers {
         if (note(member.memberId(), nowNs)) {
             LOG.error(
                     "cluster origin mismatch: member {} of cluster {} still runs, although a recovery or restore has"
-                            + " declared it lost. With release 0.6.0 or older it may be serving its old data. Stop it,"
-                            + " and follow 'A member was declared lost' in docs/recovery.md",
+                            + " declared it lost. Stop it, and follow 'A member was declared lost' in docs/recovery.md",
                     Long.toHexString(member.memberId()),
                     Long.toHexString(member.clusterId()));
         }

@@ -197,17 +197,16 @@ public final class IncarnationHandshake {
     }
 
     private void sendHandshake(long memberId, boolean asks) {
-        boolean tells = origins.mayTellIncarnation(memberId);
-        boolean recalls = tells && remembered.isComparable(memberId);
+        boolean recalls = remembered.isComparable(memberId);
         Membership applied = state.machine().members().membership();
         boolean vouches = state.machine().members().isReplica(memberId)
                 && applied.isVoter(raft.memberId())
                 && !applied.isJoint()
                 && Incarnation.mayVouch(self, raft.isMembershipChangePending());
-        codec.write(
-                        tells ? own.current().own() : 0,
-                        config.bootId(),
-                        log.level().onDisk())
+        codec.write()
+                .incarnation(own.current().own())
+                .bootId(config.bootId())
+                .diskLevel(log.level().onDisk())
                 .knownIncarnation(recalls ? metadata.peerIncarnation(memberId) : 0)
                 .knownBootId(recalls ? metadata.peerBootId(memberId) : 0)
                 .term(raft.term())
@@ -233,21 +232,19 @@ public final class IncarnationHandshake {
         boolean isAdmitted = origins.onReport(memberId, codec.origin(), handshake.term(), nowNs);
         if (isAdmitted) {
             // First, so that a member that is too old for its cluster stops before it writes anything.
-            log.level().adopt("the cluster", codec.clusterLevel());
+            log.level().adopt("the cluster", handshake.clusterLevel());
             peers.onVersion(memberId, codec.version(nowNs));
             peers.onBootId(memberId, handshake.bootId());
-            remembered.onReport(memberId, handshake.incarnation(), handshake.bootId(), codec.lostTerm());
-            if (codec.hasVoterCount()) {
-                witnesses
-                        .configurations()
-                        .put(memberId, handshake.appliedIndex(), handshake.memberDigest(), handshake.voterCount());
-            }
+            remembered.onReport(memberId, handshake.incarnation(), handshake.bootId(), handshake.lostTerm());
+            witnesses
+                    .configurations()
+                    .put(memberId, handshake.appliedIndex(), handshake.memberDigest(), handshake.voterCount());
             checkOwnIncarnation(memberId, handshake, nowNs);
         }
         if (handshake.asks() == 1) {
             sendHandshake(memberId, false); // also to a refused peer, so that it can report the mismatch too
         }
-        if (isAdmitted && codec.hasState()) {
+        if (isAdmitted) {
             provisionalPeers.onState(memberId, handshake.appliedIndex(), handshake.memberDigest());
         }
     }
@@ -289,7 +286,7 @@ public final class IncarnationHandshake {
             peers.onAnswer();
         }
         if (isAnswer) {
-            own.onAnswer(memberId, codec.lostTerm());
+            own.onAnswer(memberId, handshake.lostTerm());
         }
         witnesses.warnIfUnheard(memberId, isAnswer && own.current().own() == 0, handshake.knownBootId() != 0, nowNs);
     }

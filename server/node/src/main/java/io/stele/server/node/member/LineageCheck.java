@@ -1,6 +1,5 @@
 package io.stele.server.node.member;
 
-import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.node.lineage.Lineage;
 import io.stele.server.node.lineage.LineageQuery;
@@ -9,7 +8,6 @@ import io.stele.server.node.lineage.LineageRule;
 import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.state.StateIntegrity;
 import io.stele.transport.PrintableText;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +22,8 @@ import org.agrona.collections.LongHashSet;
  * Sends this member's queries, and acts on what the {@link LineageRule} makes of the answers.
  *
  * <p>A member queries each peer once, for its lineage, and then whenever that peer is silent. A peer that is silent
- * because its member list is old learns of the member from that query. A lost member of an older release sends no
- * queries, so the new cluster looks for it at its old address. A member that may be a copy also queries its own listed
- * URL.
+ * because its member list is old learns of the member from that query. A member that may be a copy also
+ * queries its own listed URL.
  */
 public final class LineageCheck {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
@@ -129,16 +126,6 @@ public final class LineageCheck {
             send(new Target(
                     published.member().memberId(), peers.listedAddresses().ownUrls()));
         }
-        for (MemberTimeline former : lineage.superseded()) {
-            if (former.featureLevel() < FeatureLevel.LINEAGE) {
-                former.members().stream().filter(this::hasUnlistedAddress).forEach(this::send);
-            }
-        }
-    }
-
-    private boolean hasUnlistedAddress(MemberRecord former) {
-        return published.member().members().stream()
-                .allMatch(member -> Collections.disjoint(member.peerUrls(), former.peerUrls()));
     }
 
     private void send(MemberRecord member) {

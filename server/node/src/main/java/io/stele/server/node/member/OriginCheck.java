@@ -5,6 +5,7 @@ import io.stele.server.node.identity.LocalMember;
 import io.stele.server.node.identity.OriginRules;
 import io.stele.server.node.identity.PeerOrigin;
 import io.stele.server.node.identity.Relation;
+import io.stele.server.node.legacy.LegacyOrigin;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.wal.ClusterOrigin;
@@ -80,12 +81,11 @@ public final class OriginCheck {
 
     /**
      * A provisional member's entries may be from a bootstrap that the others have forgotten, whose terms they use
-     * again: such an entry could pass for a write, or win an election. A legacy cluster may instead have continued
-     * that bootstrap, and count on the entries.
+     * again: such an entry could pass for a write, or win an election.
      */
     private void leaveFor(ClusterOrigin other) {
         if (!metadata.origin().matches(other)) {
-            log.discardUncommitted(other.isLegacy());
+            log.discardUncommitted();
         }
     }
 
@@ -132,11 +132,9 @@ public final class OriginCheck {
             return false; // a later handshake has overtaken this one
         }
         reports.put(memberId, report);
-        ClusterOrigin origin = OriginRules.beside(self, report);
-        if (!origin.matches(self.nextOrigin())) {
-            log.forgetLeader();
+        if (LegacyOrigin.supersedes(report.origin(), self.nextOrigin())) {
+            change(report.origin());
         }
-        change(origin);
         Relation relation = relationTo(memberId);
         if (!relation.isAdmitted()) {
             refuse(memberId, nowNs);
@@ -151,14 +149,6 @@ public final class OriginCheck {
         return contradicting.containsKey(memberId)
                 ? Relation.FOREIGN
                 : Relation.of(metadata.origin(), reports.get(memberId));
-    }
-
-    /**
-     * An older release of another cluster would continue from the number that it is told, and so take the tag. It would
-     * also store this member's number, and then take its real peer of that name for a rolled-back one.
-     */
-    boolean mayTellIncarnation(long memberId) {
-        return isAdmitted(memberId) || !OriginRules.usesTag(self);
     }
 
     /**

@@ -5,7 +5,6 @@ import io.stele.consensus.RaftStatus;
 import io.stele.membership.Membership;
 import io.stele.server.node.identity.Incarnation;
 import io.stele.server.node.identity.LocalMember;
-import io.stele.server.node.identity.OriginRules;
 import io.stele.server.node.metadata.MemberMetadata;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.LongHashSet;
@@ -91,7 +90,7 @@ final class OwnIncarnation {
         }
         // Time without a leader does not count, because the only peers that answer then may have even older disks.
         boolean hasServed = nowNs - nextRiseNs >= 0 && raft.isLed();
-        if (hasServed || raft.membership() != membership || lacksTag(metadata.incarnation())) {
+        if (hasServed || raft.membership() != membership) {
             askAgain();
         }
         return isRiseDue;
@@ -116,12 +115,7 @@ final class OwnIncarnation {
     }
 
     private void stage(long number) {
-        long next = Math.max(number, staged + 1);
-        staged = lacksTag(next) ? metadata.origin().taggedAfter(next) : next;
+        staged = Math.max(number, staged + 1);
         metadata.stageIncarnation(staged);
-    }
-
-    private boolean lacksTag(long number) {
-        return OriginRules.usesTag(self) && !metadata.origin().isTagOf(number);
     }
 }

@@ -2,8 +2,6 @@ package io.stele.server.node.member;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.consensus.MessageType;
-import io.stele.machine.FeatureLevel;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ConfigException;
@@ -56,7 +54,6 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private final Long2LongHashMap appliedIndexes = new Long2LongHashMap(-1);
     private final Long2LongHashMap bootIds = new Long2LongHashMap(0);
     private final RequestedMoves requestedMoves = new RequestedMoves();
-    private final Long2ObjectHashMap<Relation> relations = new Long2ObjectHashMap<>();
 
     /** Removed members that stay connected for a while, so that they learn of their removal. */
     private final LongArrayList removed = new LongArrayList();
@@ -65,7 +62,6 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private MemberTable seen;
     private long graceEndNs;
     private long changesSeen;
-    private boolean encryptsDatagrams;
     private boolean isIsolated;
     private boolean hasAnyAnswered;
 
@@ -78,17 +74,10 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         this.seedMembers = seedMembers;
         unlisted = new UnlistedMembers(nowNs);
         seedIds = seedMembers.stream().mapToLong(MemberRecord::memberId).toArray();
-        // At any level, because each pair negotiates it. Only streams that had it from their start can do without
-        // the encryption of frames later.
-        link.authenticateDatagrams();
         doWork(nowNs);
     }
 
     public int doWork(long nowNs) {
-        if (!encryptsDatagrams && state.machine().featureLevel() >= FeatureLevel.ENCRYPTED_DATAGRAMS) {
-            encryptsDatagrams = true;
-            link.encryptDatagrams();
-        }
         MemberTable members = state.machine().members();
         if (isSeen(members)) {
             return endRemovalGrace(nowNs);
@@ -352,7 +341,6 @@ public final class PeerRegistry implements Peers, AutoCloseable {
 
     /** Nothing that a refused peer has reported counts. */
     void onRelation(long memberId, Relation relation) {
-        relations.put(memberId, relation);
         if (!relation.isAdmitted()) {
             versions.remove(memberId);
             acknowledgedBy.remove(memberId);
@@ -360,10 +348,8 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     @Override
-    public boolean maySend(long memberId, MessageType type) {
-        return hasAnyAnswered
-                && versions.containsKey(memberId)
-                && relations.get(memberId).maySend(type);
+    public boolean maySend(long memberId) {
+        return hasAnyAnswered && versions.containsKey(memberId);
     }
 
     @Override
@@ -453,6 +439,5 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         names.remove(memberId);
         appliedIndexes.remove(memberId);
         versions.remove(memberId);
-        relations.remove(memberId);
     }
 }

@@ -3,7 +3,7 @@ package io.stele.server.node.member;
 /**
  * What the running process of a member has reported about its version.
  *
- * @param release empty for the first release, which does not report it
+ * @param release its version number
  * @param offeredLevel the highest feature level that it agrees to
  * @param diskLevel the level in its superblock: no release below it can open its data directory
  * @param reportedNs when the report arrived

@@ -1,6 +1,5 @@
 package io.stele.server.node.member;
 
-import io.stele.consensus.MessageType;
 import io.stele.machine.FeatureLevel;
 import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.StreamKind;
@@ -45,13 +44,13 @@ public interface Peers {
     /** Whether the member is one of those. */
     boolean isRefused(long memberId);
 
-    /** Whether any peer has answered this process, and the member's origin allows it to be sent this message. */
-    boolean maySend(long memberId, MessageType type);
+    /** Whether any peer has answered this process, and the member's origin allows it to be sent Raft's messages. */
+    boolean maySend(long memberId);
 
     /** The member's last report; null if its current process has sent none, or is refused. */
     PeerVersion version(long memberId);
 
-    /** The highest feature level of what may be sent to the member. */
+    /** The highest feature level that the member is known to agree to. */
     default int featureLevel(long memberId) {
         PeerVersion version = version(memberId);
         return version == null ? FeatureLevel.BASE : version.offeredLevel();

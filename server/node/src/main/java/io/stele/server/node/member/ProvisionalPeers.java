@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>A member to which this one is silent sends a lineage query with its peer URL ({@link LineageCheck}).
- *   <li>Older releases give no URL. But the handshake carries the applied index and a digest of the membership, and a
+ *   <li>The handshake carries the applied index and a digest of the membership, and a
  *       peer that has applied more and has another membership sends its member list. That also reveals changed URLs.
  *   <li>This member connects to such peers. Its configuration and quorums still come from its log alone.
  *   <li>A provisional peer is dropped once its addition or removal is applied. Otherwise it is dropped when it is
@@ -96,12 +96,12 @@ public final class ProvisionalPeers {
         send(to, member.memberId(), peerUrl, state.machine().appliedIndex());
     }
 
-    /** Tells a peer where this member listens; see {@link AddressChange}. Releases before 0.4.0 ignore index 0. */
+    /** Tells a peer where this member listens; see {@link AddressChange}. */
     void announceSelf(long to, List<String> peerUrls) {
         send(to, raft.memberId(), String.join(",", peerUrls), 0);
     }
 
-    /** Passes on the operator's new URLs for a member. Releases before 0.5.0 ignore those of other members. */
+    /** Passes on the operator's new URLs for a member. */
     void relayMove(long to, long memberId, List<String> peerUrls) {
         send(to, memberId, String.join(",", peerUrls), 0);
     }

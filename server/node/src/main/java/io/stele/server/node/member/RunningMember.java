@@ -1,7 +1,6 @@
 package io.stele.server.node.member;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.machine.FeatureLevel;
 import io.stele.server.node.identity.LocalMember;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
@@ -79,11 +78,6 @@ final class RunningMember implements LocalMember {
     @Override
     public boolean hasLostEntries() {
         return (metadata.isFenced() && raft.term() > 0) || metadata.hasVoteFloor();
-    }
-
-    @Override
-    public boolean allowsOlderReleases() {
-        return metadata.featureLevel() < FeatureLevel.CLUSTER_ORIGIN;
     }
 
     @Override

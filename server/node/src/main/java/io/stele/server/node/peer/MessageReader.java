@@ -5,7 +5,6 @@ import io.stele.consensus.MessageType;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.codec.LogEntryDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
-import io.stele.transport.peer.codec.RaftMessageDecoder;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
@@ -18,7 +17,6 @@ public final class MessageReader {
     private static final int LENGTH_LENGTH = Integer.BYTES;
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final RaftMessageDecoder legacy = new RaftMessageDecoder();
     private final LogEntryDecoder entry = new LogEntryDecoder();
     private final Message message = new Message();
     private final RaftDecoder raft = new RaftDecoder(header, message);
@@ -36,40 +34,21 @@ public final class MessageReader {
 
     /** Whether {@link #read} takes frames of this template. */
     public static boolean isRaft(int templateId) {
-        return RaftDecoder.knows(templateId) || templateId == RaftMessageDecoder.TEMPLATE_ID;
+        return RaftDecoder.knows(templateId);
     }
 
-    /**
-     * Reads a message; it refers to the buffer, and is valid until the next call.
-     *
-     * @return null for a frame of an old release that means nothing to this one
-     */
+    /** Reads a message; it refers to the buffer, and is valid until the next call. */
     public Message read(long from, long to, DirectBuffer buffer, int offset, int length) {
         frame = buffer;
         limit = offset + length;
         int templateId = templateId(buffer, offset, length);
-        boolean isLegacy = templateId == RaftMessageDecoder.TEMPLATE_ID;
-        int at;
-        if (isLegacy) {
-            at = readLegacy(from, to, offset);
-        } else {
-            at = wrapHeader(offset, templateId, 0) + header.blockLength();
-            raft.decode(from, to);
-        }
+        int at = wrapHeader(offset, templateId, 0) + header.blockLength();
+        raft.decode(from, to);
         at = readEntries(at, message.entryCount());
         if (at != limit) {
             throw new MalformedMessageException("trailing bytes after a Raft message");
         }
-        return isLegacy && LegacyCodec.isSaveReport(legacy) ? null : message;
-    }
-
-    private int readLegacy(long from, long to, int offset) {
-        int at = wrapHeader(offset, RaftMessageDecoder.TEMPLATE_ID, RaftMessageDecoder.BLOCK_LENGTH);
-        legacy.wrap(frame, at, header.blockLength(), header.version());
-        message.reset(type(legacy.messageType()), from, to, legacy.term()).entryCount(legacy.entryCount());
-        LegacyCodec.decode(legacy, message);
-        at += header.blockLength();
-        return at + LENGTH_LENGTH + varLength(at);
+        return message;
     }
 
     private int readEntries(int offset, int count) {
@@ -113,13 +92,5 @@ public final class MessageReader {
             throw new MalformedMessageException("a length exceeds the frame");
         }
         return length;
-    }
-
-    private static MessageType type(int code) {
-        try {
-            return MessageType.of(code);
-        } catch (IllegalArgumentException e) {
-            throw new MalformedMessageException(e.getMessage());
-        }
     }
 }

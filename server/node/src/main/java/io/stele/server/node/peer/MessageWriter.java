@@ -4,7 +4,6 @@ import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.LogReader;
-import io.stele.machine.FeatureLevel;
 import io.stele.transport.Crc32cAlgebra;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.peer.ChecksummedFrame;
@@ -19,9 +18,6 @@ import org.agrona.MutableDirectBuffer;
  *
  * <p>The entries of an append are read from the log here. Followers at the same index get equal appends, so the last
  * encoding is reused. One pass over each copied payload both verifies it and checksums the frame.
- *
- * <p>The feature level in the receiver's superblock selects the form. No release below that level starts on its
- * directory, so the receiver can read the frame even if it restarts meanwhile.
  */
 public final class MessageWriter {
     private static final int INITIAL_LENGTH = 16 * 1024;
@@ -40,7 +36,6 @@ public final class MessageWriter {
     private final ChecksummedFrame checksummed = new ChecksummedFrame();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final RaftEncoder raft = new RaftEncoder();
-    private final LegacyCodec legacy = new LegacyCodec();
     private final LogEntryEncoder logEntry = new LogEntryEncoder();
     private final Entry entry = new Entry();
     private final ExpandableArrayBuffer reused = new ExpandableArrayBuffer(INITIAL_LENGTH);
@@ -49,7 +44,6 @@ public final class MessageWriter {
     private int length;
 
     private boolean holdsAppend;
-    private boolean heldIsLegacy;
     private long heldTerm;
     private long heldIndex;
     private long heldCommit;
@@ -71,10 +65,10 @@ public final class MessageWriter {
     }
 
     /** Encodes a message that carries no entries. */
-    public void write(Message source, int receiverLevel) {
+    public void write(Message source) {
         assert source.type() != MessageType.APPEND && source.type() != MessageType.SNAPSHOT;
         begin();
-        length = isLegacy(receiverLevel) ? legacy.encode(source, buffer) : raft.encode(source, buffer);
+        length = raft.encode(source, buffer);
     }
 
     /** Encodes an append; false if the log does not hold its entries any more. */
@@ -88,7 +82,7 @@ public final class MessageWriter {
             return false;
         }
         begin();
-        int at = append.isLegacy ? legacy.encode(append, buffer) : raft.encode(append, buffer);
+        int at = raft.encode(append, buffer);
         checksum.begin();
         for (int i = 1; i <= append.entryCount; i++) {
             if (!log.read(append.logIndex + i, entry)) {
@@ -104,10 +98,6 @@ public final class MessageWriter {
         }
         hold(append);
         return true;
-    }
-
-    static boolean isLegacy(int receiverLevel) {
-        return receiverLevel < FeatureLevel.RAFT_MESSAGE_TYPES;
     }
 
     private void begin() {
@@ -133,7 +123,6 @@ public final class MessageWriter {
 
     private boolean isHeld(PendingAppend append) {
         return holdsAppend
-                && heldIsLegacy == append.isLegacy
                 && heldTerm == append.term
                 && heldIndex == append.logIndex
                 && heldCommit == append.commit
@@ -144,7 +133,6 @@ public final class MessageWriter {
 
     private void hold(PendingAppend append) {
         holdsAppend = true;
-        heldIsLegacy = append.isLegacy;
         heldTerm = append.term;
         heldIndex = append.logIndex;
         heldCommit = append.commit;

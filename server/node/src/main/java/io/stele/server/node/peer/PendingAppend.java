@@ -11,11 +11,9 @@ public final class PendingAppend {
     long lossToken;
     int entryCount;
     boolean wantsReply;
-    boolean isLegacy;
 
-    /** Copies the fields of the core's message. See {@link MessageWriter} for the level. */
-    public PendingAppend set(Message message, int receiverLevel) {
-        isLegacy = MessageWriter.isLegacy(receiverLevel);
+    /** Copies the fields of the core's message. */
+    public PendingAppend set(Message message) {
         term = message.term();
         logIndex = message.logIndex();
         logTerm = message.logTerm();

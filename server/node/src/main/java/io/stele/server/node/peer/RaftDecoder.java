@@ -94,8 +94,7 @@ final class RaftDecoder {
     }
 
     private void decodeAppendReply() {
-        int requiredLength = RaftAppendReplyDecoder.commitMayWaitEncodingOffset();
-        appendReply.wrap(frame, blockAt, blockLength(requiredLength), header.version());
+        appendReply.wrap(frame, blockAt, blockLength(RaftAppendReplyDecoder.BLOCK_LENGTH), header.version());
         reset(MessageType.APPEND_REPLY, appendReply.term())
                 .log(appendReply.logIndex(), 0)
                 .retryIndex(appendReply.retryIndex())
@@ -103,7 +102,7 @@ final class RaftDecoder {
                 .lossToken(appendReply.lossToken())
                 .refused(appendReply.refused() != 0)
                 .needsSnapshot(appendReply.needsSnapshot() != 0)
-                .commitMayWait(header.blockLength() > requiredLength && appendReply.commitMayWait() == 1);
+                .commitMayWait(appendReply.commitMayWait() == 1);
     }
 
     private void decodeHeartbeat() {

@@ -1,7 +1,6 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.machine.FeatureLevel;
 import io.stele.machine.HistoryHold;
 import io.stele.machine.RequestLevel;
 import io.stele.machine.auth.Principal;
@@ -62,10 +61,8 @@ final class ForwardedRequests {
     private static final long RETURN_NS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private static final int LENGTH_LENGTH = Integer.BYTES;
-    private static final int REQUEST_BLOCK_LENGTH_MIN = ForwardedRequestDecoder.bootIdEncodingOffset() + Long.BYTES;
 
     private static final int SHORT_BLOCK_LENGTH = ForwardedRequestDecoder.traceIdHighEncodingOffset();
-    private static final int TRACED_BLOCK_LENGTH = ForwardedRequestDecoder.spanIdEncodingOffset() + Long.BYTES;
     private static final int REQUEST_OVERHEAD_MAX = MessageHeaderEncoder.ENCODED_LENGTH
             + ForwardedRequestEncoder.BLOCK_LENGTH
             + LENGTH_LENGTH
@@ -172,7 +169,7 @@ final class ForwardedRequests {
     }
 
     /** Sends a request to the leader; null if it is on its way, else why not. */
-    ApiError forward(Envelope envelope, int featureLevel, long nowNs) {
+    ApiError forward(Envelope envelope, long nowNs) {
         waitAfterLongPause(nowNs);
         long leaderId = raft.leaderId();
         if (!peers.hasAcknowledged(leaderId) || !peers.isHeard(leaderId)) {
@@ -199,9 +196,7 @@ final class ForwardedRequests {
                 .expandsOutlines((short) 1);
         encodeOptionalFields(envelope, nowNs);
         requestEncoder.putFrame(envelope.buffer(), envelope.offset(), envelope.length());
-        // The leader's own level counts too: this member may not have applied the cluster's yet.
-        boolean hasPrincipal = Math.max(featureLevel, peers.featureLevel(leaderId)) >= FeatureLevel.AUTH
-                && envelope.principal().kind() != Principal.Kind.ANONYMOUS;
+        boolean hasPrincipal = envelope.principal().kind() != Principal.Kind.ANONYMOUS;
         requestEncoder.hasPrincipal((short) (hasPrincipal ? 1 : 0));
         if (hasPrincipal) {
             int frameAt = requestEncoder.limit() - envelope.length();
@@ -366,7 +361,7 @@ final class ForwardedRequests {
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int frameAt = blockAt + header.blockLength() + LENGTH_LENGTH;
         int frameLength = frameLength(source, frameAt, offset + length);
-        requireBlock(REQUEST_BLOCK_LENGTH_MIN);
+        requireBlock(SHORT_BLOCK_LENGTH);
         request.wrap(source, blockAt, header.blockLength(), header.version());
         if (!taken.computeIfAbsent(memberId, id -> new ForwardDeduplication())
                 .isFirst(request.bootId(), request.requestId())) {
@@ -376,7 +371,7 @@ final class ForwardedRequests {
         if (!isForThisLeader && request.term() < firstLedTerm) {
             return; // meant for an earlier process of this member, which may have applied it
         }
-        boolean hasPrincipal = header.blockLength() > REQUEST_BLOCK_LENGTH_MIN && request.hasPrincipal() == 1;
+        boolean hasPrincipal = request.hasPrincipal() == 1;
         Principal principal = hasPrincipal ? principals.principal(source, frameAt, frameLength) : Principal.ANONYMOUS;
         int requestLength = hasPrincipal
                 ? PrincipalEntry.requestLength(PrincipalEntry.TYPE, source, frameAt, frameLength)
@@ -385,16 +380,13 @@ final class ForwardedRequests {
             throw new MalformedMessageException("a forwarded frame is not a valid request");
         }
         long connectionId = connections.open(memberId, request.bootId(), request.requestId());
-        if (header.blockLength() > ForwardedRequestDecoder.expandsOutlinesEncodingOffset()
-                && request.expandsOutlines() == 1) {
-            connections.onExpandsOutlines(connectionId);
-        }
         Envelope envelope = responder.open(Origin.FORWARDED, connectionId, source, frameAt, requestLength, nowNs);
         envelope.authenticated(principal);
-        if (header.blockLength() >= TRACED_BLOCK_LENGTH) {
+        boolean hasOptionalFields = header.blockLength() >= ForwardedRequestDecoder.BLOCK_LENGTH;
+        if (hasOptionalFields) {
             envelope.parentSpan(TraceParent.of(request.traceIdHigh(), request.traceIdLow(), request.spanId(), true));
         }
-        if (header.blockLength() >= TRACED_BLOCK_LENGTH + Long.BYTES && request.timeoutUs() > 0) {
+        if (hasOptionalFields && request.timeoutUs() > 0) {
             envelope.callerWaits(TimeUnit.MICROSECONDS.toNanos(request.timeoutUs()), 0);
         }
         if (isForThisLeader) {
@@ -455,9 +447,9 @@ final class ForwardedRequests {
     }
 
     private void onReturned(Waiting request, DirectBuffer source, int offset, int length, long nowNs) {
-        if (length != request.envelope.length()) { // releases before 0.3.0 refuse a request without returning it
+        if (length != request.envelope.length()) { // the request no longer waits, so it must end here
             responder.fail(request.envelope, ApiError.LEADER_CHANGED);
-            return;
+            throw new MalformedMessageException("a returned request has another length");
         }
         if (request.term == raft.term()) {
             pausedTerm = request.term;

@@ -102,7 +102,7 @@ final class HeldRequests {
         }
     }
 
-    /** Each follower bounds what it forwards. One of a release before 0.9.0 does not, and so may be refused. */
+    /** Each follower bounds what it forwards, so their sum bounds what the leader holds. */
     private boolean fits(Envelope request) {
         Line line = lineOf(request);
         return request == retried

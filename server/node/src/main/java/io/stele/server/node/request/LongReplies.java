@@ -76,9 +76,6 @@ final class LongReplies {
     /** A longer reply to a write is not queued for a client that is behind, but read again when the client has room. */
     private static final int QUEUED_REPLY_LENGTH_MAX = 4 * 1024;
 
-    /** A follower before 0.5.0 has no flow control for a forwarded reply, and disconnects its client beyond this. */
-    private static final int OLD_FOLLOWER_LENGTH_MAX = 20 * 1024 * 1024;
-
     /** Slows the long reads of some clients. */
     interface Rests {
         boolean mustRest(Envelope read, long nowNs);
@@ -251,7 +248,7 @@ final class LongReplies {
 
     private boolean mayBeBehind(long connectionId, int length, long nowNs) {
         return responder.isBackPressured(connectionId)
-                || (connections.takesManyOutlines(connectionId) && !forwardedBudget.take(length, nowNs));
+                || (PeerConnections.isPeer(connectionId) && !forwardedBudget.take(length, nowNs));
     }
 
     /** Sends the reply in the responder's encoder, which the state machine may have cut. */
@@ -461,7 +458,7 @@ final class LongReplies {
         boolean goesOn = hasMore;
         CutValues cut = null;
         if (hasMore && reply.state() == State.PREPARING && reply.recipient.needsLengths()) {
-            goesOn = announce(reply, slice);
+            announce(reply, slice);
         } else if (mustCut(reply.recipient.pace())) {
             cut = state.machine()
                     .reads()
@@ -483,25 +480,18 @@ final class LongReplies {
         return goesOn;
     }
 
-    /** Replaces a slice by what must precede the first item. Returns false if that is an error. */
-    private boolean announce(LongReply reply, ReplyEncoder slice) {
+    /** Replaces a slice by what must precede the first item. */
+    private void announce(LongReply reply, ReplyEncoder slice) {
         ReplyLengths lengths = reply.read().lengths();
         if (lengths == null) {
             if (slice.length() > 0) { // only now is it certain that the reply takes several frames
                 slice.reset();
                 reply.measure();
             }
-        } else if (reply.recipient.hasOwnPace()) {
+        } else {
             reply.recipient.pace().announce(lengths);
             slice.continuation(reply.recipient.correlationId(), true);
-        } else if (lengths.nativeLength() > OLD_FOLLOWER_LENGTH_MAX) {
-            responder.limits().onReached(Limit.OLD_FOLLOWER);
-            String text = "stele: the reply is too long: " + Limit.OLD_FOLLOWER.description();
-            slice.exhausted(
-                    text, reply.recipient.correlationId(), state.machine().revision());
-            return false;
         }
-        return true;
     }
 
     /** Brings the account up to date, and returns by how much it has grown. */

@@ -14,6 +14,8 @@ import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.FirstLevel;
+import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
@@ -45,6 +47,7 @@ final class Proposals {
     private final HeldRequests held;
     private final Responder responder;
     private final ReplicatedLog log;
+    private final Peers peers;
     private final Proposer raft;
     private final QuotaGuard quota;
     private final DiskFullAdmission diskFull;
@@ -61,13 +64,15 @@ final class Proposals {
             HeldRequests held,
             Responder responder,
             NodeConfig config,
-            ReplicatedLog log) {
+            ReplicatedLog log,
+            Peers peers) {
         this.state = state;
         this.pending = pending;
         this.window = window;
         this.held = held;
         this.responder = responder;
         this.log = log;
+        this.peers = peers;
         raft = log.proposer();
         quota = new QuotaGuard(state, config.server().quotaBackendBytes());
         diskFull = new DiskFullAdmission(log, state);
@@ -97,6 +102,10 @@ final class Proposals {
                 : refusal == ApiError.NO_SPACE && mayFindSpace(request, nowNs);
         if (refusal != null && !awaitsSpace) {
             responder.fail(request, refusal);
+            return;
+        }
+        if (awaitsFirstLevel(request)) {
+            held.hold(request, ApiError.NO_LEADER, nowNs);
             return;
         }
         boolean mustWait = mustWait(request);
@@ -199,6 +208,12 @@ final class Proposals {
         return held.isAheadOf(request)
                 || raft.uncommittedBytes() > RequestLevel.BASE_LENGTH_MAX
                 || !log.canAppend(request.length() + PrincipalEntry.OVERHEAD_MAX);
+    }
+
+    /** An alarm may keep the level out of the log, so its removal does not wait. */
+    private boolean awaitsFirstLevel(Envelope request) {
+        return FirstLevel.of(log.status(), log.level(), state, peers) > FeatureLevel.BASE
+                && request.type() != RequestType.ALARM;
     }
 
     /** A new leader's unapplied entries may raise the level and enable authentication. */

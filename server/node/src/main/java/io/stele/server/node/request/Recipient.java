@@ -1,7 +1,6 @@
 package io.stele.server.node.request;
 
 import io.stele.server.node.envelope.Envelope;
-import io.stele.server.node.envelope.PeerConnections;
 import io.stele.transport.client.ReplyPace;
 
 /**
@@ -25,7 +24,7 @@ record Recipient(long connectionId, long correlationId, ReplyPace pace, String a
 
     /** Whether the reply's length must be known before its first item is sent. */
     boolean needsLengths() {
-        return hasOwnPace() ? pace.wantsLengths() : PeerConnections.isPeer(connectionId);
+        return hasOwnPace() && pace.wantsLengths();
     }
 
     boolean hasCancelled() {

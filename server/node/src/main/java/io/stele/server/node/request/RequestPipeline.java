@@ -136,7 +136,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         held = new HeldRequests(raft, peers, window, responder, this::submit);
         heldChanges = new HeldRequests(raft, peers, window, responder, this::submit);
         gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder, this::submit);
-        proposals = new Proposals(state, pending, window, held, responder, config, log);
+        proposals = new Proposals(state, pending, window, held, responder, config, log, peers);
         longReplies = new LongReplies(state, connections, responder, time, fairShare::mustRest);
         delayed = new DelayedReplies(state, responder, longReplies);
         spaceNeeds = new SpaceNeeds(state, proposals.quota(), delayed);
@@ -350,7 +350,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         }
         ApiError error = held.isAheadOf(request) && request.type() != RequestType.LEASE_KEEP_ALIVE
                 ? ApiError.TOO_MANY_REQUESTS
-                : forwarded.forward(request, state.machine().featureLevel(), nowNs);
+                : forwarded.forward(request, nowNs);
         if (error == ApiError.TOO_MANY_REQUESTS) {
             held.holdBackPressured(request, nowNs);
         } else if (error != null) {

@@ -77,7 +77,6 @@ public final class SnapshotReceiver {
     static final int GO_ON = 0;
     static final int DONE = 1;
     static final int NO_DISK_SPACE = 2;
-    /** Verification failed. An older leader treats this like the code above, and also retries periodically. */
     static final int VERIFICATION_FAILED = 3;
 
     private enum Phase {
@@ -142,15 +141,13 @@ public final class SnapshotReceiver {
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int dataAt = blockAt + header.blockLength() + LENGTH_LENGTH;
         int limit = offset + length;
-        if (header.blockLength() < SnapshotChunkDecoder.featureLevelEncodingOffset()
+        if (header.blockLength() < SnapshotChunkDecoder.BLOCK_LENGTH
                 || dataAt > limit
                 || source.getInt(dataAt - LENGTH_LENGTH, ByteOrder.LITTLE_ENDIAN) != limit - dataAt) {
             throw new MalformedMessageException("a snapshot chunk is truncated");
         }
         chunk.wrap(source, blockAt, header.blockLength(), header.version());
-        if (header.blockLength() >= SnapshotChunkDecoder.BLOCK_LENGTH) {
-            log.level().require("a snapshot from the leader", chunk.featureLevel());
-        }
+        log.level().require("a snapshot from the leader", chunk.featureLevel());
         boolean isLost = state.isFenced();
         if (chunk.logIndex() < raft.appliedIndex() || (chunk.logIndex() <= raft.commitIndex() && !isLost)) {
             acknowledge(from, chunk.transferId(), chunk.sequence(), DONE); // this member has already caught up
@@ -191,9 +188,7 @@ public final class SnapshotReceiver {
         try {
             incoming = exchange.openIncoming();
             received = new ReceivedState(incoming);
-            if (header.blockLength() >= SnapshotChunkDecoder.BLOCK_LENGTH) {
-                received.useFormatOf(chunk.featureLevel());
-            }
+            received.useFormatOf(chunk.featureLevel());
         } catch (StorageException e) {
             refuseIfNoSpace(e, nowNs);
             return;

@@ -1,6 +1,5 @@
 package io.stele.server.node.snapshot;
 
-import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
 import io.stele.server.node.counters.SnapshotTransfers;
 import io.stele.server.node.log.ReplicatedLog;
@@ -85,8 +84,7 @@ public final class SnapshotSenders {
         if (earlier != null) {
             remove(earlier);
         }
-        if (!peers.maySend(memberId, MessageType.SNAPSHOT)
-                || peers.featureLevel(memberId) < state.machine().featureLevel()) {
+        if (!peers.maySend(memberId)) {
             rest(memberId, nowNs);
             return;
         }

@@ -12,7 +12,7 @@ import org.agrona.collections.Hashing;
  * @param mayLead whether it is a voter with an intact state
  * @param mayRecover whether it has intact data, from which {@code stele recover} can begin a cluster
  * @param hasLeader whether it leads, or has recently heard a leader
- * @param membersHash of its membership; 0 if it has none, or runs a release up to 0.8.0
+ * @param membersHash of its membership; 0 if it has none
  */
 public record MemberReport(
         long memberId,

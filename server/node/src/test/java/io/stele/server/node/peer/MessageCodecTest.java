@@ -2,7 +2,6 @@ package io.stele.server.node.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,7 +9,6 @@ import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.LogReader;
-import io.stele.machine.FeatureLevel;
 import io.stele.transport.Crc32c;
 import io.stele.transport.Crc32cAlgebra;
 import io.stele.transport.MalformedMessageException;
@@ -27,11 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class MessageCodecTest {
-    private static final int NEW = FeatureLevel.RAFT_MESSAGE_TYPES;
-    private static final int OLD = NEW - 1;
 
     private final Random random = new Random(11);
     private final Map<Long, Integer> verified = new HashMap<>();
@@ -80,13 +75,13 @@ final class MessageCodecTest {
     }
 
     /** Returns the frame in hexadecimal. */
-    private String write(Message message, int level) {
+    private String write(Message message) {
         if (message.type() == MessageType.APPEND) {
             Log log = new Log(message.logTerm());
             log.payloads.addAll(Collections.nCopies(99, new byte[] {1, 2, 3}));
-            assertTrue(writer.writeAppend(new PendingAppend().set(message, level), log));
+            assertTrue(writer.writeAppend(new PendingAppend().set(message), log));
         } else {
-            writer.write(message, level);
+            writer.write(message);
         }
         byte[] frame = new byte[writer.length()];
         writer.buffer().getBytes(0, frame);
@@ -99,22 +94,12 @@ final class MessageCodecTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(resources = "/raft-messages-0.6.0.csv")
-    void shouldReadAndWriteTheFramesOfOldReleases(String meaning, String recorded) {
-        Message message = read(recorded);
+    @CsvFileSource(resources = "/raft-messages-0.9.0.csv")
+    void shouldReadAndWriteTheFramesOfTheLastRelease(String meaning, String recorded) {
+        String current = write(read(recorded));
 
-        assertEquals("5->6 " + meaning, message.toString());
-        assertEquals(withoutVersions(recorded), withoutVersions(write(message, OLD)));
-    }
-
-    @ParameterizedTest
-    @CsvFileSource(resources = "/raft-messages-0.6.0.csv")
-    void shouldCarryTheSameFactsInTheCurrentForm(String meaning, String recorded) {
-        String current = write(read(recorded), NEW);
-
-        assertEquals("5->6 " + meaning, read(current).toString());
-        assertTrue(current.length() <= recorded.length());
-        assertEquals(withoutVersions(recorded), withoutVersions(write(read(current), OLD)), "for an older follower");
+        assertEquals("5->6 " + meaning, read(recorded).toString());
+        assertEquals(withoutVersions(recorded), withoutVersions(current));
         for (int length = 0; length < current.length(); length += 2) {
             String cut = current.substring(0, length);
             assertThrows(MalformedMessageException.class, () -> read(cut));
@@ -124,19 +109,12 @@ final class MessageCodecTest {
     }
 
     @Test
-    void shouldReadAnAcknowledgementWithAndWithoutTheFieldOfSchema8() {
+    void shouldReadWhetherACommitNoticeMayWait() {
         Message reply = new Message().reset(MessageType.APPEND_REPLY, 5, 6, 9).log(3, 0);
-        String current = write(reply.commitMayWait(true), NEW);
+        String current = write(reply.commitMayWait(true));
         assertTrue(read(current).commitMayWait());
 
-        String ofSchema7 = "2a00" + current.substring(4, 12) + "0700" + current.substring(16, current.length() - 2);
-        assertEquals(reply.commitMayWait(false).toString(), read(ofSchema7).toString());
-    }
-
-    @Test
-    void shouldDropTheSaveReportsOfOldReleases() {
-        assertNull(read("37000100d41c0600010000000000000000000000000000000000000000000000"
-                + "0000000000000000010000000000000000000000000000000000000002010000000000"));
+        assertFalse(read(write(reply.commitMayWait(false))).commitMayWait());
     }
 
     @Test
@@ -153,7 +131,7 @@ final class MessageCodecTest {
                 .commit(2)
                 .wantsReply(true)
                 .entryCount(7);
-        assertTrue(writer.writeAppend(new PendingAppend().set(append, NEW), log));
+        assertTrue(writer.writeAppend(new PendingAppend().set(append), log));
         Message read = read();
         assertEquals(append.toString(), read.toString());
         assertEquals(7, read.entries().count());
@@ -165,12 +143,12 @@ final class MessageCodecTest {
             assertEquals(4 + i, entry.logIndex());
             assertEquals(4, entry.term());
         }
-        assertTrue(writer.writeAppend(new PendingAppend().set(append, NEW), log), "held");
+        assertTrue(writer.writeAppend(new PendingAppend().set(append), log), "held");
         assertEquals(append.toString(), read().toString());
         append.entryCount(8);
-        assertFalse(writer.writeAppend(new PendingAppend().set(append, NEW), log), "beyond the log");
+        assertFalse(writer.writeAppend(new PendingAppend().set(append), log), "beyond the log");
         append.log(3, 5).entryCount(1);
-        assertFalse(writer.writeAppend(new PendingAppend().set(append, NEW), log), "another entry in its place");
+        assertFalse(writer.writeAppend(new PendingAppend().set(append), log), "another entry in its place");
     }
 
     @Test
@@ -188,7 +166,7 @@ final class MessageCodecTest {
             verified.clear();
             Message append = new Message().reset(MessageType.APPEND, 5, 6, term).entryCount(expected.size());
 
-            assertTrue(writer.writeAppend(new PendingAppend().set(append, NEW), log));
+            assertTrue(writer.writeAppend(new PendingAppend().set(append), log));
 
             assertEquals(expected, verified);
             assertEquals(append.toString(), read().toString());
@@ -200,22 +178,14 @@ final class MessageCodecTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {OLD, NEW})
+    @Test
     @Tag("slow")
-    void shouldRejectMalformedMessages(int level) {
+    void shouldRejectMalformedMessages() {
         Log log = new Log(4);
         log.payloads.add(new byte[30]);
         log.payloads.add(new byte[300]);
-        writer.writeAppend(
-                new PendingAppend()
-                        .set(
-                                new Message()
-                                        .reset(MessageType.APPEND, 5, 6, 9)
-                                        .log(0, 0)
-                                        .entryCount(2),
-                                level),
-                log);
+        Message append = new Message().reset(MessageType.APPEND, 5, 6, 9).log(0, 0).entryCount(2);
+        writer.writeAppend(new PendingAppend().set(append), log);
         int whole = writer.length();
         int refused = 0;
         for (int i = 0; i < 100_000; i++) {

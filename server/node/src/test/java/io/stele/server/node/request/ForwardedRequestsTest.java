@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.AuthRequests;
-import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateMachine;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
@@ -164,25 +163,16 @@ final class ForwardedRequestsTest {
     @Test
     @Tag("slow")
     void shouldSendOutlinesOnceABurstOfRepliesHasUsedItsBudget() {
-        long bytes = bytesSentForTwoBudgetsOfReplies(FeatureLevel.CURRENT);
+        long bytes = bytesSentForTwoBudgetsOfReplies();
 
         assertTrue(bytes < ForwardedReplyBudget.BYTES_PER_SECOND * 1.1, bytes + " bytes");
     }
 
-    /** 0.5.0, which has feature level 3, aborts the replies beyond 1,024 open outlines. */
-    @Test
-    @Tag("slow")
-    void shouldSendABurstOfRepliesWholeToAnOlderFollower() {
-        long bytes = bytesSentForTwoBudgetsOfReplies(3);
-
-        assertTrue(bytes > ForwardedReplyBudget.BYTES_PER_SECOND * 1.9, bytes + " bytes");
-    }
-
-    private static long bytesSentForTwoBudgetsOfReplies(int featureLevel) {
+    private static long bytesSentForTwoBudgetsOfReplies() {
         String value = "v".repeat(20_000);
         int count = 2 * ForwardedReplyBudget.BYTES_PER_SECOND / value.length();
         NarrowStream stream = new NarrowStream();
-        try (SimCluster cluster = new SimCluster(3, stream, 0, member -> member.featureLevelMax = featureLevel)) {
+        try (SimCluster cluster = new SimCluster(3, stream, 0, member -> {})) {
             Member follower = cluster.follower();
             for (int i = 0; i < count; i++) {
                 assertEquals("ok", follower.putNow("key" + i, value + i));

@@ -14,7 +14,7 @@ record Fingerprint(World world, boolean mayFail) {
     private static final int REPLICA = 3;
 
     long value() {
-        long shared = mix(mix(world.legacy << 8 | world.writeCount, world.hasLostDisk), mayFail);
+        long shared = mix(mix(world.writeCount, world.hasLostDisk), mayFail);
         for (World.Election election : world.elections) {
             shared += mix(election.timeline(), election.term());
         }
@@ -74,7 +74,7 @@ record Fingerprint(World world, boolean mayFail) {
     /** Otherwise the handshake, with which each step begins, succeeds whatever the numbers are. */
     private boolean incarnationMatters(Host host) {
         boolean matters =
-                mayLoseDisk() || host.forgot != 0 || host.isOlderRelease || host.disk.floorIndex == WalSalvage.UNKNOWN;
+                mayLoseDisk() || host.forgot != 0 || host.disk.floorIndex == WalSalvage.UNKNOWN;
         for (Host peer : world.hosts) {
             boolean isOfThisProcess = (peer.disk.rememberedProcesses & 1 << host.id) != 0;
             matters |= host.incarnation().compare(peer.disk.remembered[host.id], isOfThisProcess)
@@ -88,7 +88,7 @@ record Fingerprint(World world, boolean mayFail) {
     }
 
     private long member(Host host, boolean withIncarnation) {
-        long hash = mix(mix(mix(disk(host.disk), host.commit), host.leads), host.isOlderRelease);
+        long hash = mix(mix(disk(host.disk), host.commit), host.leads);
         boolean mayLiftFloor = mayFail || withIncarnation || host.disk.hasFloor();
         for (World.Commit commit : world.commits) {
             hash += mix(

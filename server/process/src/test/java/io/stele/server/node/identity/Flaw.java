@@ -10,10 +10,6 @@ enum Flaw {
     WRITES_WHILE_PROVISIONAL("Write only when settled", Scenario.BOOTSTRAPS),
     KEEPS_ENTRIES_FOR_ANY_ORIGIN("Drop entries before changing the origin", Scenario.BOOTSTRAPS),
     RECOVERY_KEEPS_ORIGIN("Draw a new origin in a recovery", Scenario.RECOVERIES),
-    KEEPS_ENTRIES_FOR_LEGACY_ORIGIN(
-            "Bring no unrelated entries into the legacy origin", Scenario.OLDER_RELEASE_AFTER_A_SPLIT_VOTE),
-    LEADS_OLDER_RELEASE_WHILE_PROVISIONAL(
-            "Lead a legacy member only under the legacy origin", Scenario.OLDER_RELEASE_AFTER_A_SPLIT_VOTE),
     NO_FLOOR_AFTER_CUT("Save a vote floor before cutting the log", Scenario.CUT_WALS),
     FLOOR_LIFTED_BY_ANY_COMMIT_INDEX("Keep the floor until the log is repaired", Scenario.CUT_WALS),
     START_RAISES_INCARNATION("Raise the number only after an answer", Scenario.OLD_IMAGES),

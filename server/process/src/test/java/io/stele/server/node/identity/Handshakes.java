@@ -55,7 +55,7 @@ final class Handshakes {
                 && witness.lists(member)
                 && witness.origin().matches(member.origin())
                 && witness.disk.rememberedPeriod[member.id] > member.disk.period
-                && Incarnation.countsAnswer(member.lastTerm(), lostTerm(member, witness));
+                && Incarnation.countsAnswer(member.lastTerm(), lostTerm(witness));
     }
 
     /** The transport passes frames only between members that have each connected to the other. */
@@ -123,12 +123,11 @@ final class Handshakes {
     }
 
     private boolean counts(Host self, Host peer) {
-        return flaw == Flaw.ROLLED_BACK_PEER_COUNTS || Incarnation.countsAnswer(self.lastTerm(), lostTerm(self, peer));
+        return flaw == Flaw.ROLLED_BACK_PEER_COUNTS || Incarnation.countsAnswer(self.lastTerm(), lostTerm(peer));
     }
 
-    private static long lostTerm(Host self, Host peer) {
-        boolean isReported = !self.isOlderRelease && !peer.isOlderRelease;
-        return isReported && peer.isRiseDue && peer.disk.floorIndex == WalSalvage.UNKNOWN ? peer.disk.floorTerm : 0;
+    private static long lostTerm(Host peer) {
+        return peer.isRiseDue && peer.disk.floorIndex == WalSalvage.UNKNOWN ? peer.disk.floorTerm : 0;
     }
 
     void rise(Host host, boolean hasQuorumAnswered, boolean knowsLeader) {
@@ -142,24 +141,18 @@ final class Handshakes {
     }
 
     private boolean receive(World world, Host self, Host peer) {
-        PeerOrigin report = peer.reportTo(self);
-        boolean keepsOrigin = flaw == Flaw.LEADS_OLDER_RELEASE_WHILE_PROVISIONAL && !report.isBlank();
-        ClusterOrigin origin = keepsOrigin ? self.origin() : OriginRules.beside(self, report);
-        self.leads &= origin.matches(self.origin());
-        saveOrigin(world, self, origin);
+        PeerOrigin report = peer.report();
+        self.stagedOrigin = null;
         if (!Relation.of(self.origin(), report).isAdmitted()) {
             return false;
         }
-        boolean tells = Relation.of(peer.origin(), self.reportTo(peer)).isAdmitted() || !OriginRules.usesTag(peer);
-        if (self.forgot != 0 && Incarnation.countsAnswer(self.lastTerm(), lostTerm(self, peer))) {
-            self.isUnwitnessed |= !tells || peer.disk.rememberedPeriod[self.id] <= self.disk.period;
+        if (self.forgot != 0 && Incarnation.countsAnswer(self.lastTerm(), lostTerm(peer))) {
+            self.isUnwitnessed |= peer.disk.rememberedPeriod[self.id] <= self.disk.period;
             self.forgot = self.isUnwitnessed ? self.forgot : 0;
             world.assume(!(self.isStray && self.isUnwitnessed));
         }
-        if (tells) {
-            compare(world, self, peer);
-            record(self, peer);
-        }
+        compare(world, self, peer);
+        record(self, peer);
         if (self.awaitsProof) {
             settleReplica(world, self, peer);
         }
@@ -219,7 +212,7 @@ final class Handshakes {
         boolean isOfBootstrap = flaw != Flaw.PROVISIONAL_NUMBER_ALWAYS_COUNTS
                 && (witness.disk.rememberedProvisional & ~witness.disk.rememberedProcesses & 1 << about.id) != 0;
         return isOfBootstrap
-                        && !Incarnation.isComparableWithProvisional(about.reportTo(witness), lostTerm(witness, about))
+                        && !Incarnation.isComparableWithProvisional(about.report(), lostTerm(about))
                 ? 0
                 : witness.disk.remembered[about.id];
     }
@@ -227,7 +220,7 @@ final class Handshakes {
     private void record(Host self, Host peer) {
         if (peer.incarnation().own() > recalled(self, peer)) {
             self.disk.rememberedProvisional &= ~(1 << peer.id);
-            self.disk.rememberedProvisional |= peer.reportTo(self).origin().isProvisional() ? 1 << peer.id : 0;
+            self.disk.rememberedProvisional |= peer.report().origin().isProvisional() ? 1 << peer.id : 0;
             self.disk.remembered[peer.id] = peer.incarnation().own();
             self.disk.rememberedProcesses |= 1 << peer.id;
             witness(self, peer);
@@ -258,7 +251,7 @@ final class Handshakes {
         world.require(
                 !self.hasContinued && !isKnownFromAnAbandonedBootstrap(world, self, peer), Property.NO_FALSE_ROLLBACK);
         abstain(world, self, peer);
-        ClusterOrigin origin = peer.reportTo(self).origin();
+        ClusterOrigin origin = peer.report().origin();
         if (!origin.isProvisional() && OriginRules.mayAdopt(self, origin)) {
             leaveFor(self, origin);
             saveOrigin(world, self, origin);
@@ -278,12 +271,7 @@ final class Handshakes {
             return;
         }
         self.leads = false;
-        boolean keeps = flaw == Flaw.KEEPS_ENTRIES_FOR_ANY_ORIGIN
-                || (flaw == Flaw.KEEPS_ENTRIES_FOR_LEGACY_ORIGIN && other.isLegacy());
-        if (!keeps && self.lastIndex() > self.commit) {
-            if (other.isLegacy()) {
-                self.disk.raiseFloor(self.lastIndex(), self.lastTerm());
-            }
+        if (flaw != Flaw.KEEPS_ENTRIES_FOR_ANY_ORIGIN && self.lastIndex() > self.commit) {
             self.disk.keep(self.commit);
         }
     }
@@ -297,8 +285,5 @@ final class Handshakes {
             self.formerOrigin = self.origin();
         }
         self.disk.origin = origin;
-        if (origin.isLegacy()) {
-            world.onLegacy(origin);
-        }
     }
 }

@@ -1,14 +1,11 @@
 package io.stele.server.node.identity;
 
 import io.stele.storage.wal.ClusterOrigin;
-import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.WalSalvage;
 
 /** A model member: its disk and its process. A member that is down is one that takes no step. */
 final class Host implements LocalMember {
     final int id;
-    final boolean isOlderRelease;
-    final boolean allowsOlderReleases;
     Disk disk;
     Disk image;
 
@@ -54,14 +51,12 @@ final class Host implements LocalMember {
     /** Whether it still has the disk with which it took part in {@code stele continue}. */
     boolean hasContinued;
 
-    Host(int id, boolean isOlderRelease, boolean allowsOlderReleases) {
+    Host(int id) {
         this.id = id;
-        this.isOlderRelease = isOlderRelease;
-        this.allowsOlderReleases = allowsOlderReleases;
     }
 
     Host copy() {
-        Host copy = new Host(id, isOlderRelease, allowsOlderReleases);
+        Host copy = new Host(id);
         copy.disk = disk.copy();
         copy.image = image == null ? null : image.copy();
         copy.leads = leads;
@@ -129,13 +124,9 @@ final class Host implements LocalMember {
         return new Incarnation(disk.incarnation, usedIncarnation);
     }
 
-    /** What the receiver reads in this member's handshake. */
-    PeerOrigin reportTo(Host receiver) {
-        if (isOlderRelease || receiver.isOlderRelease) {
-            boolean isBlank = commit == 0 && disk.incarnation < Superblock.FIRST_VOTING_INCARNATION;
-            return new PeerOrigin(ClusterOrigin.LEGACY, 0, isBlank, Math.max(1, disk.incarnation));
-        }
-        return new PeerOrigin(origin(), leads ? term() : 0, !hasData(), 0);
+    /** What a peer reads in this member's handshake. */
+    PeerOrigin report() {
+        return new PeerOrigin(origin(), leads ? term() : 0, !hasData());
     }
 
     void follow(long newTerm) {
@@ -194,11 +185,6 @@ final class Host implements LocalMember {
     @Override
     public boolean hasLostEntries() {
         return disk.hasFloor();
-    }
-
-    @Override
-    public boolean allowsOlderReleases() {
-        return allowsOlderReleases;
     }
 
     @Override

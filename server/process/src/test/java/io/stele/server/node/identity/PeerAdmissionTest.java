@@ -22,7 +22,7 @@ final class PeerAdmissionTest {
     @Test
     void shouldRefuseExactlyTheLeadersThatLackTheCommittedEntries() {
         for (Disk committed : logs()) {
-            Host follower = new Host(0, false, false);
+            Host follower = new Host(0);
             follower.disk = committed;
             follower.disk.term = LEADER_TERM;
             follower.commit = committed.log.size();
@@ -57,7 +57,7 @@ final class PeerAdmissionTest {
     }
 
     private static boolean refuses(Host follower, Message message) {
-        return PeerAdmission.RULES.decide(follower, new PeerOrigin(ORIGIN, LEADER_TERM, false, 0), message, true)
+        return PeerAdmission.RULES.decide(follower, new PeerOrigin(ORIGIN, LEADER_TERM, false), message, true)
                 == PeerAdmission.Verdict.REFUSE_PEER;
     }
 

@@ -69,13 +69,13 @@ final class Replication {
     /** Returns whether the voter would grant its vote. */
     private boolean ask(World world, Host candidate, Host voter, long term) {
         begin(MessageType.VOTE, candidate, voter, term).log(candidate.lastIndex(), candidate.lastTerm());
-        Verdict verdict = deliver(world, candidate, voter, candidate.reportTo(voter));
+        Verdict verdict = deliver(world, candidate, voter, candidate.report());
         if (!isStep(verdict)) {
             return false;
         }
         learnCommit(world, voter, candidate, verdict);
         begin(MessageType.VOTE_REPLY, voter, candidate, term);
-        verdict = deliver(world, voter, candidate, voter.reportTo(candidate));
+        verdict = deliver(world, voter, candidate, voter.report());
         if (!isStep(verdict)) {
             return false;
         }
@@ -178,7 +178,7 @@ final class Replication {
     /** A heartbeat names no entry, so it cannot contradict a log. */
     void heartbeat(World world, Host leader, Host follower) {
         begin(MessageType.HEARTBEAT, leader, follower, leader.term());
-        if (isStep(deliver(world, leader, follower, leader.reportTo(follower)))) {
+        if (isStep(deliver(world, leader, follower, leader.report()))) {
             world.require(!follower.leads || follower.term() != leader.term(), Property.ONE_LEADER_PER_TERM);
             follower.follow(leader.term());
         }
@@ -187,8 +187,8 @@ final class Replication {
     /** Whether the follower would let the leader replace its state, at once or after an election in a later term. */
     boolean reachesState(World world, Host leader, Host follower) {
         begin(MessageType.HEARTBEAT, leader, follower, leader.term());
-        return isStep(deliver(world, leader, follower, leader.reportTo(follower)))
-                || PeerAdmission.admitsSnapshot(follower, leader.reportTo(follower));
+        return isStep(deliver(world, leader, follower, leader.report()))
+                || PeerAdmission.admitsSnapshot(follower, leader.report());
     }
 
     /** Entry 1 of term 1 is the same in every timeline. */
@@ -267,7 +267,7 @@ final class Replication {
 
     void acknowledge(World world, Host leader, Host follower, int index) {
         begin(MessageType.APPEND_REPLY, follower, leader, follower.term()).refused(follower.term() > leader.term());
-        if (isStep(admission.decide(leader, follower.reportTo(leader), message, true))) {
+        if (isStep(admission.decide(leader, follower.report(), message, true))) {
             leader.follow(follower.term());
             boolean counts = leader.leads && leader.term() == follower.term();
             world.require(!counts || leader.origin().matches(follower.origin()), Property.ORIGINS_STAY_APART);
@@ -285,10 +285,7 @@ final class Replication {
         if (!handshakes.areLinked(world, from, to) || (!from.isAnswered && flaw != Flaw.TALKS_BEFORE_AN_ANSWER)) {
             return Verdict.DROP;
         }
-        Relation outward = Relation.of(from.origin(), to.reportTo(from));
-        if (flaw == Flaw.LEADS_OLDER_RELEASE_WHILE_PROVISIONAL
-                ? !outward.isAdmitted()
-                : !outward.maySend(message.type())) {
+        if (!Relation.of(from.origin(), to.report()).isAdmitted()) {
             return Verdict.DROP;
         }
         if (Relation.of(to.origin(), report) == Relation.SAME) {

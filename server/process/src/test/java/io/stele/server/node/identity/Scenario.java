@@ -6,15 +6,13 @@ import java.util.Set;
 /** Where a search begins, and its bounds. The numbers are those of faults, elections and writes after that start. */
 enum Scenario {
     BOOTSTRAPS(Start.EMPTY, 1, 3, 1, Fault.CRASH, Fault.EMPTY_DISK, Fault.BOOTSTRAP_AGAIN),
-    BOOTSTRAPS_WITH_OLDER_RELEASE(
-            Start.EMPTY_WITH_OLDER_RELEASE, 1, 2, 1, Fault.CRASH, Fault.EMPTY_DISK, Fault.BOOTSTRAP_AGAIN),
-    OLDER_RELEASE_AFTER_A_SPLIT_VOTE(Start.SPLIT_VOTE_WITH_OLDER_RELEASE, 1, 2, 1, Fault.BOOTSTRAP_AGAIN),
     BOOTSTRAPS_WITH_CUT_WALS(Start.SPLIT_VOTE, 2, 2, 0, Fault.CUT_WAL, Fault.BOOTSTRAP_AGAIN),
     BOOTSTRAPS_FROM_A_BACKUP(
             Start.RESTORED, 1, 3, 0, Fault.CRASH, Fault.CUT_WAL, Fault.EMPTY_DISK, Fault.BOOTSTRAP_AGAIN),
     LATE_MESSAGES(Start.EMPTY, 2, 2, 1, Fault.LATE_MESSAGE, Fault.EMPTY_DISK, Fault.BOOTSTRAP_AGAIN),
     CUT_WALS(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.CUT_WAL),
     LOST_DISKS(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.EMPTY_DISK, Fault.COPY),
+    LOST_DISKS_OF_THE_LEGACY_ORIGIN(Start.LEGACY, 1, 2, 1, Fault.CRASH, Fault.EMPTY_DISK, Fault.BOOTSTRAP_AGAIN),
     OLD_IMAGES(Start.IMAGED, 2, 1, 1, Fault.CRASH, Fault.IMAGE),
     DISKS_OF_TWO_AGES(Start.IMAGED, 2, 1, 1, Fault.CRASH, Fault.TWO_AGES),
     RECOVERIES(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.RECOVERY, Fault.COPY),
@@ -38,49 +36,45 @@ enum Scenario {
     /** This copy never gets a quorum. */
     COPY_WITH_A_NEW_VOTER(Start.COPIED_AFTER_AN_ADDITION, 1, 1, 0, Fault.CRASH),
 
-    /** No peer notices a lost disk. Writes are lost then, but origins stay apart and each log stays readable. */
-    BROKEN_ASSUMPTIONS(Start.SERVING_WITH_OLDER_RELEASE, 1, 2, 1, Fault.BOOTSTRAP_AGAIN);
+    /** Each bootstrap has the legacy origin, and no peer notices a lost disk. Each log still stays readable. */
+    BROKEN_ASSUMPTIONS(Start.LEGACY, 1, 2, 1, Fault.BOOTSTRAP_AGAIN);
 
     enum Start {
-        EMPTY(false, false),
-        /** One member runs a release without origins. */
-        EMPTY_WITH_OLDER_RELEASE(false, true),
+        EMPTY(false),
         /** Term 1 of each bootstrap has no leader, so that its first entry is its own. */
-        SPLIT_VOTE(false, false),
-        SPLIT_VOTE_WITH_OLDER_RELEASE(false, true),
+        SPLIT_VOTE(false),
         /** New disks have the same backup. */
-        RESTORED(false, false),
+        RESTORED(false),
         /** All members have met, and have applied the first entry of their leader of term 2. */
-        SERVING(true, false),
-        SERVING_WITH_OLDER_RELEASE(true, true),
+        SERVING(true),
+        /** The same, in a cluster that a release without origins has created. */
+        LEGACY(true),
         /** Each member of a serving cluster has an image of a minute ago. */
-        IMAGED(true, false),
+        IMAGED(true),
         /** Two members have returned to such images, and can get their current disks back. */
-        TWO_REVERTED(true, false),
+        TWO_REVERTED(true),
         /** A sole voter, which then adds two more. */
-        ALONE(true, false),
+        ALONE(true),
         /** It has an image of this moment. */
-        ALONE_AND_IMAGED(true, false),
+        ALONE_AND_IMAGED(true),
         /** A sole voter has a learner, and an image of this moment. It then promotes the learner, and adds a voter. */
-        WITH_LEARNER_AND_IMAGED(true, false),
+        WITH_LEARNER_AND_IMAGED(true),
         /** A serving cluster, which then adds a fourth voter and removes another. */
-        BEFORE_A_REPLACEMENT(true, false),
+        BEFORE_A_REPLACEMENT(true),
         /** The last host is a read replica. Each member has an image of a minute ago. */
-        THREE_AND_A_REPLICA(true, false),
-        TWO_AND_A_REPLICA(true, false),
+        THREE_AND_A_REPLICA(true),
+        TWO_AND_A_REPLICA(true),
         /** The same, and the replica is then promoted. */
-        TWO_AND_A_FUTURE_VOTER(true, false),
+        TWO_AND_A_FUTURE_VOTER(true),
         /** A copy of a sole voter, which then adds two more, and may get its own URL at any time. */
-        COPIED(true, false),
+        COPIED(true),
         /** The original had added a second voter, which had not started. */
-        COPIED_AFTER_AN_ADDITION(true, false);
+        COPIED_AFTER_AN_ADDITION(true);
 
         final boolean isServing;
-        final boolean hasOlderRelease;
 
-        Start(boolean isServing, boolean hasOlderRelease) {
+        Start(boolean isServing) {
             this.isServing = isServing;
-            this.hasOlderRelease = hasOlderRelease;
         }
     }
 
@@ -157,12 +151,9 @@ enum Scenario {
         return (changesMembers() || hasReplica()) && this != COPY_WITH_A_NEW_VOTER;
     }
 
-    /**
-     * An older release answers no survey, so its cluster names no command. The largest searches combine the faults that
-     * the others have one by one.
-     */
+    /** The largest searches combine the faults that the others have one by one. */
     boolean checksCommands() {
-        return start.isServing && !start.hasOlderRelease && this != ANY_FAULT && this != ANY_TWO_FAULTS;
+        return start.isServing && keepsAssumptions() && this != ANY_FAULT && this != ANY_TWO_FAULTS;
     }
 
     boolean keepsAssumptions() {

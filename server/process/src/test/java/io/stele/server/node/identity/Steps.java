@@ -54,10 +54,12 @@ final class Steps {
 
     World start() {
         World world = new World(scenario);
-        boolean isMixed = scenario.start.hasOlderRelease;
         for (int id = 0; id < scenario.hostCount(); id++) {
-            world.hosts[id] = new Host(id, isMixed && id == 0, isMixed);
+            world.hosts[id] = new Host(id);
             world.hosts[id].disk = newDisk(world, world.hosts[id]);
+            if (scenario.start == Scenario.Start.LEGACY) {
+                world.hosts[id].disk.origin = ClusterOrigin.LEGACY;
+            }
         }
         Arrays.stream(world.hosts).forEach(host -> handshakes.start(world, host));
         if (scenario.start.isServing) {
@@ -193,7 +195,7 @@ final class Steps {
         add(Fault.OVERTAKEN_ANSWER, "A leads B before their handshake ends", Steps::leads, (world, a, b) -> {
             if (!a.isAnswered || !b.isAnswered) {
                 raft.heartbeat(world, a, b);
-                raft.replicate(world, a, b, a.reportTo(b));
+                raft.replicate(world, a, b, a.report());
             }
         });
     }
@@ -286,7 +288,7 @@ final class Steps {
                 (world, a, b) -> leads(world, a, b) && a.formerOrigin != null,
                 (world, a, b) -> {
                     PeerOrigin former =
-                            new PeerOrigin(a.formerOrigin, a.formerOrigin.matches(a.origin()) ? a.term() : 0, false, 0);
+                            new PeerOrigin(a.formerOrigin, a.formerOrigin.matches(a.origin()) ? a.term() : 0, false);
                     handshakes.meet(world, a, b);
                     if (a.leads) {
                         raft.replicate(world, a, b, former);
@@ -304,7 +306,7 @@ final class Steps {
             Host copy = b.copy();
             copy.isAcknowledged = false;
             copy.isUnlisted = true;
-            raft.replicate(world, a, copy, a.reportTo(copy));
+            raft.replicate(world, a, copy, a.report());
         });
     }
 
@@ -391,7 +393,7 @@ final class Steps {
             if (!world.isRunning(host)) {
                 continue;
             }
-            if (host.leads || host.isOlderRelease || !areOneCluster(host, world.hosts[0])) {
+            if (host.leads || !areOneCluster(host, world.hosts[0])) {
                 return false;
             }
             hasFloor |= host.disk.hasFloor();
@@ -432,7 +434,7 @@ final class Steps {
     private void appendOnce(World world, Host leader, Host follower) {
         handshakes.meet(world, leader, follower);
         if (leader.leads) {
-            raft.replicate(world, leader, follower, leader.reportTo(follower));
+            raft.replicate(world, leader, follower, leader.report());
         }
     }
 
@@ -467,7 +469,7 @@ final class Steps {
     }
 
     private Disk newDisk(World world, Host host) {
-        Disk disk = new Disk(host.isOlderRelease ? ClusterOrigin.LEGACY : world.draw(Status.PROVISIONAL));
+        Disk disk = new Disk(scenario.keepsAssumptions() ? world.draw(Status.PROVISIONAL) : ClusterOrigin.LEGACY);
         Members first = scenario.configurations.get(0);
         disk.initial = first.contains(host) ? first : Members.NONE;
         if (first.voters() == host.bit()) {
@@ -478,8 +480,7 @@ final class Steps {
             disk.term = 2;
             disk.checkpoint = 1;
             disk.firstIndex = 2;
-        } else if (scenario.start == Scenario.Start.SPLIT_VOTE
-                || scenario.start == Scenario.Start.SPLIT_VOTE_WITH_OLDER_RELEASE) {
+        } else if (scenario.start == Scenario.Start.SPLIT_VOTE) {
             disk.term = 1;
         }
         return disk;

@@ -12,8 +12,6 @@ final class World {
     /** Stands for the timeline in the entries of a {@linkplain Host#isStray stray} member, which belong to none. */
     static final int STRAY = 1 << 15;
 
-    private static final int LEGACY_BIT = 1;
-
     record Election(int timeline, long term, int leader) {}
 
     /** {@code quorum} has a bit for each member that the leader has counted. */
@@ -47,9 +45,6 @@ final class World {
     /** The IDs of the origins that matter to other members. An origin's place here is its bit in a set of timelines. */
     List<Long> usedOrigins = List.of();
 
-    /** The timelines that have become the legacy one. */
-    int legacy = LEGACY_BIT;
-
     private long drawCount;
 
     World(Scenario scenario) {
@@ -69,7 +64,6 @@ final class World {
         copy.hasLostDisk = hasLostDisk;
         copy.trace = trace;
         copy.usedOrigins = usedOrigins;
-        copy.legacy = legacy;
         copy.drawCount = drawCount;
         return copy;
     }
@@ -92,21 +86,12 @@ final class World {
         return new ClusterOrigin(++drawCount, status);
     }
 
-    /** The set of timelines to which an origin belongs. */
+    /** An origin's bit in a set of timelines. The lowest is that of the legacy origin. */
     int timeline(ClusterOrigin origin) {
         if (origin.id() != 0 && !usedOrigins.contains(origin.id())) {
             usedOrigins = plus(usedOrigins, origin.id());
         }
-        int bit = LEGACY_BIT << (usedOrigins.indexOf(origin.id()) + 1);
-        return origin.isLegacy() || (bit & legacy) != 0 ? legacy | bit : bit;
-    }
-
-    /** Releases without origins cannot keep two bootstraps apart, so they are assumed to take part in only one. */
-    void onLegacy(ClusterOrigin origin) {
-        int added = timeline(origin) & ~legacy;
-        assume(!(hasLostDisk && wasLed(added) && wasLed(legacy)));
-        legacy |= added;
-        elections.forEach(election -> require(leaderCount(legacy, election.term()) <= 1, Property.ONE_LEADER_PER_TERM));
+        return 1 << (usedOrigins.indexOf(origin.id()) + 1);
     }
 
     /** Whether the follower's last entry is of its current term, which that member has led. */

@@ -27,7 +27,7 @@ import org.agrona.collections.LongHashSet;
  *
  * <ul>
  *   <li>The level rises only after every member, learners included, has reported support for it. Read replicas do not
- *       count, and stop if they are too old.
+ *       count, and stop if they are too old. A new cluster waits for no member that has yet to start.
  *   <li>A running member holds no state or log entry above its superblock's level, and supports that level.
  *   <li>A member stops as too old only if it is. A refused start changes no byte on disk, and a member that stops while
  *       running has stored nothing that its release cannot open.
@@ -48,10 +48,16 @@ public final class LevelCheck {
 
     private int clusterLevel;
     private boolean hasRisen;
+    private boolean isClusterNew = true;
 
     public LevelCheck(Coverage coverage, int oldLevel) {
         this.oldLevel = oldLevel;
         this.coverage = coverage;
+    }
+
+    /** Whether the cluster has had neither a key nor a level above the first. */
+    public boolean isClusterNew() {
+        return isClusterNew;
     }
 
     public void onOpened(TrackedMember member) {
@@ -77,7 +83,8 @@ public final class LevelCheck {
             }
             for (MemberRecord each : machine.members().members()) {
                 // A member that was added in this duty cycle may follow the level's entry in the log.
-                if (!each.isReplica()
+                if (!isClusterNew
+                        && !each.isReplica()
                         && (membership == null || membership.contains(each.memberId()))
                         && !upgraded.contains(each.memberId())) {
                     throw violation("the level rose, but " + each.peerUrls() + " has never reported support for it");
@@ -89,6 +96,7 @@ public final class LevelCheck {
                 .filter(MemberRecord::isReplica)
                 .forEach(replica -> replicas.add(replica.memberId()));
         clusterLevel = machine.featureLevel();
+        isClusterNew = clusterLevel == FeatureLevel.BASE && machine.revision() == 1;
     }
 
     /** Call whenever the member's log or state has changed. */
@@ -137,7 +145,6 @@ public final class LevelCheck {
         boolean holdsLevelBack =
                 membership != null && membership.contains(member.memberId()) && !replicas.contains(member.memberId());
         if (member.applied() > 0 && !isDiskDamaged && holdsLevelBack) {
-            // The real first release cannot stop itself, so it would now serve a cluster that it does not understand.
             throw violation(member + " was still a working member when the level rose: " + e.getMessage());
         }
         coverage.note(Sometimes.OLD_RELEASE_COULD_NOT_JOIN);

@@ -2,8 +2,10 @@ package io.stele.transport.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,9 +15,11 @@ import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What member 1 accepts from member 2, without a network. */
-class FrameEncryptionTest {
+class PieceFilterTest {
     private static final PeerIdentity ONE = new PeerIdentity(7, 1, 11);
     private static final PeerIdentity TWO = new PeerIdentity(7, 2, 22);
     private static final PeerIdentity TWO_RESTARTED = new PeerIdentity(7, 2, 23);
@@ -37,8 +41,8 @@ class FrameEncryptionTest {
             });
     private final PeerKeys keys = new PeerKeys(true, () -> gate.acceptedBootId(2));
     private long streamOwner = 2;
-    private final FrameAuthenticator authenticator =
-            new FrameAuthenticator(gate, id -> id == 2 ? keys : null, id -> id == streamOwner);
+    private final PieceFilter filter =
+            new PieceFilter(gate, id -> id == 2 ? keys : null, id -> id == streamOwner);
     private long nowNs;
     private final KeyExchange exchange = new KeyExchange(ONE, () -> nowNs, chain -> false);
 
@@ -50,30 +54,10 @@ class FrameEncryptionTest {
     }
 
     @Test
-    void shouldRejectEveryFlippedBitAndEveryTruncation() {
-        byte[] piece = encrypted(exchange(TWO), StreamKind.BULK, "value");
-        for (int bit = 0; bit < piece.length * Byte.SIZE; bit++) {
-            byte[] altered = piece.clone();
-            altered[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
-            deliver(altered);
-        }
-        for (int length = 0; length < piece.length; length++) {
-            deliver(Arrays.copyOf(piece, length));
-        }
-        assertEquals(List.of(), received.events);
-        assertEquals(
-                9L * piece.length,
-                Arrays.stream(PeerRefusal.values()).mapToLong(counters::refused).sum());
-
-        deliver(piece);
-        assertEquals(List.of("2 restarted", "2: value"), received.events);
-    }
-
-    @Test
     void shouldRejectReplaysButLetOneStreamOvertakeTheOther() {
         SessionKeys two = exchange(TWO);
-        byte[] bulk = encrypted(two, StreamKind.BULK, "entry");
-        byte[] urgent = encrypted(two, StreamKind.URGENT, "vote");
+        byte[] bulk = numbered(two, StreamKind.BULK, "entry");
+        byte[] urgent = numbered(two, StreamKind.URGENT, "vote");
 
         deliver(urgent, bulk, bulk);
         exchange(TWO);
@@ -102,8 +86,8 @@ class FrameEncryptionTest {
         SessionKeys two = exchange(TWO);
 
         deliver(
-                encrypt(two, StreamKind.BULK, 1, piece(TWO, StreamKind.BULK, "aa", 0, 4)),
-                encrypt(two, StreamKind.BULK, 2, piece(TWO, StreamKind.BULK, "bb", 2, 4)));
+                number(two, StreamKind.BULK, 1, piece(TWO, StreamKind.BULK, "aa", 0, 4)),
+                number(two, StreamKind.BULK, 2, piece(TWO, StreamKind.BULK, "bb", 2, 4)));
 
         assertEquals(List.of("2 restarted"), received.events);
         assertEquals(1, counters.refused(PeerRefusal.GAP));
@@ -112,11 +96,11 @@ class FrameEncryptionTest {
     @Test
     void shouldKeepUnauthenticatedBootIdsFromTheGate() {
         SessionKeys two = exchange(TWO);
-        deliver(encrypted(two, StreamKind.BULK, "first"));
+        deliver(numbered(two, StreamKind.BULK, "first"));
         byte[] claim = piece(TWO_RESTARTED, StreamKind.URGENT, "x", 0, 1);
 
         for (int i = 0; i < 3; i++) {
-            deliver(claim, encrypt(two, StreamKind.URGENT, 0, claim));
+            deliver(claim, number(two, StreamKind.URGENT, 0, claim));
             advance(TimeUnit.SECONDS.toNanos(1));
         }
 
@@ -129,7 +113,7 @@ class FrameEncryptionTest {
 
     @Test
     void shouldKeepSendingToTheAcceptedProcessWhileAnotherExchangesKeys() {
-        deliver(encrypted(exchange(TWO), StreamKind.BULK, "first"));
+        deliver(numbered(exchange(TWO), StreamKind.BULK, "first"));
         for (int i = 0; i < 2 * PeerKeys.SESSIONS_MAX; i++) {
             exchange(TWO_RESTARTED);
         }
@@ -145,7 +129,7 @@ class FrameEncryptionTest {
         assertTrue(keys.needsExchange(nowNs) && keys.canSend());
 
         advance(SessionKeys.AGE_NS_MAX);
-        deliver(encrypted(two, StreamKind.BULK, "late"), plaintext(StreamKind.BULK, "plain"));
+        deliver(numbered(two, StreamKind.BULK, "late"), plaintext(StreamKind.BULK, "plain"));
 
         assertFalse(keys.canSend());
         assertEquals(List.of(), received.events);
@@ -157,7 +141,7 @@ class FrameEncryptionTest {
         deliver(plaintext(StreamKind.URGENT, "before"));
 
         deliver(
-                encrypted(exchange(TWO), StreamKind.URGENT, "encrypted"),
+                numbered(exchange(TWO), StreamKind.URGENT, "encrypted"),
                 plaintext(StreamKind.URGENT, "after"),
                 plaintext(StreamKind.BULK, "in flight"));
         advance(PeerKeys.SWITCH_NS);
@@ -187,48 +171,34 @@ class FrameEncryptionTest {
     }
 
     @Test
-    void shouldAcceptANumberedPieceOnceAndOnlyFromAStreamThatWasAlwaysAuthenticated() {
-        deliver(numbered(exchange(TWO), "not offered"));
-        keys.offerDatagramAuthentication();
-        advance(SessionKeys.AGE_NS_MAX);
-        SessionKeys session = exchange(KeyOffer.generate(TWO, 1).offerDatagramAuthentication());
-        assertTrue(session.canEncryptDatagrams());
-        byte[] genuine = numbered(session, "genuine");
-        deliver(genuine, genuine);
-
+    void shouldAcceptANumberedPieceOnlyFromAnEncryptedStreamOfItsSender() {
+        SessionKeys two = exchange(TWO);
         streamOwner = 3;
-        deliver(numbered(session, "on another member's stream"));
+        deliver(numbered(two, StreamKind.BULK, "forged"));
         streamOwner = 2;
-        advance(PeerKeys.SWITCH_NS);
-        assertFalse(keys.needsExchange(nowNs));
-        keys.onUnauthenticatedDatagram();
-        deliver(numbered(session, "possibly forged"), encrypted(session, StreamKind.BULK, "encrypted"));
+        deliver(numbered(two, StreamKind.BULK, "genuine"));
 
-        assertEquals(
-                List.of("genuine", "encrypted"),
-                received.frames.stream()
-                        .map(frame -> new String(frame, StandardCharsets.US_ASCII))
-                        .toList());
-        assertTrue(keys.needsExchange(nowNs));
-        assertFalse(exchange.newOffer(2, keys).acceptsEncryptedDatagrams());
+        assertEquals(List.of("2 restarted", "2: genuine"), received.events);
+        assertEquals(1, counters.refused(PeerRefusal.NOT_AUTHENTIC));
     }
 
-    private static byte[] numbered(SessionKeys session, String text) {
-        byte[] inner = plaintext(StreamKind.BULK, text);
-        FrameEncrypter encrypter = new FrameEncrypter();
-        encrypter.number(session, StreamKind.BULK, 0, new UnsafeBuffer(inner));
-        byte[] piece =
-                Arrays.copyOf(encrypter.piece().byteArray(), EncryptedFrameDescriptor.HEADER_LENGTH + inner.length);
-        System.arraycopy(inner, 0, piece, EncryptedFrameDescriptor.HEADER_LENGTH, inner.length);
-        return piece;
+    /** The offsets are those of the marks, which older releases draw at random. */
+    @ParameterizedTest
+    @ValueSource(ints = {40, 80})
+    void shouldRefuseTheOfferOfAnOlderReleaseAndNameTheUpgradeStep(int markOffset) {
+        byte[] offer = KeyOffer.generate(TWO, 1).bytes();
+        offer[markOffset]++;
+
+        assertEquals(1, exchange.respond(offer, List.of()).bytes().remaining());
+        IOException refusal =
+                assertThrows(IOException.class, () -> exchange.complete(exchange.newOffer(2), offer, List.of(), keys));
+        assertEquals(PeerRefusal.OLD_ENCRYPTION.text(), refusal.getMessage());
+        assertFalse(keys.hasAdded());
     }
 
     /** Returns member 2's side. */
     private SessionKeys exchange(PeerIdentity dialler) {
-        return exchange(KeyOffer.generate(dialler, 1));
-    }
-
-    private SessionKeys exchange(KeyOffer own) {
+        KeyOffer own = KeyOffer.generate(dialler, 1);
         KeyExchange.Response response = exchange.respond(own.bytes(), List.of());
         byte[] offer = new byte[KeyOffer.LENGTH];
         response.bytes().get(1, offer);
@@ -244,7 +214,7 @@ class FrameEncryptionTest {
 
     private void deliver(byte[]... pieces) {
         for (byte[] piece : pieces) {
-            authenticator.onPiece(new UnsafeBuffer(piece), 0, piece.length, nowNs, received);
+            filter.onPiece(new UnsafeBuffer(piece), 0, piece.length, nowNs, received);
         }
     }
 
@@ -252,8 +222,8 @@ class FrameEncryptionTest {
         return piece(TWO, streamKind, text, 0, text.length());
     }
 
-    private static byte[] encrypted(SessionKeys session, StreamKind streamKind, String text) {
-        return encrypt(session, streamKind, 0, plaintext(streamKind, text));
+    private static byte[] numbered(SessionKeys session, StreamKind streamKind, String text) {
+        return number(session, streamKind, 0, plaintext(streamKind, text));
     }
 
     private static byte[] piece(PeerIdentity sender, StreamKind streamKind, String text, int pieceAt, int frameLength) {
@@ -265,11 +235,12 @@ class FrameEncryptionTest {
         return piece;
     }
 
-    private static byte[] encrypt(SessionKeys session, StreamKind streamKind, int frameNumber, byte[] piece) {
-        FrameEncrypter encrypter = new FrameEncrypter();
-        UnsafeBuffer buffer = new UnsafeBuffer(piece);
-        int bodyAt = PeerFrameDescriptor.HEADER_LENGTH;
-        int length = encrypter.encrypt(session, streamKind, frameNumber, buffer, buffer, bodyAt, piece.length - bodyAt);
-        return Arrays.copyOf(encrypter.piece().byteArray(), length);
+    private static byte[] number(SessionKeys session, StreamKind streamKind, int frameNumber, byte[] piece) {
+        byte[] numbered = new byte[NumberedPieceDescriptor.HEADER_LENGTH + piece.length];
+        new PieceNumberer()
+                .number(session, streamKind, frameNumber, new UnsafeBuffer(piece))
+                .getBytes(0, numbered, 0, NumberedPieceDescriptor.HEADER_LENGTH);
+        System.arraycopy(piece, 0, numbered, NumberedPieceDescriptor.HEADER_LENGTH, piece.length);
+        return numbered;
     }
 }

@@ -1,15 +1,13 @@
 package io.stele.transport.peer;
 
-import static io.stele.transport.peer.EncryptedFrameDescriptor.FRAME_NUMBER_OFFSET;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.HEADER_LENGTH;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.KEY_ID_OFFSET;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.MAGIC;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.MAGIC_OFFSET;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.NUMBERED_MAGIC;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.OVERHEAD;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.SENDER_OFFSET;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.SEQUENCE_OFFSET;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.STREAM_KIND_OFFSET;
+import static io.stele.transport.peer.NumberedPieceDescriptor.FRAME_NUMBER_OFFSET;
+import static io.stele.transport.peer.NumberedPieceDescriptor.HEADER_LENGTH;
+import static io.stele.transport.peer.NumberedPieceDescriptor.KEY_ID_OFFSET;
+import static io.stele.transport.peer.NumberedPieceDescriptor.MAGIC;
+import static io.stele.transport.peer.NumberedPieceDescriptor.MAGIC_OFFSET;
+import static io.stele.transport.peer.NumberedPieceDescriptor.SENDER_OFFSET;
+import static io.stele.transport.peer.NumberedPieceDescriptor.SEQUENCE_OFFSET;
+import static io.stele.transport.peer.NumberedPieceDescriptor.STREAM_KIND_OFFSET;
 
 import java.nio.ByteOrder;
 import java.util.function.LongFunction;
@@ -19,28 +17,27 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The first check of every incoming piece. It decrypts encrypted pieces and rejects altered or replayed ones, and
- * plaintext from a member that must encrypt. A rejected piece never reaches the {@link FrameGate}, so it has no effect
- * on boot IDs or duplicate detection. At most it prompts a key exchange.
+ * The first check of every incoming piece. It rejects replayed pieces, and plaintext from a member that must encrypt.
+ * A rejected piece never reaches the {@link FrameGate}, so it has no effect on boot IDs or duplicate detection. At most
+ * it prompts a key exchange.
  */
-final class FrameAuthenticator {
+final class PieceFilter {
     private static final ByteOrder LITTLE = ByteOrder.LITTLE_ENDIAN;
 
     private final FrameGate gate;
     private final LongFunction<PeerKeys> peers;
-    private final LongPredicate isStreamOf;
+    private final LongPredicate isEncryptedBy;
     private final UnsafeBuffer copy = new UnsafeBuffer(0, 0);
     private final ExpandableArrayBuffer piece = new ExpandableArrayBuffer();
-    private final ExpandableArrayBuffer plaintext = new ExpandableArrayBuffer();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private SessionKeys delivering;
 
     /**
      * @param peers the keys by member ID; null for an unknown member
-     * @param isStreamOf whether the current piece has arrived on a stream of that member
+     * @param isEncryptedBy whether the current piece has arrived on a stream of that member that was always encrypted
      */
-    FrameAuthenticator(FrameGate gate, LongFunction<PeerKeys> peers, LongPredicate isStreamOf) {
-        this.isStreamOf = isStreamOf;
+    PieceFilter(FrameGate gate, LongFunction<PeerKeys> peers, LongPredicate isEncryptedBy) {
+        this.isEncryptedBy = isEncryptedBy;
         this.gate = gate;
         this.peers = peers;
     }
@@ -55,11 +52,10 @@ final class FrameAuthenticator {
         short magic = length > PeerFrameDescriptor.HEADER_LENGTH ? buffer.getShort(offset + MAGIC_OFFSET, LITTLE) : 0;
         if (magic == PeerFrameDescriptor.MAGIC) {
             onPlaintext(buffer, offset, length, nowNs, handler);
-        } else if ((magic == MAGIC && length > OVERHEAD + PeerFrameDescriptor.HEADER_LENGTH)
-                || magic == NUMBERED_MAGIC) {
+        } else if (magic == MAGIC) {
             copyFromAeron(buffer, offset, length);
             long sender = copy.getLong(SENDER_OFFSET, LITTLE);
-            PeerRefusal refusal = open(sender, magic == NUMBERED_MAGIC, nowNs);
+            PeerRefusal refusal = admit(sender, nowNs);
             if (refusal == null) {
                 deliver(sender, nowNs, handler);
             } else {
@@ -84,6 +80,7 @@ final class FrameAuthenticator {
     /** Passes on the pieces in the view. Each must name the process that the keys were exchanged with. */
     private void deliver(long sender, long nowNs, PeerHandler handler) {
         int frameNumber = copy.getInt(FRAME_NUMBER_OFFSET, LITTLE);
+        view.wrap(copy, HEADER_LENGTH, copy.capacity() - HEADER_LENGTH);
         int at = 0;
         while (at < view.capacity()) {
             int rest = view.capacity() - at - PeerFrameDescriptor.HEADER_LENGTH;
@@ -111,8 +108,8 @@ final class FrameAuthenticator {
         copy.wrap(bytes, 0, length);
     }
 
-    /** Puts the copy's plaintext into the view; returns why the piece is rejected, or null. */
-    private PeerRefusal open(long sender, boolean isNumbered, long nowNs) {
+    /** Returns why the copied piece is rejected, or null. */
+    private PeerRefusal admit(long sender, long nowNs) {
         PeerKeys peer = peers.apply(sender);
         if (peer == null) {
             return PeerRefusal.STRANGER;
@@ -121,11 +118,8 @@ final class FrameAuthenticator {
         if (keys == null) {
             return PeerRefusal.UNKNOWN_KEY;
         }
-        if (!(isNumbered ? unwrap(sender, peer, keys) : decrypt(keys))) {
-            return PeerRefusal.NOT_AUTHENTIC;
-        }
         StreamKind streamKind = StreamKind.of(copy.getByte(STREAM_KIND_OFFSET));
-        if (streamKind == null) {
+        if (streamKind == null || !isEncryptedBy.test(sender)) {
             return PeerRefusal.NOT_AUTHENTIC;
         }
         if (!keys.advance(streamKind, copy.getLong(SEQUENCE_OFFSET, LITTLE))) {
@@ -135,17 +129,5 @@ final class FrameAuthenticator {
         peer.onEncrypted(streamKind);
         delivering = keys;
         return null;
-    }
-
-    /** A numbered piece has no tag. It is accepted only if all datagrams of its sender's streams were authenticated. */
-    private boolean unwrap(long sender, PeerKeys peer, SessionKeys keys) {
-        view.wrap(copy, HEADER_LENGTH, copy.capacity() - HEADER_LENGTH);
-        return keys.own().acceptsEncryptedDatagrams() && isStreamOf.test(sender) && !peer.hasUnauthenticatedBytes();
-    }
-
-    private boolean decrypt(SessionKeys keys) {
-        plaintext.checkLimit(copy.capacity());
-        view.wrap(plaintext.byteArray(), 0, copy.capacity() - OVERHEAD);
-        return keys.decrypt(copy.byteArray(), copy.capacity(), plaintext.byteArray());
     }
 }
