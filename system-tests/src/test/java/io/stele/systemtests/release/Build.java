@@ -6,8 +6,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A built checkout, with the class path of each program that the upgrade check runs. Only a release has a version. */
-record Build(String name, String version, Path home, String serverPath, String ctlPath, String loadPath) {
+/** A built checkout, with the class path of each program that the upgrade check runs. */
+record Build(String name, Path home, String serverPath, String ctlPath, String loadPath) {
+    /** A client trusts the authorities that this JVM trusts. */
+    private static final String[] TRUST = System.getProperties().stringPropertyNames().stream()
+            .filter(key -> key.startsWith("javax.net.ssl."))
+            .map(key -> "-D" + key + "=" + System.getProperty(key))
+            .toArray(String[]::new);
+
     Program stele() {
         return Program.java(home, serverPath, Program.SERVER_MAIN);
     }
@@ -17,13 +23,13 @@ record Build(String name, String version, Path home, String serverPath, String c
         List<String> arguments =
                 new ArrayList<>(List.of("--endpoints", endpoints, "--dial-timeout=30s", "--command-timeout=30s"));
         arguments.addAll(List.of(command));
-        // The name of the main class that every release has.
-        return Program.java(home, ctlPath, "io.stele.client.cli.Cli").run(arguments);
+        return Program.java(home, ctlPath, Program.CTL_MAIN, TRUST).run(arguments);
     }
 
-    ProcessBuilder load(String endpoints) {
-        return Program.java(home, loadPath, CheckedLoad.class.getName())
-                .builder(List.of(name, endpoints))
+    /** See {@link CheckedLoad#main}. */
+    ProcessBuilder load(String... arguments) {
+        return Program.java(home, loadPath, CheckedLoad.class.getName(), TRUST)
+                .builder(List.of(arguments))
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
     }
 }

@@ -28,6 +28,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -36,12 +38,21 @@ import java.util.stream.IntStream;
  *
  * <p>For each line of input it waits for more writes and prints the number acknowledged. At the end of input it checks
  * the keys on every member. Any failure ends the process with exit code 1.
+ *
+ * <p>A failed write is a failure too, until the line {@link #OUTAGE} announces that the members will be killed. On the
+ * line {@link #HAND_OVER} it prints each writer's count and exits, so that another release's client can go on.
+ *
+ * <p>It uses only the API that the clients of all releases have.
  */
 public final class CheckedLoad {
+    static final String OUTAGE = "outage";
+    static final String HAND_OVER = "hand over";
+
     private static final int WRITERS = 4;
     private static final int KEYS_KEPT = 500;
     private static final int WRITES_PER_STEP = 200;
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long LEASE_SECONDS = 30;
     private static final Set<ErrorCode> TRANSIENT = EnumSet.of(ErrorCode.UNAVAILABLE, ErrorCode.DEADLINE_EXCEEDED);
 
@@ -50,24 +61,44 @@ public final class CheckedLoad {
     private final AtomicLongArray acknowledged = new AtomicLongArray(WRITERS);
     private final AtomicLongArray watched = new AtomicLongArray(WRITERS);
     private volatile boolean isStopping;
+    private volatile boolean expectsOutage;
+    private boolean isSuccessor;
 
     private CheckedLoad(SteleClient client, String name) {
         this.client = client;
         this.name = name;
     }
 
-    /** Arguments: a name for its keys, and the endpoints. */
+    /** Arguments: a name for its keys, the endpoints, and optionally the counts that another process has printed. */
     public static void main(String[] args) throws Exception {
         Thread.setDefaultUncaughtExceptionHandler((thread, e) -> fail(e));
         try (SteleClient client =
                 SteleClient.connect(new ClientContext().endpoints(args[1]).cluster(true))) {
-            new CheckedLoad(client, args[0]).run(args[1].split(",", -1));
+            CheckedLoad load = new CheckedLoad(client, args[0]);
+            if (args.length > 2) {
+                load.takeOver(args[2].split(",", -1));
+            }
+            load.run(args[1].split(",", -1));
         }
+    }
+
+    private void takeOver(String[] counts) {
+        isSuccessor = true;
+        for (int writer = 0; writer < WRITERS; writer++) {
+            acknowledged.set(writer, Long.parseLong(counts[writer]));
+        }
+    }
+
+    private void handOver() {
+        System.out.println(IntStream.range(0, WRITERS)
+                .mapToObj(writer -> Long.toString(acknowledged.get(writer)))
+                .collect(Collectors.joining(",")));
+        Runtime.getRuntime().halt(0);
     }
 
     private void run(String[] endpoints) throws Exception {
         long leaseId = client.lease().grant(LEASE_SECONDS).join().leaseId();
-        client.lease().keepAlive(leaseId, why -> check(isStopping, "lost its lease: " + why));
+        client.lease().keepAlive(leaseId, why -> check(isStopping || expectsOutage, "lost its lease: " + why));
         client.kv()
                 .put(Bytes.of(name + "/leased"), Bytes.EMPTY, PutOptions.DEFAULT.withLease(leaseId))
                 .join();
@@ -85,24 +116,28 @@ public final class CheckedLoad {
         }
         threads.forEach(Thread::start);
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (int step = 0; input.readLine() != null; step++) {
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            if (line.equals(HAND_OVER)) {
+                handOver();
+            }
+            expectsOutage |= line.equals(OUTAGE);
             long target = total(acknowledged) + WRITES_PER_STEP;
-            UpgradeCheck.await("more writes and their events", () -> total(watched) >= target);
-            writeOtherState(name + step);
+            await("more writes and their events", () -> total(watched) >= target);
+            writeOtherState(name + target);
             System.out.println(total(acknowledged));
         }
         isStopping = true;
         for (Thread thread : threads) {
             thread.join();
         }
-        UpgradeCheck.await("the last events", () -> total(watched) == total(acknowledged));
+        await("the last events", () -> total(watched) == total(acknowledged));
         for (String endpoint : endpoints) {
             verify(endpoint);
         }
     }
 
     private void write(int writer) {
-        boolean mayBeApplied = false;
+        boolean mayBeApplied = isSuccessor;
         while (!isStopping || mayBeApplied) {
             long count = acknowledged.get(writer);
             try {
@@ -125,7 +160,9 @@ public final class CheckedLoad {
                 acknowledged.incrementAndGet(writer);
                 mayBeApplied = false;
             } catch (CompletionException e) {
-                if (!(e.getCause() instanceof SteleException cause) || !TRANSIENT.contains(cause.code())) {
+                if (!expectsOutage
+                        || !(e.getCause() instanceof SteleException cause)
+                        || !TRANSIENT.contains(cause.code())) {
                     throw e;
                 }
                 mayBeApplied |= cause.outcome() != Outcome.NOT_APPLIED;
@@ -195,6 +232,14 @@ public final class CheckedLoad {
                 };
         String text = item(writer, number).utf8();
         return Bytes.of(text.repeat(length / text.length()));
+    }
+
+    private void await(String what, BooleanSupplier condition) throws InterruptedException {
+        long startNs = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            check(System.nanoTime() - startNs < TIMEOUT_NS, "timed out waiting for " + what);
+            Thread.sleep(50);
+        }
     }
 
     private static long total(AtomicLongArray counts) {

@@ -3,7 +3,9 @@ package io.stele.systemtests.release;
 import io.stele.client.Bytes;
 import io.stele.client.Op;
 import io.stele.harness.Program;
-import io.stele.perf.process.ProcessCluster;
+import io.stele.transport.ClusterLayout;
+import io.stele.transport.platform.FreePorts;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,12 +20,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The rolling upgrade that {@code system-tests/scripts/upgrade-check} runs. It uses only the released API. */
+/**
+ * The upgrades that {@code system-tests/scripts/upgrade-check} runs. A release of feature level 6 or higher is upgraded
+ * member by member, with TLS and a read replica. An older one is killed under load, and upgraded as a whole.
+ */
 public final class UpgradeCheck {
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** A leader keeps 256 MiB of WAL for its followers, plus what the last checkpoint does not cover. */
     private static final int WAL_OVERFLOW_MIB = 340;
+
+    private static final int ROLLING_LEVEL_MIN = 6;
+    private static final int VOTER_COUNT = 3;
 
     private static final List<String> FLAGS = List.of(
             "--heartbeat-interval=100",
@@ -43,13 +51,37 @@ public final class UpgradeCheck {
         this.releasedLevel = releasedLevel;
         this.released = released;
         this.current = current;
-        ProcessCluster cluster = new ProcessCluster(released.stele(), work, 3, FLAGS);
-        for (int i = 0; i < cluster.count(); i++) {
-            members.add(new UpgradedMember(cluster, i));
+        String scheme = isRolling() ? "https" : "http";
+        int count = isRolling() ? VOTER_COUNT + 1 : VOTER_COUNT;
+        ClusterLayout layout = ClusterLayout.of(work, 0, FreePorts.find(2 * count), i -> "127.0.0.1", scheme, scheme);
+        for (int i = 0; i < count; i++) {
+            members.add(new UpgradedMember(layout, i, flags(layout, i)));
         }
     }
 
-    /** Arguments: a work directory, the release's feature level and version, and each build's home and class paths. */
+    private boolean isRolling() {
+        return releasedLevel >= ROLLING_LEVEL_MIN;
+    }
+
+    private List<String> flags(ClusterLayout layout, int index) {
+        List<String> flags = new ArrayList<>(FLAGS);
+        if (index < VOTER_COUNT) {
+            List<String> voters = List.of(layout.initialCluster().split(",")).subList(0, VOTER_COUNT);
+            flags.add("--initial-cluster=" + String.join(",", voters));
+        } else {
+            flags.add("--initial-cluster-state=existing");
+        }
+        if (isRolling()) {
+            for (String prefix : List.of("--", "--peer-")) {
+                flags.add(prefix + "cert-file=" + work.resolve("member.crt"));
+                flags.add(prefix + "key-file=" + work.resolve("member.key"));
+            }
+            flags.add("--peer-trusted-ca-file=" + work.resolve("ca.crt"));
+        }
+        return flags;
+    }
+
+    /** Arguments: a directory with the certificates, the release's level, and each build's home and class paths. */
     public static void main(String[] args) throws Exception {
         Runtime.getRuntime()
                 .addShutdownHook(
@@ -61,45 +93,88 @@ public final class UpgradeCheck {
         UpgradeCheck check = new UpgradeCheck(
                 Path.of(args[0]),
                 Integer.parseInt(args[1]),
-                new Build("released", args[2], Path.of(args[3]), args[4], args[5], args[6]),
-                new Build("new", "", Path.of(args[7]), args[8], args[9], args[10]));
-        check.start();
-        check.upgrade();
+                new Build("released", Path.of(args[2]), args[3], args[4], args[5]),
+                new Build("new", Path.of(args[6]), args[7], args[8], args[9]));
+        check.startVoters(check.released);
+        if (check.isRolling()) {
+            check.upgradeOneByOne();
+        } else {
+            check.upgradeTogether();
+        }
         check.finish();
         System.out.println("PASSED: no acknowledged write lost, no watch event missed, no corruption alarm");
     }
 
-    private void start() throws Exception {
-        for (UpgradedMember member : members) {
-            member.start(released);
+    private void startVoters(Build build, String... flags) throws Exception {
+        for (UpgradedMember member : voters()) {
+            member.start(build, flags);
         }
-        for (UpgradedMember member : members) {
+        for (UpgradedMember member : voters()) {
             member.awaitReady();
         }
-        String endpoints = members.stream().map(member -> member.endpoint).collect(Collectors.joining(","));
-        for (Build build : List.of(released, current)) {
-            loads.add(build.load(endpoints).start());
-        }
-        expect(0, "OK", current.stelectl(endpoints, "put", "by", "new stelectl"));
-        verify("three released members");
     }
 
-    private void upgrade() throws Exception {
+    private List<UpgradedMember> voters() {
+        return members.subList(0, VOTER_COUNT);
+    }
+
+    private String endpoints() {
+        return voters().stream().map(member -> member.endpoint).collect(Collectors.joining(","));
+    }
+
+    private String holdLevel() {
+        return "--feature-level-max=" + releasedLevel;
+    }
+
+    private void upgradeTogether() throws Exception {
+        Process load = released.load("load", endpoints()).start();
+        tell(load, CheckedLoad.OUTAGE);
+        UpgradedMember m2 = members.get(2);
+        m2.kill();
+        m2.start(current);
+        m2.awaitError("stop all members and upgrade them together");
+        m2.kill();
+        m2.start(released);
+        m2.awaitReady();
+        tell(load, "");
+        System.out.println("ok  a new member refuses the release, and is rolled back");
+
+        members.forEach(UpgradedMember::kill);
+        String counts = tell(load, CheckedLoad.HAND_OVER);
+        startVoters(current, holdLevel());
+        loads.add(current.load("load", endpoints(), counts).start());
+        verify("all killed under load, and upgraded");
+        checkLevelIsHeld();
+        raiseLevel();
+    }
+
+    private void upgradeOneByOne() throws Exception {
         UpgradedMember m0 = members.get(0);
         UpgradedMember m1 = members.get(1);
         UpgradedMember m2 = members.get(2);
+        UpgradedMember replica = members.get(VOTER_COUNT);
+        await("the release's feature level", () -> featureLevel(m0) == releasedLevel);
+        String[] addition = {"member", "add", replica.name, "--replica", "--peer-urls=" + replica.peerUrl};
+        expect(0, "added", current.stelectl(endpoints(), addition));
+        replica.start(released);
+        replica.awaitReady();
+        for (Build build : List.of(released, current)) {
+            loads.add(build.load(build.name(), endpoints()).start());
+        }
+        expect(0, "OK", current.stelectl(endpoints(), "put", "by", "new stelectl"));
+        verify("three released voters and a replica");
+
         restartBehind(m0, current, m2);
         verify("m0 upgraded, with a snapshot from a released leader");
-        restart(m1, current);
+        m1.stop();
+        m1.emptyDisk();
+        m1.start(current);
+        m1.awaitReady();
+        verify("m1 upgraded on an empty disk");
         elect(m0);
-        verify("m1 upgraded, m0 leads");
-        if (releasedLevel == 1) {
-            expect(1, "m2", current.stelectl(m0.endpoint, "auth", "enable"));
-        }
+        verify("m0 leads");
         expect(0, "restored", restoreByRelease(m0, "released-level"));
-        check(
-                featureLevel(m0) == releasedLevel && featureLevel(m1) == releasedLevel,
-                "the feature level rose beside a released member");
+        checkLevelIsHeld();
 
         restartBehind(m1, released, m0);
         verify("m1 rolled back, with a snapshot from a new leader");
@@ -109,29 +184,42 @@ public final class UpgradeCheck {
         verify("m0 killed and rolled back");
 
         for (UpgradedMember member : members) {
-            restart(member, current);
-            verify(member.name + " upgraded");
+            restart(member, current, holdLevel());
+            verify(member.name + " upgraded, with " + holdLevel());
         }
-        int newLevel = reportedLevel(m0, "memberFeatureLevel");
-        for (UpgradedMember member : members) {
-            await("feature level " + newLevel + " on " + member.name, () -> featureLevel(member) == newLevel);
-        }
+        checkLevelIsHeld();
+        restart(m2, released);
+        verify("m2 rolled back among new members");
+
+        raiseLevel();
         expect(0, "new stelectl", released.stelectl(m0.endpoint, "get", "by"));
-        verify("feature level " + featureLevel(m0));
-        if (newLevel > releasedLevel) {
+        if (featureLevel(m0) > releasedLevel) {
             checkReleaseRefusesNewData(m0, m2);
         }
     }
 
+    private void checkLevelIsHeld() throws Exception {
+        for (UpgradedMember member : members) {
+            check(featureLevel(member) <= releasedLevel, "the feature level rose on " + member.name);
+        }
+    }
+
+    private void raiseLevel() throws Exception {
+        for (UpgradedMember member : members) {
+            restart(member, current);
+        }
+        int newLevel = reportedLevel(members.get(0), "memberFeatureLevel");
+        for (UpgradedMember member : members) {
+            await("feature level " + newLevel + " on " + member.name, () -> featureLevel(member) == newLevel);
+        }
+        verify("feature level " + newLevel);
+    }
+
     private void checkReleaseRefusesNewData(UpgradedMember m0, UpgradedMember m2) throws Exception {
-        boolean isFirstRelease = releasedLevel == 1;
-        expect(1, isFirstRelease ? "another version" : "supports at most", restoreByRelease(m0, "new-level"));
+        expect(1, "supports at most", restoreByRelease(m0, "new-level"));
         m2.stop();
         Map<Path, Long> before = m2.checksums();
-        expect(
-                isFirstRelease ? 1 : 5,
-                isFirstRelease ? "superblock has version" : "supports at most",
-                released.stele().run(m2.flags));
+        expect(5, "supports at most", released.stele().run(m2.flags));
         check(before.equals(m2.checksums()), "the release changed a data directory that it refused");
         m2.start(current);
         m2.awaitReady();
@@ -151,9 +239,9 @@ public final class UpgradeCheck {
         }
     }
 
-    private static void restart(UpgradedMember member, Build build) throws Exception {
+    private static void restart(UpgradedMember member, Build build, String... flags) throws Exception {
         member.stop();
-        member.start(build);
+        member.start(build, flags);
         member.awaitReady();
     }
 
@@ -187,15 +275,20 @@ public final class UpgradeCheck {
         });
     }
 
-    /** Both clients make progress, every member takes writes, all hold the same history, and none reports a problem. */
+    /** Sends a line to a load, and returns its answer. */
+    private static String tell(Process load, String line) throws IOException {
+        load.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        load.getOutputStream().flush();
+        String answer = load.inputReader(StandardCharsets.UTF_8).readLine();
+        check(answer != null, "a client has failed");
+        return answer;
+    }
+
+    /** The clients make progress, every member takes writes, all hold the same history, and none reports a problem. */
     private void verify(String step) throws Exception {
         List<String> counts = new ArrayList<>();
         for (Process load : loads) {
-            load.getOutputStream().write('\n');
-            load.getOutputStream().flush();
-            String count = load.inputReader(StandardCharsets.UTF_8).readLine();
-            check(count != null, "a client failed at: " + step);
-            counts.add(count);
+            counts.add(tell(load, ""));
         }
         long revision = members.get(0).status().header().revision();
         Set<Long> hashes = new HashSet<>();
@@ -219,12 +312,7 @@ public final class UpgradeCheck {
             check(problems.isEmpty(), member.name + " reports " + problems);
         }
         check(hashes.size() == 1, "the members' histories differ at revision " + revision);
-        System.out.printf(
-                Locale.ROOT,
-                "ok  %-60s writes: %s released client, %s new client%n",
-                step,
-                counts.get(0),
-                counts.get(1));
+        System.out.printf(Locale.ROOT, "ok  %-60s writes of each client: %s%n", step, counts);
     }
 
     private int featureLevel(UpgradedMember member) throws Exception {

@@ -3,17 +3,17 @@ package io.stele.systemtests.release;
 import io.stele.client.ClientContext;
 import io.stele.client.StatusResult;
 import io.stele.client.SteleClient;
-import io.stele.perf.process.ProcessCluster;
+import io.stele.perf.process.ServerProcess;
+import io.stele.transport.ClusterLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -23,65 +23,72 @@ final class UpgradedMember {
     final String name;
     final String endpoint;
     final Path directory;
+    final String peerUrl;
     final List<String> flags;
 
-    private final ProcessCluster cluster;
-    private final int index;
     private final Path log;
-    private final Set<String> knownErrors = new HashSet<>();
-    private String version;
+    private final List<String> expectedErrors = new ArrayList<>();
+    private ServerProcess process;
     private SteleClient client;
 
-    UpgradedMember(ProcessCluster cluster, int index) {
-        this.cluster = cluster;
-        this.index = index;
-        name = cluster.name(index);
-        endpoint = cluster.endpoint(index);
-        directory = cluster.dataDirectory(index);
-        log = cluster.log(index);
-        flags = cluster.arguments(index);
+    UpgradedMember(ClusterLayout layout, int index, List<String> commonFlags) {
+        name = layout.names().get(index);
+        endpoint = layout.clientUrls().get(index);
+        peerUrl = layout.peerUrls().get(index);
+        directory = layout.dataDirectory(index);
+        log = layout.directory().resolve(name + ".log");
+        flags = layout.arguments(index, List.of("--advertise-client-urls=" + endpoint), commonFlags);
     }
 
-    void start(Build build) throws IOException {
+    void start(Build build, String... moreFlags) throws IOException {
         Files.writeString(
                 log,
                 "--- starting the " + build.name() + " build\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
-        version = build.version();
-        cluster.launch(index, build.stele());
+        List<String> arguments = new ArrayList<>(flags);
+        arguments.addAll(List.of(moreFlags));
+        process = new ServerProcess(build.stele(), arguments, log);
     }
 
     void awaitReady() throws InterruptedException {
-        cluster.node(index).awaitReadyNs();
-        client = SteleClient.connect(new ClientContext().endpoints(endpoint).cluster(false));
+        process.awaitReadyNs();
     }
 
-    void stop() throws InterruptedException, IOException {
-        client.close();
-        int linesBefore = Files.readAllLines(log).size();
-        int exitCode = cluster.node(index).stop();
-        List<String> logged = Files.readAllLines(log).stream().skip(linesBefore).toList();
-        if (KnownFailure.isCrashOnStop(version, exitCode, logged)) {
-            System.out.println("known failure: " + KnownFailure.CRASH_ON_STOP);
-            knownErrors.addAll(logged);
-        } else {
-            UpgradeCheck.check(exitCode == 0, name + " did not stop cleanly, but with exit code " + exitCode);
-        }
+    void stop() throws InterruptedException {
+        disconnect();
+        int exitCode = process.stop();
+        UpgradeCheck.check(exitCode == 0, name + " did not stop cleanly, but with exit code " + exitCode);
     }
 
     void kill() {
-        client.close();
-        cluster.node(index).kill();
+        disconnect();
+        process.kill();
     }
 
-    /** A client that talks to this member only. */
+    private void disconnect() {
+        if (client != null) {
+            client.close();
+            client = null;
+        }
+    }
+
+    /** Leaves the stopped member as on a new disk. */
+    void emptyDisk() throws IOException {
+        Files.move(directory, directory.resolveSibling(name + ".lost"));
+        expectedErrors.add("rollback detected");
+    }
+
+    /** A client that talks to this member only. Releases before 0.9.0 do not serve it. */
     SteleClient client() {
+        if (client == null) {
+            client = SteleClient.connect(new ClientContext().endpoints(endpoint).cluster(false));
+        }
         return client;
     }
 
     StatusResult status() {
-        return client.maintenance().status().join();
+        return client().maintenance().status().join();
     }
 
     boolean isLeader() {
@@ -91,8 +98,13 @@ final class UpgradedMember {
 
     List<String> loggedErrors() throws IOException {
         return Files.readAllLines(log).stream()
-                .filter(line -> line.contains(" ERROR ") && !knownErrors.contains(line))
+                .filter(line -> line.contains(" ERROR ") && expectedErrors.stream().noneMatch(line::contains))
                 .toList();
+    }
+
+    void awaitError(String text) throws Exception {
+        UpgradeCheck.await(name + " to log '" + text + "'", () -> Files.readString(log).contains(text));
+        expectedErrors.add(text);
     }
 
     /** Changes when a snapshot is installed, which replaces the page file. */
