@@ -20,7 +20,7 @@ import io.stele.machine.StateMachine;
 import io.stele.machine.Sweep;
 import io.stele.machine.auth.TokenTable;
 import io.stele.machine.cluster.AlarmTable;
-import io.stele.machine.cluster.DowngradeTarget;
+import io.stele.machine.legacy.DowngradeTarget;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.index.IndexOperations;
 import io.stele.machine.index.Indexes;

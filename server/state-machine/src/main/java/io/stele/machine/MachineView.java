@@ -4,7 +4,7 @@ import io.stele.machine.auth.AuthTable;
 import io.stele.machine.auth.Authorizer;
 import io.stele.machine.auth.TokensView;
 import io.stele.machine.cluster.AlarmsView;
-import io.stele.machine.cluster.DowngradeView;
+import io.stele.machine.legacy.DowngradeView;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.index.IndexesView;
 import io.stele.machine.kv.ChangeListener;

@@ -1,4 +1,5 @@
 package io.stele.machine;
+import io.stele.machine.legacy.SessionEviction;
 
 import static io.stele.machine.record.SessionDescriptor.HEAD;
 import static io.stele.machine.record.SessionDescriptor.KEPT;
@@ -309,7 +310,7 @@ final class SessionTable implements SessionsView {
                 return 0;
             }
         } else if (count() >= limits.sessionsMax()) {
-            LegacySessionEviction.evict(this, metadata.featureLevel());
+            SessionEviction.victims(visitor -> forEach(FIRST_ID, LAST_ID, visitor), this::forEachOwner, this::owner, metadata.featureLevel()).forEach(this::close);
         }
         long id = proposedId(nonce, logIndex);
         while (id == 0 || exists(id)) {

@@ -6,7 +6,7 @@ import io.stele.machine.auth.Authorizer;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.machine.auth.TokenTable;
 import io.stele.machine.cluster.AlarmTable;
-import io.stele.machine.cluster.DowngradeTarget;
+import io.stele.machine.legacy.DowngradeTarget;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.ChangeListener;

@@ -1,7 +1,7 @@
 package io.stele.machine;
 
 import io.stele.machine.cluster.AlarmTable;
-import io.stele.machine.cluster.DowngradeTarget;
+import io.stele.machine.legacy.DowngradeTarget;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;

@@ -1,4 +1,5 @@
 package io.stele.machine;
+import io.stele.machine.legacy.SessionEviction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -192,10 +193,10 @@ class SessionTableTest {
             small.ask(new Request.Once(ids.get(3), 100, Request.put("a", "1")));
             small.ask(new Request.OpenSession(6));
             assertEquals(
-                    40 - LegacySessionEviction.BATCH + 1,
+                    40 - SessionEviction.BATCH + 1,
                     small.machine().sessions().count());
             for (int i = 0; i < 40; i++) {
-                boolean isOld = i != 0 && i != 3 && i < LegacySessionEviction.BATCH + 2;
+                boolean isOld = i != 0 && i != 3 && i < SessionEviction.BATCH + 2;
                 assertEquals(!isOld, hasSession(small, ids.get(i)), "session " + i);
             }
             assertEquals(ids.size(), ids.stream().distinct().count(), "the same count, but different sessions");

@@ -1,4 +1,6 @@
 package io.stele.machine.auth;
+import io.stele.machine.legacy.TokenOwners;
+import io.stele.machine.legacy.SessionEviction;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -25,9 +27,6 @@ import org.agrona.MutableDirectBuffer;
  * too: members propose renewals of tokens in use, and the leader proposes the expiry of the others.
  */
 public final class TokenTable implements TokensView {
-    /** At feature levels 3 to 5, a full table of tokens or sessions evicts only those of the user with the most. */
-    public static final int FAIR_EVICTION_LEVEL = 3;
-
     /** Below feature level 6, a login beyond this evicts a token. */
     private static final int LEGACY_TOKENS_MAX = 100_000;
 
@@ -134,7 +133,7 @@ public final class TokenTable implements TokensView {
             }
         } else if (count() >= LEGACY_TOKENS_MAX) {
             removeRenewedAt(
-                    table.featureLevel() < FAIR_EVICTION_LEVEL
+                    table.featureLevel() < SessionEviction.FAIR_LEVEL
                             ? oldestRenewedIndex()
                             : owners().oldestOfLargest(userName));
         }
@@ -174,7 +173,7 @@ public final class TokenTable implements TokensView {
     private TokenOwners owners() {
         if (owners == null) {
             TokenOwners all = new TokenOwners();
-            forEach(all::add);
+            forEach(token -> all.add(token.user(), token.renewedIndex()));
             owners = all;
         }
         return owners;
@@ -196,7 +195,7 @@ public final class TokenTable implements TokensView {
     private void put(long issuedIndex, AuthRecord.Token token) {
         shares.onAdded(userOf(token));
         if (owners != null) {
-            owners.add(token);
+            owners.add(token.user(), token.renewedIndex());
         }
         table.put(AuthDescriptor.TOKEN, name(issuedIndex), value, token.encode(value));
         value.putLong(0, issuedIndex, LITTLE_ENDIAN);
@@ -207,7 +206,7 @@ public final class TokenTable implements TokensView {
         AuthRecord.Token token = find(issuedIndex);
         shares.onRemoved(userOf(token));
         if (owners != null) {
-            owners.remove(token);
+            owners.remove(token.user(), token.renewedIndex());
         }
         table.remove(AuthDescriptor.TOKEN_BY_AGE, name(token.renewedIndex()));
         table.remove(AuthDescriptor.TOKEN, name(issuedIndex));

@@ -1,4 +1,5 @@
 package io.stele.machine.lease;
+import io.stele.machine.legacy.LeaseIds;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -69,7 +70,7 @@ public final class LeaseOperations {
 
     public void grant(MessageSequence request, long logIndex, ReplyEncoder reply) {
         request.decode(grant);
-        long leaseId = grant.leaseId() == 0 ? freeId(logIndex) : grant.leaseId();
+        long leaseId = grant.leaseId() == 0 ? LeaseIds.free(logIndex, leases::exists) : grant.leaseId();
         if (grant.ttl() > MachineLimits.LEASE_TTL_MAX) {
             fail(ApiError.LEASE_TTL_TOO_LARGE, grant.correlationId(), reply);
         } else if (leases.exists(leaseId)) {
@@ -87,16 +88,6 @@ public final class LeaseOperations {
                 reply.leaseGrant(grant.correlationId(), space.revision(), leaseId, record.ttl);
             }
         }
-    }
-
-    /** A free ID for an entry of a leader before 0.4.0, which left the choice to the state machine. */
-    private long freeId(long logIndex) {
-        long mixed = (logIndex ^ (logIndex >>> 31)) * 0x9E3779B97F4A7C15L;
-        long leaseId = (mixed ^ (mixed >>> 29)) & Long.MAX_VALUE;
-        while (leaseId == 0 || leases.exists(leaseId)) {
-            leaseId = (leaseId + 1) & Long.MAX_VALUE;
-        }
-        return leaseId;
     }
 
     public void revoke(MessageSequence request, ReplyEncoder reply) {
@@ -144,7 +135,7 @@ public final class LeaseOperations {
     public void fetch(MessageSequence request, long logIndex) {
         if (request.templateId() == LeaseGrantRequestDecoder.TEMPLATE_ID) {
             request.decode(grant);
-            leases.fetch(grant.leaseId() == 0 ? freeId(logIndex) : grant.leaseId());
+            leases.fetch(grant.leaseId() == 0 ? LeaseIds.free(logIndex, leases::exists) : grant.leaseId());
             return;
         }
         long leaseId = request.templateId() == LeaseRevokeRequestDecoder.TEMPLATE_ID

@@ -1,4 +1,4 @@
-package io.stele.machine.cluster;
+package io.stele.machine.legacy;
 
 /** Read access to the {@link DowngradeTarget}. */
 public interface DowngradeView {

@@ -1,4 +1,4 @@
-package io.stele.machine.cluster;
+package io.stele.machine.legacy;
 
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The downgrade target that an operator has announced. It has no effect on how data is stored. In the {@code system}
+ * The downgrade target that release 0.1.0 let an operator announce. It has no effect on how data is stored. In the {@code system}
  * tree:
  *
  * <pre>
