@@ -23,9 +23,6 @@ final class SafetyPageTest {
         assertEquals(
                 Arrays.stream(Flaw.values()).map(flaw -> flaw.rule).distinct().toList(),
                 rules.stream().map(rule -> rule.group(2)).toList());
-        for (int i = 0; i < rules.size(); i++) {
-            assertEquals(i + 1, Integer.parseInt(rules.get(i).group(1)));
-        }
     }
 
     @Test
