@@ -221,7 +221,7 @@
               <module>
                 <moduleInfoSource>
                   open module io.stele.client {
-                    requires transitive stele.transport;
+                    requires transitive stele.protocol;
                     requires transitive org.agrona;
                     requires java.logging;
                     requires java.naming;

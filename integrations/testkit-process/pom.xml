@@ -125,7 +125,7 @@
                 <moduleInfoSource>
                   open module io.stele.testkit.process {
                     requires transitive io.stele.client;
-                    requires stele.transport.network;
+                    requires stele.transport;
                     requires static org.junit.jupiter.api;
                     exports io.stele.testkit.process;
                   }

@@ -126,15 +126,13 @@
               <relocations>
                 <relocation>
                   <pattern>at.favre.lib</pattern>
-                  <shadedPattern>io.stele.transport.shaded</shadedPattern>
+                  <shadedPattern>io.stele.protocol.shaded</shadedPattern>
                 </relocation>
               </relocations>
             </configuration>
           </execution>
         </executions>
       </plugin>
-      <!-- These packages were released in the module stele.transport, together with those that stele-transport has now.
-           An application that requires that name still reads both. -->
       <plugin>
         <groupId>org.moditect</groupId>
         <artifactId>moditect-maven-plugin</artifactId>
@@ -149,13 +147,12 @@
               <overwriteExistingFiles>true</overwriteExistingFiles>
               <module>
                 <moduleInfoSource>
-                  open module stele.transport {
+                  open module stele.protocol {
                     requires transitive org.agrona;
-                    requires static transitive stele.transport.network;
-                    exports io.stele.transport;
-                    exports io.stele.transport.codec;
-                    exports io.stele.transport.snapshot;
-                    exports io.stele.transport.view;
+                    exports io.stele.protocol;
+                    exports io.stele.protocol.codec;
+                    exports io.stele.protocol.snapshot;
+                    exports io.stele.protocol.view;
                   }
                 </moduleInfoSource>
               </module>

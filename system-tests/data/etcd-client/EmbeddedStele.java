@@ -4,7 +4,7 @@ import io.stele.client.ClientContext;
 import io.stele.client.ConnectionState;
 import io.stele.client.StatusResult;
 import io.stele.client.SteleClient;
-import io.stele.transport.ClusterLayout;
+import io.stele.protocol.ClusterLayout;
 import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -81,7 +81,7 @@
       (which may be empty), or one that begins with a later revision, ends it. A client that needs whole revisions waits for that.
 
   LINEARIZABLE READS IN ONE ROUND TRIP. After a read has begun, the client probes the leader, from which it reads, and
-  enough voters for a quorum. io.stele.transport.ReadConfirmation decides whether the result stands.
+  enough voters for a quorum. io.stele.protocol.ReadConfirmation decides whether the result stands.
 
       | ProbeRequest                                   ====> |   answered before the next request is looked at
       | RangeRequest{serializable, committed}          ====> |   so it reads at that probe's commitIndex, or later
@@ -160,10 +160,10 @@
   not know at the end of a block. New messages are sent only to a peer whose hello has a high enough version.
   ServerHello.wireVersion is the lower of the two sides' versions, and both sides refuse one below 6. The WAL and the stored
   replies of sessions still hold messages of lower versions. A message's semanticType says where it may appear; see
-  io.stele.transport.MessageTable, which reads this file.
+  io.stele.protocol.MessageTable, which reads this file.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.stele.transport.codec"
+                   package="io.stele.protocol.codec"
                    id="7379"
                    version="6"
                    semanticVersion="0.1"
@@ -940,7 +940,7 @@
         <field name="flags" id="4" type="ReplyFlags" description="partial"/>
         <field name="alarmCount" id="5" type="uint32" description="Alarms that follow"/>
     </sbe:message>
-    <sbe:message name="SnapshotReply" id="134" semanticType="REPLY" description="A piece of the snapshot's file, which io.stele.transport.snapshot describes">
+    <sbe:message name="SnapshotReply" id="134" semanticType="REPLY" description="A piece of the snapshot's file, which io.stele.protocol.snapshot describes">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>

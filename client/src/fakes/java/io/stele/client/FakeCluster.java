@@ -1,14 +1,14 @@
 package io.stele.client;
 
-import static io.stele.transport.codec.MessageHeaderEncoder.ENCODED_LENGTH;
+import static io.stele.protocol.codec.MessageHeaderEncoder.ENCODED_LENGTH;
 
-import io.stele.transport.ApiError;
-import io.stele.transport.codec.ErrorReplyEncoder;
-import io.stele.transport.codec.MemberItemEncoder;
-import io.stele.transport.codec.MemberListReplyEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.OpenSessionReplyEncoder;
-import io.stele.transport.codec.PutRequestDecoder;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.ErrorReplyEncoder;
+import io.stele.protocol.codec.MemberItemEncoder;
+import io.stele.protocol.codec.MemberListReplyEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.OpenSessionReplyEncoder;
+import io.stele.protocol.codec.PutRequestDecoder;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

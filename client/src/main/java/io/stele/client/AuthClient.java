@@ -1,10 +1,10 @@
 package io.stele.client;
 
 import io.stele.client.Request.Trait;
-import io.stele.transport.PasswordHash;
-import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.AuthQuestion;
-import io.stele.transport.codec.PermissionType;
+import io.stele.protocol.PasswordHash;
+import io.stele.protocol.codec.AuthChange;
+import io.stele.protocol.codec.AuthQuestion;
+import io.stele.protocol.codec.PermissionType;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

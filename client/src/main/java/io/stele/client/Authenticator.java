@@ -2,9 +2,9 @@ package io.stele.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.transport.ApiError;
-import io.stele.transport.ErrorTexts;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.ErrorTexts;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.SteleException.Reason;
-import io.stele.transport.HeapBuffer;
+import io.stele.protocol.HeapBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

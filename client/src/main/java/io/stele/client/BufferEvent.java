@@ -1,8 +1,8 @@
 package io.stele.client;
 
 import io.stele.client.KeyValueHandler.KeyValueView;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.WatchEventDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.WatchEventDecoder;
 import java.util.NoSuchElementException;
 
 /** A {@link WatchEvent} that is read in place. It and its pairs are valid only during the handler's call. */

@@ -1,12 +1,12 @@
 package io.stele.client;
 
 import io.stele.client.KeyValueHandler.KeyValueView;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.DeleteRangeReplyDecoder;
-import io.stele.transport.codec.PutReplyDecoder;
-import io.stele.transport.codec.RangeReplyDecoder;
-import io.stele.transport.codec.TxnReplyDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.DeleteRangeReplyDecoder;
+import io.stele.protocol.codec.PutReplyDecoder;
+import io.stele.protocol.codec.RangeReplyDecoder;
+import io.stele.protocol.codec.TxnReplyDecoder;
 import java.util.NoSuchElementException;
 
 /**

@@ -1,7 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.Compare.Relation;
-import io.stele.transport.codec.CompareTarget;
+import io.stele.protocol.codec.CompareTarget;
 import java.io.IOException;
 import java.time.Duration;
 import org.agrona.DirectBuffer;

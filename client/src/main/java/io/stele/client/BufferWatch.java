@@ -1,8 +1,8 @@
 package io.stele.client;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.WatchEventDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.WatchEventDecoder;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

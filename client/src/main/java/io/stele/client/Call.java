@@ -1,9 +1,9 @@
 package io.stele.client;
 
 import io.stele.client.Request.Trait;
-import io.stele.transport.MalformedMessageException;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.TimingsFlag;
+import io.stele.protocol.MalformedMessageException;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.TimingsFlag;
 import java.util.function.BiFunction;
 import org.agrona.DirectBuffer;
 

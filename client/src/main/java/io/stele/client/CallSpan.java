@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.TraceParent;
+import io.stele.protocol.TraceParent;
 
 /**
  * The span of a call. It keeps a failing tracer from failing the call or a network thread.

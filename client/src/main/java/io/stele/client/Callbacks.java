@@ -2,7 +2,7 @@ package io.stele.client;
 
 import io.stele.client.Request.Trait;
 import io.stele.client.internal.Scheduler;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

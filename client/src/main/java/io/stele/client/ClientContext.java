@@ -2,8 +2,8 @@ package io.stele.client;
 
 import io.stele.client.internal.Network;
 import io.stele.client.internal.Scheduler;
-import io.stele.transport.HostAndPort;
-import io.stele.transport.Secrets;
+import io.stele.protocol.HostAndPort;
+import io.stele.protocol.Secrets;
 import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.DialerContext;
 import java.net.URI;

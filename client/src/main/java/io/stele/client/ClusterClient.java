@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.codec.MemberOperation;
+import io.stele.protocol.codec.MemberOperation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.stele.client;
 
-import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.CompareTarget;
+import io.stele.protocol.codec.CompareResult;
+import io.stele.protocol.codec.CompareTarget;
 
 /** A condition of a transaction. The numbers of a key that does not exist are 0. */
 public record Compare(Bytes key, Bytes end, CompareTarget target, CompareResult result, long number, Bytes value) {

@@ -85,7 +85,7 @@ final class ConnectionSlot implements ConnectionOwner {
 
     /**
      * Sends a call on the slot's connection, or a serializable get to a nearer member. Returns a {@link
-     * io.stele.transport.SendResult}.
+     * io.stele.protocol.SendResult}.
      */
     int send(Request request, MemberConnection current) {
         boolean isGet = request.body.isPointRead() && !request.is(Request.Trait.STREAMED);

@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.SendResult;
+import io.stele.protocol.SendResult;
 import io.stele.transport.dial.ServerConnection;
 
 /**

@@ -1,22 +1,22 @@
 package io.stele.client;
 
-import static io.stele.transport.codec.MessageHeaderDecoder.ENCODED_LENGTH;
+import static io.stele.protocol.codec.MessageHeaderDecoder.ENCODED_LENGTH;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.client.ReplyReader.OpenedSession;
 import io.stele.client.Request.Trait;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.AuthChangeRequestDecoder;
-import io.stele.transport.codec.CompactRequestDecoder;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
-import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.IndexCreateRequestDecoder;
-import io.stele.transport.codec.IndexDropRequestDecoder;
-import io.stele.transport.codec.LeaseGrantRequestDecoder;
-import io.stele.transport.codec.LeaseRevokeRequestDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.AuthChangeRequestDecoder;
+import io.stele.protocol.codec.CompactRequestDecoder;
+import io.stele.protocol.codec.DeleteRangeRequestDecoder;
+import io.stele.protocol.codec.ErrorCode;
+import io.stele.protocol.codec.IndexCreateRequestDecoder;
+import io.stele.protocol.codec.IndexDropRequestDecoder;
+import io.stele.protocol.codec.LeaseGrantRequestDecoder;
+import io.stele.protocol.codec.LeaseRevokeRequestDecoder;
+import io.stele.protocol.codec.PutRequestDecoder;
+import io.stele.protocol.codec.TxnRequestDecoder;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.stele.client;
 
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.MalformedMessageException;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.DiagnosticsReplyDecoder;
-import io.stele.transport.codec.DiagnosticsRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.MalformedMessageException;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.DiagnosticsReplyDecoder;
+import io.stele.protocol.codec.DiagnosticsRequestEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 

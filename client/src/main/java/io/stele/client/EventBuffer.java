@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.MessageSequence;
 import java.util.Queue;
 import java.util.function.IntConsumer;
 

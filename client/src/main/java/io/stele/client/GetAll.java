@@ -2,7 +2,7 @@ package io.stele.client;
 
 import io.stele.client.SteleException.Reason;
 import io.stele.client.internal.Unblocked;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

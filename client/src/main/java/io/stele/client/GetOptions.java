@@ -1,7 +1,7 @@
 package io.stele.client;
 
-import io.stele.transport.codec.SortOrder;
-import io.stele.transport.codec.SortTarget;
+import io.stele.protocol.codec.SortOrder;
+import io.stele.protocol.codec.SortTarget;
 
 /** Options of a get. Immutable: each {@code with} method returns a modified copy. */
 public final class GetOptions {

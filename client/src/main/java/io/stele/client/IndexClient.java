@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.codec.LabelFormat;
+import io.stele.protocol.codec.LabelFormat;
 import java.util.Objects;
 
 /**

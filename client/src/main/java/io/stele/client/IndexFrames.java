@@ -1,9 +1,9 @@
 package io.stele.client;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.IndexItemDecoder;
-import io.stele.transport.codec.IndexReplyDecoder;
-import io.stele.transport.codec.IndexState;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.IndexItemDecoder;
+import io.stele.protocol.codec.IndexReplyDecoder;
+import io.stele.protocol.codec.IndexState;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.stele.client;
 
 import io.stele.client.internal.Scheduler;
-import io.stele.transport.ApiError;
-import io.stele.transport.ErrorTexts;
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.ErrorTexts;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.Request.Trait;
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.MessageSequence;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.stele.client;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.AlarmAction;
-import io.stele.transport.codec.DowngradeAction;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.AlarmAction;
+import io.stele.protocol.codec.DowngradeAction;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

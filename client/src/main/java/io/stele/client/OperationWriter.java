@@ -2,14 +2,14 @@ package io.stele.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.RequestEncoder;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.CompareTarget;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.RangeRequestEncoder;
-import io.stele.transport.codec.SelectRequestEncoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.RequestEncoder;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.CompareResult;
+import io.stele.protocol.codec.CompareTarget;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.RangeRequestEncoder;
+import io.stele.protocol.codec.SelectRequestEncoder;
 import java.io.IOException;
 import java.util.Objects;
 import org.agrona.DirectBuffer;

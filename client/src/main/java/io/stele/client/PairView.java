@@ -1,9 +1,9 @@
 package io.stele.client;
 
 import io.stele.client.KeyValueHandler.KeyValueView;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.KeyValueDecoder;
-import io.stele.transport.codec.WatchEventDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.KeyValueDecoder;
+import io.stele.protocol.codec.WatchEventDecoder;
 import org.agrona.DirectBuffer;
 
 /** Reads the pair of a {@code KeyValue} or {@code WatchEvent} message in place. */

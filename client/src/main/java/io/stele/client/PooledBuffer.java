@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.HeapBuffer;
+import io.stele.protocol.HeapBuffer;
 
 /** A buffer that has a short array of its own, and borrows longer ones. */
 final class PooledBuffer {

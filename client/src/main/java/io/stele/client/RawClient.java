@@ -1,15 +1,15 @@
 package io.stele.client;
 
-import io.stele.transport.RequestFrame;
-import io.stele.transport.SendResult;
-import io.stele.transport.codec.AuthReadRequestDecoder;
-import io.stele.transport.codec.IndexListRequestDecoder;
-import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
-import io.stele.transport.codec.LeaseLeasesRequestDecoder;
-import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
-import io.stele.transport.codec.RangeRequestDecoder;
-import io.stele.transport.codec.SelectRequestDecoder;
-import io.stele.transport.codec.StatusRequestDecoder;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.SendResult;
+import io.stele.protocol.codec.AuthReadRequestDecoder;
+import io.stele.protocol.codec.IndexListRequestDecoder;
+import io.stele.protocol.codec.LeaseKeepAliveRequestDecoder;
+import io.stele.protocol.codec.LeaseLeasesRequestDecoder;
+import io.stele.protocol.codec.LeaseTimeToLiveRequestDecoder;
+import io.stele.protocol.codec.RangeRequestDecoder;
+import io.stele.protocol.codec.SelectRequestDecoder;
+import io.stele.protocol.codec.StatusRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /**

@@ -1,8 +1,8 @@
 package io.stele.client;
 
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.PutRequestEncoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.PutRequestEncoder;
 import org.agrona.DirectBuffer;
 
 /** Encodes the puts of a {@link RawClient} for one connection, without options and without allocating. */
@@ -21,7 +21,7 @@ final class RawPuts {
         this.connection = connection;
     }
 
-    /** Returns a {@link io.stele.transport.SendResult}. */
+    /** Returns a {@link io.stele.protocol.SendResult}. */
     synchronized int send(
             DirectBuffer key,
             int keyOffset,

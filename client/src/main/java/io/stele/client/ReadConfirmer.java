@@ -1,12 +1,12 @@
 package io.stele.client;
 
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.ReadConfirmation;
-import io.stele.transport.ReadConfirmation.Verdict;
-import io.stele.transport.SendResult;
-import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.ProbeReplyDecoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.ReadConfirmation;
+import io.stele.protocol.ReadConfirmation.Verdict;
+import io.stele.protocol.SendResult;
+import io.stele.protocol.codec.ErrorCode;
+import io.stele.protocol.codec.ProbeReplyDecoder;
 import org.agrona.DirectBuffer;
 
 /**

@@ -1,7 +1,7 @@
 package io.stele.client;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.RangeRequestEncoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.RangeRequestEncoder;
 import org.agrona.MutableDirectBuffer;
 
 /** Switches an encoded linearizable read between its two forms. Not thread-safe. */

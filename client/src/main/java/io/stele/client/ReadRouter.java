@@ -1,7 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.internal.Scheduler;
-import io.stele.transport.SendResult;
+import io.stele.protocol.SendResult;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 

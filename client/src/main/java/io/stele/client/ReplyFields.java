@@ -2,11 +2,11 @@ package io.stele.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.ErrorReplyDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.PutReplyDecoder;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorReplyDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.PutReplyDecoder;
 import org.agrona.DirectBuffer;
 
 /** Reads what all replies have in common. */

@@ -1,9 +1,9 @@
 package io.stele.client;
 
-import static io.stele.transport.codec.MessageHeaderDecoder.ENCODED_LENGTH;
+import static io.stele.protocol.codec.MessageHeaderDecoder.ENCODED_LENGTH;
 
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.ContinuationDecoder;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.ContinuationDecoder;
 import org.agrona.DirectBuffer;
 
 /** Joins the frames of one reply into one sequence of messages, without their Continuation headers. */

@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import org.agrona.DirectBuffer;
 
 /** Receives the outcome of raw requests on a network thread. It must not block or throw. */
@@ -8,7 +8,7 @@ public interface ReplyHandler {
 
     /**
      * Receives one reply frame, never an ErrorReply, with its first SBE header at {@code offset}. It is valid only
-     * during the call. More frames follow if {@link io.stele.transport.ReplySplitter#isPartial} is true.
+     * during the call. More frames follow if {@link io.stele.protocol.ReplySplitter#isPartial} is true.
      */
     void onReply(long token, DirectBuffer buffer, int offset, int length);
 

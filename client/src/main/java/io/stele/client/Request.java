@@ -1,15 +1,15 @@
 package io.stele.client;
 
 import io.stele.client.SteleException.Reason;
-import io.stele.transport.ApiError;
-import io.stele.transport.ErrorTexts;
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.TraceParent;
-import io.stele.transport.TracedFrame;
-import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.RangeReplyDecoder;
-import io.stele.transport.codec.SnapshotReplyDecoder;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.ErrorTexts;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.TraceParent;
+import io.stele.protocol.TracedFrame;
+import io.stele.protocol.codec.ErrorCode;
+import io.stele.protocol.codec.RangeReplyDecoder;
+import io.stele.protocol.codec.SnapshotReplyDecoder;
 import java.util.EnumSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.DirectBuffer;

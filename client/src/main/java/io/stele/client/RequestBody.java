@@ -1,11 +1,11 @@
 package io.stele.client;
 
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.MessageTable;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.TimingsFlag;
-import io.stele.transport.codec.CompareDecoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.MessageTable;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.TimingsFlag;
+import io.stele.protocol.codec.CompareDecoder;
 
 /** The bytes of a {@link Request}, and what kind of request they make. They are kept for retries. */
 final class RequestBody {

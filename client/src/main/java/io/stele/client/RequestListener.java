@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 
 /** Observes finished requests, for metrics. Called in turn with the stages of futures, so it should not block. */
 @FunctionalInterface

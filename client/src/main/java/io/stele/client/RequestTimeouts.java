@@ -1,8 +1,8 @@
 package io.stele.client;
 
 import io.stele.client.internal.Scheduler;
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;

@@ -1,14 +1,14 @@
 package io.stele.client;
 
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.RequestEncoder;
-import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.AuthQuestion;
-import io.stele.transport.codec.AuthReadRequestEncoder;
-import io.stele.transport.codec.IndexListRequestEncoder;
-import io.stele.transport.codec.PermissionType;
-import io.stele.transport.codec.PingRequestEncoder;
-import io.stele.transport.codec.ProbeRequestEncoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.RequestEncoder;
+import io.stele.protocol.codec.AuthChange;
+import io.stele.protocol.codec.AuthQuestion;
+import io.stele.protocol.codec.AuthReadRequestEncoder;
+import io.stele.protocol.codec.IndexListRequestEncoder;
+import io.stele.protocol.codec.PermissionType;
+import io.stele.protocol.codec.PingRequestEncoder;
+import io.stele.protocol.codec.ProbeRequestEncoder;
 import java.nio.charset.StandardCharsets;
 
 /** Encodes requests with correlation ID 0, which the connection replaces. For keys, see {@link OperationWriter}. */

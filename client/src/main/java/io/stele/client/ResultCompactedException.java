@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 
 /**
  * A write has run, but its reply was lost, and the history was compacted before the client could ask again. Only the

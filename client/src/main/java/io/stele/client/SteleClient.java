@@ -4,7 +4,7 @@ import io.stele.client.Request.Trait;
 import io.stele.client.internal.GuardedFuture;
 import io.stele.client.internal.RecipeAccess;
 import io.stele.client.internal.Scheduler;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import io.stele.transport.dial.DialerContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.stele.client;
 
-import io.stele.transport.ApiError;
-import io.stele.transport.ErrorTexts;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.ErrorTexts;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.Objects;
 
 /**

@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.HeapBuffer;
+import io.stele.protocol.HeapBuffer;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.stele.client;
 
-import io.stele.transport.ReadConfirmation.Verdict;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.ReadConfirmation.Verdict;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 

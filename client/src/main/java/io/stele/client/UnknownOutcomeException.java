@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 
 /** A write may have been applied, or may still be: no reply arrived, and the client could not retry safely in time. */
 public final class UnknownOutcomeException extends SteleException {

@@ -2,8 +2,8 @@ package io.stele.client;
 
 import io.stele.client.internal.ConflictBackoff;
 import io.stele.client.internal.Unblocked;
-import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.CompareResult;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

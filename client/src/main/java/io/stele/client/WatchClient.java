@@ -4,7 +4,7 @@ import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.SteleException.Status;
 import io.stele.client.internal.GuardedFuture;
 import io.stele.client.internal.Scheduler;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import io.stele.transport.dial.DialerContext;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.stele.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.WatchEventsDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.WatchEventsDecoder;
 import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
 import java.util.List;

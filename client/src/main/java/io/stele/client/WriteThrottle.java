@@ -1,10 +1,10 @@
 package io.stele.client;
 
 import io.stele.client.internal.Scheduler;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.DeleteRangeRequestDecoder;
+import io.stele.protocol.codec.PutRequestDecoder;
+import io.stele.protocol.codec.TxnRequestDecoder;
 import java.util.concurrent.TimeUnit;
 
 /**

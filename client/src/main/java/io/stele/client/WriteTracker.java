@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.view.BytesView;
+import io.stele.protocol.view.BytesView;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;

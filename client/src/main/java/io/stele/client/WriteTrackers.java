@@ -1,11 +1,11 @@
 package io.stele.client;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
-import io.stele.transport.codec.LeaseRevokeRequestDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.view.DeleteRangeView;
-import io.stele.transport.view.PutView;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.DeleteRangeRequestDecoder;
+import io.stele.protocol.codec.LeaseRevokeRequestDecoder;
+import io.stele.protocol.codec.PutRequestDecoder;
+import io.stele.protocol.view.DeleteRangeView;
+import io.stele.protocol.view.PutView;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;

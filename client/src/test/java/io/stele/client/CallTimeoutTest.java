@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.internal.Unblocked;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.stele.client.metrics.MicrometerMetrics;
-import io.stele.transport.ApiError;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -11,7 +11,7 @@ import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.SenderContext;
 import io.stele.client.metrics.MicrometerObservations;
-import io.stele.transport.TraceParent;
+import io.stele.protocol.TraceParent;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;

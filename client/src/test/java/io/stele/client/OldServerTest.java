@@ -3,9 +3,9 @@ package io.stele.client;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.ServerHelloEncoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.ServerHelloEncoder;
 import io.stele.transport.socket.FrameDescriptor;
 import java.io.DataInputStream;
 import java.io.IOException;

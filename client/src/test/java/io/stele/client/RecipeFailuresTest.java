@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.client.recipes.Election;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.WorkQueue;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.BlockingQueue;

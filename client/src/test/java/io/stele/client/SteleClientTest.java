@@ -9,12 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.ApiError;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.SendResult;
-import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.PutReplyDecoder;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.SendResult;
+import io.stele.protocol.codec.CompareResult;
+import io.stele.protocol.codec.ErrorCode;
+import io.stele.protocol.codec.PutReplyDecoder;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.SteleException.Status;
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.WatchEventEncoder;
-import io.stele.transport.codec.WatchEventsEncoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.WatchEventEncoder;
+import io.stele.protocol.codec.WatchEventsEncoder;
 import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -9,7 +9,7 @@ import io.stele.ctl.command.Invocation;
 import io.stele.ctl.command.LineSource;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Octets;
-import io.stele.transport.PrivateFiles;
+import io.stele.protocol.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

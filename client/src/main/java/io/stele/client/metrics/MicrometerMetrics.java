@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.Timer;
 import io.stele.client.ClientContext;
 import io.stele.client.ClientStatistics;
 import io.stele.client.ConnectionState;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;

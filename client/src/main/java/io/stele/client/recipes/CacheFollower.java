@@ -16,7 +16,7 @@ import io.stele.client.WatchOptions;
 import io.stele.client.WriteTracker;
 import io.stele.client.internal.GuardedFuture;
 import io.stele.client.recipes.CacheContents.Version;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -8,7 +8,7 @@ import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.PutOptions;
 import io.stele.client.TxnResult;
-import io.stele.transport.codec.CompareResult;
+import io.stele.protocol.codec.CompareResult;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

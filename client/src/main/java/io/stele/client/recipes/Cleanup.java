@@ -5,7 +5,7 @@ import io.stele.client.ClientView;
 import io.stele.client.Compare;
 import io.stele.client.Op;
 import io.stele.client.internal.Unblocked;
-import io.stele.transport.codec.CompareResult;
+import io.stele.protocol.codec.CompareResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -7,7 +7,7 @@ import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.PutOptions;
-import io.stele.transport.codec.CompareResult;
+import io.stele.protocol.codec.CompareResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

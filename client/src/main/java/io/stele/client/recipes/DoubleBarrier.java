@@ -9,9 +9,9 @@ import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.TxnResult;
 import io.stele.client.WatchOptions;
-import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.SortOrder;
-import io.stele.transport.codec.SortTarget;
+import io.stele.protocol.codec.CompareResult;
+import io.stele.protocol.codec.SortOrder;
+import io.stele.protocol.codec.SortTarget;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

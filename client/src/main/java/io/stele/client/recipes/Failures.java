@@ -4,7 +4,7 @@ import io.stele.client.ClientView;
 import io.stele.client.Outcome;
 import io.stele.client.SteleException;
 import io.stele.client.SteleException.Reason;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 

@@ -9,7 +9,7 @@ import io.stele.client.SteleException;
 import io.stele.client.TxnResult;
 import io.stele.client.UnknownOutcomeException;
 import io.stele.client.internal.Unblocked;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,7 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
-import io.stele.transport.codec.CompareResult;
+import io.stele.protocol.codec.CompareResult;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;

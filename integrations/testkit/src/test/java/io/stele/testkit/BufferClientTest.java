@@ -26,7 +26,7 @@ import io.stele.client.PutOptions;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.client.WatchOptions;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

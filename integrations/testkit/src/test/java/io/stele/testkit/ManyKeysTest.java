@@ -13,7 +13,7 @@ import io.stele.client.Op;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.client.TxnResult;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

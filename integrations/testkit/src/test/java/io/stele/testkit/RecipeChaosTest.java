@@ -24,7 +24,7 @@ import io.stele.client.recipes.RecipeException;
 import io.stele.client.recipes.Registration;
 import io.stele.client.recipes.Stm;
 import io.stele.client.recipes.WorkQueue;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

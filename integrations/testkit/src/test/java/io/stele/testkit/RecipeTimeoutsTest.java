@@ -25,7 +25,7 @@ import io.stele.client.recipes.PrefixCache;
 import io.stele.client.recipes.ReadWriteLock;
 import io.stele.client.recipes.RecipeException;
 import io.stele.client.recipes.WorkQueue;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

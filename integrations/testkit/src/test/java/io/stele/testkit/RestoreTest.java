@@ -15,7 +15,7 @@ import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.PrefixCache;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

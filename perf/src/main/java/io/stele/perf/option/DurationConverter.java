@@ -1,6 +1,6 @@
 package io.stele.perf.option;
 
-import io.stele.transport.GoDuration;
+import io.stele.protocol.GoDuration;
 import java.time.Duration;
 import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;

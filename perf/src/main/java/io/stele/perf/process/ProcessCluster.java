@@ -3,7 +3,7 @@ package io.stele.perf.process;
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.harness.Program;
-import io.stele.transport.ClusterLayout;
+import io.stele.protocol.ClusterLayout;
 import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

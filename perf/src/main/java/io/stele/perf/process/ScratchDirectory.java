@@ -1,6 +1,6 @@
 package io.stele.perf.process;
 
-import io.stele.transport.DirectoryTree;
+import io.stele.protocol.DirectoryTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

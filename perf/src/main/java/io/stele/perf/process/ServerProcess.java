@@ -3,7 +3,7 @@ package io.stele.perf.process;
 import io.stele.harness.Program;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.platform.ProcFiles;
-import io.stele.transport.DirectoryTree;
+import io.stele.protocol.DirectoryTree;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -11,7 +11,7 @@ import io.stele.gateway.etcdserverpb.LeaseKeepAliveRequest;
 import io.stele.gateway.etcdserverpb.LeaseKeepAliveResponse;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.GrpcAnswer;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

@@ -11,7 +11,7 @@ import io.stele.perf.platform.ServerMemory;
 import io.stele.perf.process.MemberHosts;
 import io.stele.perf.process.ProcessCluster;
 import io.stele.perf.process.ServerProcess;
-import io.stele.transport.DirectoryTree;
+import io.stele.protocol.DirectoryTree;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.stele.perf.workload;
 
 import io.stele.server.config.BoundedYaml;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;

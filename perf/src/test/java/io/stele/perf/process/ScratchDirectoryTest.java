@@ -3,7 +3,7 @@ package io.stele.perf.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.stele.transport.DirectoryTree;
+import io.stele.protocol.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

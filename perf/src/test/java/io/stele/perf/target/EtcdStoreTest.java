@@ -10,7 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.stele.perf.load.BenchException;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;

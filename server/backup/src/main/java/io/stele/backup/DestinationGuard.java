@@ -2,7 +2,7 @@ package io.stele.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.transport.PrivateFiles;
+import io.stele.protocol.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;

@@ -3,7 +3,7 @@ package io.stele.backup;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.stele.transport.DurableFiles;
+import io.stele.protocol.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.stele.backup;
 
-import io.stele.transport.PrivateFiles;
+import io.stele.protocol.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -28,7 +28,7 @@ import io.stele.gateway.service.PasswordHashing;
 import io.stele.gateway.service.RequireLeaderMonitor;
 import io.stele.gateway.service.WatchService;
 import io.stele.gateway.v2.VersionTwo;
-import io.stele.transport.LimitLog;
+import io.stele.protocol.LimitLog;
 import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;

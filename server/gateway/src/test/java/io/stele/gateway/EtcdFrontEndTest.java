@@ -16,7 +16,7 @@ import io.grpc.stub.ClientCalls;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndSettings;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.client.PortUse;
 import io.stele.transport.frontend.FrontEndContext;
@@ -44,7 +44,7 @@ class EtcdFrontEndTest {
         EtcdFrontEnd frontEnd = new EtcdFrontEnd(loads::add);
         NettyClientLink link = new NettyClientLink(
                 new ClientLinkContext().address(anyPort, PortUse.CLIENTS, frontEnd.protocols(PortUse.CLIENTS)));
-        frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.6.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}, List::of, List.of(), () -> false));
+        frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.6.0", 1 << 20, 1_000, FrontEndSettings.DEFAULT, line -> {}, List::of, List.of(), () -> false));
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", link.ports()[0])
                 .usePlaintext()
                 .build();
@@ -74,7 +74,7 @@ class EtcdFrontEndTest {
         AtomicBoolean lacksState = new AtomicBoolean(true);
         EtcdFrontEnd frontEnd = new EtcdFrontEnd(Runnable::run);
         try (NettyClientLink link = new NettyClientLink(new ClientLinkContext().address(anyPort, PortUse.CLIENTS, frontEnd.protocols(PortUse.CLIENTS))); frontEnd) {
-            frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.6.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}, List::of, List.of(), lacksState::get));
+            frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.6.0", 1 << 20, 1_000, FrontEndSettings.DEFAULT, line -> {}, List::of, List.of(), lacksState::get));
             assertEquals(-1, answerToPreface(link.ports()[0]));
             lacksState.set(false);
             assertNotEquals(-1, answerToPreface(link.ports()[0]));

@@ -10,7 +10,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.SnapshotRequest;
-import io.stele.transport.snapshot.SnapshotReader;
+import io.stele.protocol.snapshot.SnapshotReader;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.stele.gateway.etcdserverpb.MemberAddRequest;
 import io.stele.gateway.etcdserverpb.MemberListRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.StatusRequest;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import io.stele.transport.platform.FreePorts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

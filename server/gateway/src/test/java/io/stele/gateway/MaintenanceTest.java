@@ -20,7 +20,7 @@ import io.stele.gateway.etcdserverpb.HashRequest;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.etcdserverpb.TxnRequest;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.grpc.Status;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.ClientHelloEncoder;
-import io.stele.transport.codec.ErrorReplyDecoder;
-import io.stele.transport.codec.GoodbyeDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.ClientHelloEncoder;
+import io.stele.protocol.codec.ErrorReplyDecoder;
+import io.stele.protocol.codec.GoodbyeDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -17,7 +17,7 @@ import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.RangeStreamResponse;
 import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;

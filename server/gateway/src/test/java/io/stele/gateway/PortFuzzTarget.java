@@ -9,12 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.gateway.SecuredNode.Role;
 import io.stele.gateway.fuzz.FuzzTarget;
-import io.stele.transport.codec.AuthenticateRequestEncoder;
-import io.stele.transport.codec.ClientHelloEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.PutRequestEncoder;
-import io.stele.transport.codec.RangeRequestEncoder;
-import io.stele.transport.codec.SetCredentialsEncoder;
+import io.stele.protocol.codec.AuthenticateRequestEncoder;
+import io.stele.protocol.codec.ClientHelloEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.PutRequestEncoder;
+import io.stele.protocol.codec.RangeRequestEncoder;
+import io.stele.protocol.codec.SetCredentialsEncoder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

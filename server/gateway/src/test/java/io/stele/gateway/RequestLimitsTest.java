@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
-import io.stele.transport.LimitLog;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.TxnRequestEncoder;
+import io.stele.protocol.LimitLog;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.TxnRequestEncoder;
 import java.net.http.HttpResponse;
 import java.util.Arrays;
 import java.util.List;

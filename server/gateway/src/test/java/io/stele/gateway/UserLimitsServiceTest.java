@@ -9,7 +9,7 @@ import io.grpc.Status;
 import io.stele.gateway.SecuredNode.Role;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

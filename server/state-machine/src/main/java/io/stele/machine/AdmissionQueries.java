@@ -6,10 +6,10 @@ import io.stele.machine.kv.Operations;
 import io.stele.machine.kv.RemovalCount;
 import io.stele.machine.record.KeyDescriptor;
 import io.stele.machine.request.RequestType;
-import io.stele.transport.ApiError;
-import io.stele.transport.Crc32cAlgebra;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.PutRequestDecoder;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.Crc32cAlgebra;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.PutRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /** What the node asks about a request before it proposes, reads or applies it. Changes nothing. */

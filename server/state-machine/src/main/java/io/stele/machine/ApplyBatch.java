@@ -4,11 +4,11 @@ import io.stele.index.KeyIndex;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.cursor.LeafLookahead;
-import io.stele.transport.codec.CompareDecoder;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.view.BytesView;
-import io.stele.transport.view.RequestHead;
+import io.stele.protocol.codec.CompareDecoder;
+import io.stele.protocol.codec.DeleteRangeRequestDecoder;
+import io.stele.protocol.codec.PutRequestDecoder;
+import io.stele.protocol.view.BytesView;
+import io.stele.protocol.view.RequestHead;
 import org.agrona.DirectBuffer;
 
 /**

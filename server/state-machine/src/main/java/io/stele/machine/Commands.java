@@ -24,16 +24,16 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.SessionDescriptor;
 import io.stele.machine.request.Permission;
 import io.stele.machine.request.RequestType;
-import io.stele.transport.ApiError;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.CloseSessionRequestDecoder;
-import io.stele.transport.codec.CompactRequestDecoder;
-import io.stele.transport.codec.FeatureLevelRequestDecoder;
-import io.stele.transport.codec.LeaseExpireRequestDecoder;
-import io.stele.transport.codec.OpenSessionRequestDecoder;
-import io.stele.transport.codec.RevisionJumpRequestDecoder;
-import io.stele.transport.codec.SessionExpireRequestDecoder;
-import io.stele.transport.codec.StopQueueRequestDecoder;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.CloseSessionRequestDecoder;
+import io.stele.protocol.codec.CompactRequestDecoder;
+import io.stele.protocol.codec.FeatureLevelRequestDecoder;
+import io.stele.protocol.codec.LeaseExpireRequestDecoder;
+import io.stele.protocol.codec.OpenSessionRequestDecoder;
+import io.stele.protocol.codec.RevisionJumpRequestDecoder;
+import io.stele.protocol.codec.SessionExpireRequestDecoder;
+import io.stele.protocol.codec.StopQueueRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /** Executes the requests in the log: authorizes each again, deduplicates it and runs its operation. */

@@ -5,9 +5,9 @@ import io.stele.machine.kv.OperationCounts;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.Txn;
 import io.stele.machine.kv.YieldHook;
-import io.stele.transport.ApiError;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.ReplySplitter;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.ReplySplitter;
 
 /** The request that is being applied or read, and the steps that both have in common. */
 final class CurrentRequest {

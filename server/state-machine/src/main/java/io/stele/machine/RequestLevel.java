@@ -2,11 +2,11 @@ package io.stele.machine;
 
 import io.stele.machine.request.Effect;
 import io.stele.machine.request.RequestType;
-import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.AuthChangeRequestDecoder;
-import io.stele.transport.codec.MemberChangeRequestDecoder;
-import io.stele.transport.codec.MemberOperation;
-import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.AuthChange;
+import io.stele.protocol.codec.AuthChangeRequestDecoder;
+import io.stele.protocol.codec.MemberChangeRequestDecoder;
+import io.stele.protocol.codec.MemberOperation;
+import io.stele.protocol.codec.MessageHeaderDecoder;
 import java.util.Arrays;
 import java.util.Locale;
 import org.agrona.DirectBuffer;

@@ -1,12 +1,12 @@
 package io.stele.machine;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.CompareDecoder;
-import io.stele.transport.codec.CompareTarget;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.codec.RangeRequestDecoder;
-import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.CompareDecoder;
+import io.stele.protocol.codec.CompareTarget;
+import io.stele.protocol.codec.DeleteRangeRequestDecoder;
+import io.stele.protocol.codec.PutRequestDecoder;
+import io.stele.protocol.codec.RangeRequestDecoder;
+import io.stele.protocol.codec.TxnRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /**

@@ -21,7 +21,7 @@ import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.io.Fetch;
-import io.stele.transport.Crc32c;
+import io.stele.protocol.Crc32c;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 

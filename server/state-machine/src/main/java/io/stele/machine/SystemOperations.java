@@ -3,12 +3,12 @@ package io.stele.machine;
 import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.legacy.DowngradeTarget;
 import io.stele.machine.kv.ReplyEncoder;
-import io.stele.transport.ApiError;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.AlarmAction;
-import io.stele.transport.codec.AlarmRequestDecoder;
-import io.stele.transport.codec.DowngradeAction;
-import io.stele.transport.codec.DowngradeRequestDecoder;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.AlarmAction;
+import io.stele.protocol.codec.AlarmRequestDecoder;
+import io.stele.protocol.codec.DowngradeAction;
+import io.stele.protocol.codec.DowngradeRequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
 

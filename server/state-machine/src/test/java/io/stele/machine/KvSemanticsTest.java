@@ -11,7 +11,7 @@ import io.stele.machine.model.Request;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.TreeIds;
 import io.stele.machine.request.Route;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;

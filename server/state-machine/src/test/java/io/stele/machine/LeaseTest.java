@@ -9,7 +9,7 @@ import io.stele.machine.model.Request;
 import io.stele.machine.record.LeaseRecord;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

@@ -10,7 +10,7 @@ import io.stele.machine.request.Permission;
 import io.stele.machine.request.RequestType;
 import io.stele.machine.request.Route;
 import io.stele.machine.request.Router;
-import io.stele.transport.RequestFrame;
+import io.stele.protocol.RequestFrame;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -16,7 +16,7 @@ import io.stele.machine.record.SessionDescriptor;
 import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -11,7 +11,7 @@ import io.stele.machine.model.Request;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.request.Route;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
 import io.stele.server.node.NodeContext;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndSettings;
 import io.stele.transport.client.HttpAccess;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class NodeSettings {
 
     /** The simulator has no gateway, so of these settings only the bcrypt cost has an effect. */
     private static final FrontEndConfig CHEAP_BCRYPT =
-            FrontEndConfig.of(new FaceSettings(4, false, 1, 1, 1, 1, HttpAccess.DEFAULT, false));
+            FrontEndConfig.of(new FrontEndSettings(4, false, 1, 1, 1, 1, HttpAccess.DEFAULT, false));
 
     public int segmentBytes = 4096;
     public int spareSegments = 1;

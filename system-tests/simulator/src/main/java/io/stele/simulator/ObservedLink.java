@@ -1,12 +1,12 @@
 package io.stele.simulator;
 
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.SendResult;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.SendResult;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.IoReader;
 import io.stele.transport.client.LentValues;
-import io.stele.transport.codec.ProbeReplyDecoder;
+import io.stele.protocol.codec.ProbeReplyDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;

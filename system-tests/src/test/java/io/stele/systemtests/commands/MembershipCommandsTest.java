@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.perf.process.ServerProcess;
-import io.stele.transport.DirectoryTree;
+import io.stele.protocol.DirectoryTree;
 import io.stele.transport.platform.FreePorts;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

@@ -21,7 +21,7 @@ import io.stele.server.config.ServerConfig;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
-import io.stele.transport.codec.CompareResult;
+import io.stele.protocol.codec.CompareResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,7 +17,7 @@ import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -3,7 +3,7 @@ package io.stele.systemtests.release;
 import io.stele.client.Bytes;
 import io.stele.client.Op;
 import io.stele.harness.Program;
-import io.stele.transport.ClusterLayout;
+import io.stele.protocol.ClusterLayout;
 import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

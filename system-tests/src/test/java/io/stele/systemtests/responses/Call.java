@@ -20,8 +20,8 @@ import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.stelepb.IndexCreateRequest;
 import io.stele.gateway.stelepb.LabelIndexGrpc;
 import io.stele.gateway.stelepb.SelectRequest;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.MessageHeaderEncoder;
 import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 

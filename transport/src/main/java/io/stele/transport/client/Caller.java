@@ -1,8 +1,8 @@
 package io.stele.transport.client;
 
-import io.stele.transport.RequestFrame;
-import io.stele.transport.TraceParent;
-import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.TraceParent;
+import io.stele.protocol.codec.LeaseKeepAliveRequestDecoder;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 

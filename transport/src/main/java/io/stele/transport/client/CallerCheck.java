@@ -2,12 +2,12 @@ package io.stele.transport.client;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.Access;
-import io.stele.transport.codec.AccessCheckRequestEncoder;
-import io.stele.transport.codec.ErrorReplyDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.Access;
+import io.stele.protocol.codec.AccessCheckRequestEncoder;
+import io.stele.protocol.codec.ErrorReplyDecoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;

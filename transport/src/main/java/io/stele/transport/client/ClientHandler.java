@@ -9,7 +9,7 @@ public interface ClientHandler {
     void onConnected(long connectionId);
 
     /**
-     * One request frame, already validated by {@link io.stele.transport.RequestFrame}, with its first SBE header at
+     * One request frame, already validated by {@link io.stele.protocol.RequestFrame}, with its first SBE header at
      * {@code offset}. The buffer is valid only during the call.
      */
     void onRequest(long connectionId, DirectBuffer buffer, int offset, int length);

@@ -45,7 +45,7 @@ public interface ClientLink extends AutoCloseable {
     }
 
     /**
-     * Queues one reply frame, starting with its SBE header. Returns a {@link io.stele.transport.SendResult}:
+     * Queues one reply frame, starting with its SBE header. Returns a {@link io.stele.protocol.SendResult}:
      * {@code QUEUED}, {@code CLOSED}, or {@code BACK_PRESSURED} if the connection or the link is full. In that case
      * nothing was queued, and the wake-up hook is called when there is capacity again.
      */

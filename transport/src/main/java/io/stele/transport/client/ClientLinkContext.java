@@ -1,7 +1,7 @@
 package io.stele.transport.client;
 
 import io.netty.buffer.ByteBufAllocator;
-import io.stele.transport.ReaderTimeouts;
+import io.stele.protocol.ReaderTimeouts;
 import io.stele.transport.platform.DirectMemory;
 import io.stele.transport.platform.EarlySocket;
 import java.net.InetSocketAddress;

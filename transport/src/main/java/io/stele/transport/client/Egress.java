@@ -4,8 +4,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.SendResult;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.SendResult;
 import io.stele.transport.socket.FrameDescriptor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;

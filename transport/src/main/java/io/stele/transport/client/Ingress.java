@@ -2,7 +2,7 @@ package io.stele.transport.client;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.stele.transport.LongBuffer;
+import io.stele.protocol.LongBuffer;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

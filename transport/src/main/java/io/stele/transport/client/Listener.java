@@ -12,7 +12,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.socket.nio.NioChannelOption;
-import io.stele.transport.codec.GoodbyeReason;
+import io.stele.protocol.codec.GoodbyeReason;
 import io.stele.transport.platform.EarlySocket;
 import io.stele.transport.socket.NetworkThreads;
 import java.io.IOException;

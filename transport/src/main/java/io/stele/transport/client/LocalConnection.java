@@ -1,9 +1,9 @@
 package io.stele.transport.client;
 
 import io.netty.buffer.ByteBuf;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.SendResult;
-import io.stele.transport.codec.GoodbyeReason;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.SendResult;
+import io.stele.protocol.codec.GoodbyeReason;
 import java.util.ArrayDeque;
 import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.DirectBuffer;

@@ -1,8 +1,8 @@
 package io.stele.transport.client;
 
 import io.netty.channel.EventLoop;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.GoodbyeReason;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.GoodbyeReason;
 import io.stele.transport.socket.RunFlag;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.stele.transport.codec.GoodbyeReason;
+import io.stele.protocol.codec.GoodbyeReason;
 import io.stele.transport.socket.FrameDescriptor;
 
 /** Tells a client that sent plaintext to a TLS port about its mistake, in the protocol that it used. */

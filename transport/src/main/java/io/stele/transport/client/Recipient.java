@@ -1,7 +1,7 @@
 package io.stele.transport.client;
 
 import io.netty.buffer.ByteBuf;
-import io.stele.transport.codec.GoodbyeReason;
+import io.stele.protocol.codec.GoodbyeReason;
 
 /** A connection that receives the node's replies: a socket or an in-process connection. */
 interface Recipient {

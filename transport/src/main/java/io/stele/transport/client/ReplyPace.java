@@ -1,6 +1,6 @@
 package io.stele.transport.client;
 
-import io.stele.transport.ReplyLengths;
+import io.stele.protocol.ReplyLengths;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -29,7 +29,7 @@ public final class ReplyPace {
         this(wantsLengths, false);
     }
 
-    /** {@code takesCutFrames}: see {@link io.stele.transport.CutFrameDescriptor}. */
+    /** {@code takesCutFrames}: see {@link io.stele.protocol.CutFrameDescriptor}. */
     public ReplyPace(boolean wantsLengths, boolean takesCutFrames) {
         this.takesCutFrames = takesCutFrames;
         this.wantsLengths = wantsLengths;

@@ -1,7 +1,7 @@
 package io.stele.transport.client;
 
 import io.netty.buffer.ByteBuf;
-import io.stele.transport.codec.GoodbyeReason;
+import io.stele.protocol.codec.GoodbyeReason;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;

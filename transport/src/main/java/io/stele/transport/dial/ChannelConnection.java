@@ -3,7 +3,7 @@ package io.stele.transport.dial;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandler;
-import io.stele.transport.SendResult;
+import io.stele.protocol.SendResult;
 import io.stele.transport.socket.ReusedBuffer;
 import io.stele.transport.socket.RunFlag;
 import java.util.concurrent.RejectedExecutionException;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.codec.ClientHelloEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.SetCredentialsEncoder;
-import io.stele.transport.codec.SetTimeoutEncoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.codec.ClientHelloEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.SetCredentialsEncoder;
+import io.stele.protocol.codec.SetTimeoutEncoder;
 import io.stele.transport.socket.FrameDescriptor;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;

@@ -2,11 +2,11 @@ package io.stele.transport.dial;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.SendResult;
-import io.stele.transport.codec.SetCredentialsDecoder;
-import io.stele.transport.codec.SetTimeoutDecoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.SendResult;
+import io.stele.protocol.codec.SetCredentialsDecoder;
+import io.stele.protocol.codec.SetTimeoutDecoder;
 import io.stele.transport.socket.CallerTimeouts;
 import io.stele.transport.socket.FrameDescriptor;
 import java.lang.ref.SoftReference;

@@ -1,7 +1,7 @@
 package io.stele.transport.dial;
 
-import io.stele.transport.TraceParent;
-import io.stele.transport.TracedFrame;
+import io.stele.protocol.TraceParent;
+import io.stele.protocol.TracedFrame;
 import org.agrona.DirectBuffer;
 
 /** The client's side of one open connection. Any thread may call it. */

@@ -1,7 +1,7 @@
 package io.stele.transport.frontend;
 import java.util.function.BooleanSupplier;
 
-import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndSettings;
 import io.stele.transport.client.LocalLink;
 import io.stele.transport.tls.CertificateExpiry;
 import java.util.List;
@@ -32,7 +32,7 @@ public record FrontEndContext(
         String serverVersion,
         int requestBytesMax,
         int electionTimeoutMs,
-        FaceSettings settings,
+        FrontEndSettings settings,
         Consumer<String> log,
         Supplier<List<CertificateExpiry>> certificates,
         List<String> advertisedUrls,

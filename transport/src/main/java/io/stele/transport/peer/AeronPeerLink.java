@@ -5,7 +5,7 @@ import io.aeron.Image;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.Header;
 import io.aeron.status.PublicationErrorFrame;
-import io.stele.transport.SendResult;
+import io.stele.protocol.SendResult;
 import java.net.InetSocketAddress;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;

@@ -16,8 +16,8 @@ import static io.stele.transport.peer.PeerFrameDescriptor.STREAM_KIND_OFFSET;
 import static io.stele.transport.peer.PeerFrameDescriptor.VERSION;
 import static io.stele.transport.peer.PeerFrameDescriptor.VERSION_OFFSET;
 
-import io.stele.transport.Crc32c;
-import io.stele.transport.Crc32cAlgebra;
+import io.stele.protocol.Crc32c;
+import io.stele.protocol.Crc32cAlgebra;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

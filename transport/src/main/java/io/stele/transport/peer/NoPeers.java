@@ -1,6 +1,6 @@
 package io.stele.transport.peer;
 
-import io.stele.transport.SendResult;
+import io.stele.protocol.SendResult;
 import org.agrona.DirectBuffer;
 
 /** The link of a single member without peers. */

@@ -55,7 +55,7 @@ public interface PeerLink extends AutoCloseable {
     }
 
     /**
-     * Sends a frame without blocking. Returns a {@link io.stele.transport.SendResult}: {@code QUEUED},
+     * Sends a frame without blocking. Returns a {@link io.stele.protocol.SendResult}: {@code QUEUED},
      * {@code BACK_PRESSURED} (retry later), {@code NOT_CONNECTED} (the peer is unreachable), or {@code CLOSED} (the
      * peer is unknown, or the frame is longer than {@link #frameLengthMax}).
      */

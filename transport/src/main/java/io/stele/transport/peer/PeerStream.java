@@ -2,8 +2,8 @@ package io.stele.transport.peer;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
-import io.stele.transport.LongBuffer;
-import io.stele.transport.SendResult;
+import io.stele.protocol.LongBuffer;
+import io.stele.protocol.SendResult;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;

@@ -2,9 +2,9 @@ package io.stele.transport.socket;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.PrintableText;
-import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.PrintableText;
+import io.stele.protocol.codec.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
 
 /**

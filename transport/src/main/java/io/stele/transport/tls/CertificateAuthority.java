@@ -1,6 +1,6 @@
 package io.stele.transport.tls;
 
-import io.stele.transport.PrivateFiles;
+import io.stele.protocol.PrivateFiles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.stele.transport.tls;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.transport.DurableFiles;
+import io.stele.protocol.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

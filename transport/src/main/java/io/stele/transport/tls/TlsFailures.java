@@ -1,6 +1,6 @@
 package io.stele.transport.tls;
 
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.stele.transport.tracing;
 
-import io.stele.transport.TraceParent;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.TraceParent;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.List;
 
 /**

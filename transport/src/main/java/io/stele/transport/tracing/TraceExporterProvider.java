@@ -1,6 +1,6 @@
 package io.stele.transport.tracing;
 
-import io.stele.transport.HostAndPort;
+import io.stele.protocol.HostAndPort;
 import java.util.Map;
 
 /** Found with {@link java.util.ServiceLoader}, and only if tracing is on. The gateway implements it. */

@@ -3,8 +3,8 @@ package io.stele.transport.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.Requests;
-import io.stele.transport.SendResult;
+import io.stele.protocol.Requests;
+import io.stele.protocol.SendResult;
 import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.DialerContext;
 import io.stele.transport.dial.ServerConnection;

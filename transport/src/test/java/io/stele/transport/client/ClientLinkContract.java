@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.Requests;
-import io.stele.transport.SendResult;
-import io.stele.transport.codec.GoodbyeReason;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.Requests;
+import io.stele.protocol.SendResult;
+import io.stele.protocol.codec.GoodbyeReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

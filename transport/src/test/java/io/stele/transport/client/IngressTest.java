@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.stele.transport.Requests;
-import io.stele.transport.codec.LeaseKeepAliveRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.protocol.Requests;
+import io.stele.protocol.codec.LeaseKeepAliveRequestEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.RequestFrame;
-import io.stele.transport.Requests;
-import io.stele.transport.SendResult;
-import io.stele.transport.codec.BusyDecoder;
-import io.stele.transport.codec.GoodbyeReason;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.Requests;
+import io.stele.protocol.SendResult;
+import io.stele.protocol.codec.BusyDecoder;
+import io.stele.protocol.codec.GoodbyeReason;
 import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.DialerContext;
 import io.stele.transport.dial.ServerConnection;

@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.stele.transport.SendResult;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.WatchEventEncoder;
-import io.stele.transport.codec.WatchEventsEncoder;
+import io.stele.protocol.SendResult;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.WatchEventEncoder;
+import io.stele.protocol.codec.WatchEventsEncoder;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.TlsContext;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.stele.transport.client;
 
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.client.sim.SimClientLink;
-import io.stele.transport.codec.GoodbyeReason;
+import io.stele.protocol.codec.GoodbyeReason;
 import org.agrona.DirectBuffer;
 
 class SimClientLinkTest extends ClientLinkContract {

@@ -1,9 +1,9 @@
 package io.stele.transport.client;
 
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.GoodbyeDecoder;
-import io.stele.transport.codec.GoodbyeReason;
-import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.GoodbyeDecoder;
+import io.stele.protocol.codec.GoodbyeReason;
+import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.transport.socket.FrameDescriptor;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -38,8 +38,8 @@ final class SocketPeer implements ClientLinkContract.Peer {
 
     static byte[] hello(int frameLengthMax, int wireVersion) {
         ExpandableArrayBuffer message = new ExpandableArrayBuffer();
-        var encoder = new io.stele.transport.codec.ClientHelloEncoder()
-                .wrapAndApplyHeader(message, 0, new io.stele.transport.codec.MessageHeaderEncoder());
+        var encoder = new io.stele.protocol.codec.ClientHelloEncoder()
+                .wrapAndApplyHeader(message, 0, new io.stele.protocol.codec.MessageHeaderEncoder());
         encoder.wireVersion(wireVersion).frameLengthMax(frameLengthMax);
         encoder.clientName("test").putCredentials(new byte[0], 0, 0);
         byte[] preface = {'S', 'T', 'E', 'L', 'E', 0, 1, '\n'};

@@ -3,9 +3,9 @@ package io.stele.transport.client;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.Requests;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.PingReplyEncoder;
+import io.stele.protocol.Requests;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.PingReplyEncoder;
 import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.DialerContext;
 import io.stele.transport.dial.ServerConnection;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stele.harness.Program;
-import io.stele.transport.SendResult;
+import io.stele.protocol.SendResult;
 import io.stele.transport.platform.LinuxUdpOffload;
 import java.io.IOException;
 import java.net.DatagramSocket;

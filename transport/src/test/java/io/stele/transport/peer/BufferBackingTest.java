@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.SendResult;
+import io.stele.protocol.SendResult;
 import io.stele.transport.platform.FreePorts;
 import io.stele.transport.platform.SparseFiles;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.stele.transport.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.Crc32c;
+import io.stele.protocol.Crc32c;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.stele.client.AuthResult;
 import io.stele.ctl.command.Invocation;
 import io.stele.ctl.format.OutputFormat;
 import io.stele.ctl.text.CliException;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 

@@ -10,7 +10,7 @@ import io.stele.ctl.command.Invocation;
 import io.stele.ctl.format.ListFormat;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.GoNumber;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

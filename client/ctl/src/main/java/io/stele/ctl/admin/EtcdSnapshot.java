@@ -1,6 +1,6 @@
 package io.stele.ctl.admin;
 
-import io.stele.transport.snapshot.SnapshotException;
+import io.stele.protocol.snapshot.SnapshotException;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;

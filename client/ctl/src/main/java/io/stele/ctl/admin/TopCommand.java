@@ -14,7 +14,7 @@ import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Console;
 import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.GoQuote;
-import io.stele.transport.JsonText;
+import io.stele.protocol.JsonText;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.stele.ctl.text.Console;
 import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.GoQuote;
 import io.stele.ctl.text.Octets;
-import io.stele.transport.JsonText;
+import io.stele.protocol.JsonText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package io.stele.ctl.command;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.GoQuote;
-import io.stele.transport.EditDistance;
+import io.stele.protocol.EditDistance;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.stele.client.SteleException;
 import io.stele.client.StreamResult;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Octets;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

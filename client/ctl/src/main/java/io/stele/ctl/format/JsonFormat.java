@@ -24,7 +24,7 @@ import io.stele.client.TxnResult;
 import io.stele.client.WatchEnd;
 import io.stele.ctl.text.Console;
 import io.stele.ctl.text.Octets;
-import io.stele.transport.JsonText;
+import io.stele.protocol.JsonText;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;

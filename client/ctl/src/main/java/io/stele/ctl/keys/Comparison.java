@@ -7,7 +7,7 @@ import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.GoQuote;
 import io.stele.ctl.text.Octets;
 import io.stele.ctl.text.Words;
-import io.stele.transport.codec.CompareResult;
+import io.stele.protocol.codec.CompareResult;
 
 /*
  * One condition of a transaction, as etcdctl writes them:

@@ -9,7 +9,7 @@ import io.stele.ctl.command.Invocation;
 import io.stele.ctl.format.ListFormat;
 import io.stele.ctl.text.GoQuote;
 import io.stele.ctl.text.Octets;
-import io.stele.transport.codec.LabelFormat;
+import io.stele.protocol.codec.LabelFormat;
 
 /** The commands index create, list and drop. */
 public final class IndexCommands {

@@ -15,8 +15,8 @@ import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.GoQuote;
 import io.stele.ctl.text.Octets;
-import io.stele.transport.codec.SortOrder;
-import io.stele.transport.codec.SortTarget;
+import io.stele.protocol.codec.SortOrder;
+import io.stele.protocol.codec.SortTarget;
 import java.util.List;
 import java.util.Locale;
 

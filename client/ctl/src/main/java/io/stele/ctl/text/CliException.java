@@ -1,7 +1,7 @@
 package io.stele.ctl.text;
 
-import io.stele.transport.ApiError;
-import io.stele.transport.ErrorTexts;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.ErrorTexts;
 
 /** Ends a command with one line on standard error and an exit code; the codes are etcdctl's. */
 public final class CliException extends RuntimeException {

@@ -1,6 +1,6 @@
 package io.stele.ctl.text;
 
-import io.stele.transport.Secrets;
+import io.stele.protocol.Secrets;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;

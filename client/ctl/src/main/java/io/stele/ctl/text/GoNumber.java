@@ -1,7 +1,7 @@
 package io.stele.ctl.text;
 
-import io.stele.transport.GoDuration;
-import io.stele.transport.GoLiteral;
+import io.stele.protocol.GoDuration;
+import io.stele.protocol.GoLiteral;
 
 /**
  * Parses and formats numbers, booleans and durations as Go does, because etcdctl's users and their scripts rely on

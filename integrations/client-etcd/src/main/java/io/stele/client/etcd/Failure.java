@@ -1,9 +1,9 @@
 package io.stele.client.etcd;
 
 import io.grpc.Status;
-import io.stele.transport.ApiError;
-import io.stele.transport.ErrorTexts;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.ErrorTexts;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;

@@ -19,7 +19,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.stele.client.internal.EtcdTransport;
 import io.stele.client.internal.EventLoop;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;

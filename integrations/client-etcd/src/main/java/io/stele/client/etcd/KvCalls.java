@@ -8,15 +8,15 @@ import io.stele.gateway.etcdserverpb.PutResponse;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.ResponseOp;
 import io.stele.gateway.etcdserverpb.TxnResponse;
-import io.stele.transport.ApiError;
-import io.stele.transport.MalformedMessageException;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.CompactReplyEncoder;
-import io.stele.transport.codec.CompactRequestDecoder;
-import io.stele.transport.codec.DeleteRangeReplyEncoder;
-import io.stele.transport.codec.PutReplyEncoder;
-import io.stele.transport.codec.RangeReplyEncoder;
-import io.stele.transport.codec.TxnReplyEncoder;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.MalformedMessageException;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.CompactReplyEncoder;
+import io.stele.protocol.codec.CompactRequestDecoder;
+import io.stele.protocol.codec.DeleteRangeReplyEncoder;
+import io.stele.protocol.codec.PutReplyEncoder;
+import io.stele.protocol.codec.RangeReplyEncoder;
+import io.stele.protocol.codec.TxnReplyEncoder;
 import java.util.function.Consumer;
 
 /** etcd's KV service. */

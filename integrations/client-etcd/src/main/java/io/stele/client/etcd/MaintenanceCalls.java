@@ -10,19 +10,19 @@ import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.MoveLeaderRequest;
 import io.stele.gateway.etcdserverpb.SnapshotRequest;
 import io.stele.gateway.etcdserverpb.StatusRequest;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.AlarmItemEncoder;
-import io.stele.transport.codec.AlarmReplyEncoder;
-import io.stele.transport.codec.AlarmRequestDecoder;
-import io.stele.transport.codec.DefragmentReplyEncoder;
-import io.stele.transport.codec.DowngradeReplyEncoder;
-import io.stele.transport.codec.DowngradeRequestDecoder;
-import io.stele.transport.codec.HashKvReplyEncoder;
-import io.stele.transport.codec.HashKvRequestDecoder;
-import io.stele.transport.codec.MoveLeaderReplyEncoder;
-import io.stele.transport.codec.MoveLeaderRequestDecoder;
-import io.stele.transport.codec.SnapshotReplyEncoder;
-import io.stele.transport.codec.StatusReplyEncoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.AlarmItemEncoder;
+import io.stele.protocol.codec.AlarmReplyEncoder;
+import io.stele.protocol.codec.AlarmRequestDecoder;
+import io.stele.protocol.codec.DefragmentReplyEncoder;
+import io.stele.protocol.codec.DowngradeReplyEncoder;
+import io.stele.protocol.codec.DowngradeRequestDecoder;
+import io.stele.protocol.codec.HashKvReplyEncoder;
+import io.stele.protocol.codec.HashKvRequestDecoder;
+import io.stele.protocol.codec.MoveLeaderReplyEncoder;
+import io.stele.protocol.codec.MoveLeaderRequestDecoder;
+import io.stele.protocol.codec.SnapshotReplyEncoder;
+import io.stele.protocol.codec.StatusReplyEncoder;
 
 /** etcd's Maintenance service. */
 final class MaintenanceCalls {

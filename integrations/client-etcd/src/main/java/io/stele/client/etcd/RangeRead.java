@@ -6,9 +6,9 @@ import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.mvccpb.KeyValue;
-import io.stele.transport.ApiError;
-import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.RangeReplyEncoder;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.ErrorCode;
+import io.stele.protocol.codec.RangeReplyEncoder;
 import java.util.Iterator;
 
 /**

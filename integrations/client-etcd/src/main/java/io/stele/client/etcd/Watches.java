@@ -2,12 +2,12 @@ package io.stele.client.etcd;
 
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.WatchCancelRequestDecoder;
-import io.stele.transport.codec.WatchCanceledReplyEncoder;
-import io.stele.transport.codec.WatchCreateRequestDecoder;
-import io.stele.transport.codec.WatchFlagsDecoder;
-import io.stele.transport.codec.WatchProgressReplyEncoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.WatchCancelRequestDecoder;
+import io.stele.protocol.codec.WatchCanceledReplyEncoder;
+import io.stele.protocol.codec.WatchCreateRequestDecoder;
+import io.stele.protocol.codec.WatchFlagsDecoder;
+import io.stele.protocol.codec.WatchProgressReplyEncoder;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -17,7 +17,7 @@ import io.stele.client.WatchOptions;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthUserAddRequest;
 import io.stele.testkit.EmbeddedStele;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
 import java.net.URI;

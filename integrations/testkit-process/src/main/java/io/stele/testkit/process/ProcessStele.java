@@ -1,7 +1,7 @@
 package io.stele.testkit.process;
 
 import io.stele.client.SteleClient;
-import io.stele.transport.ClusterLayout;
+import io.stele.protocol.ClusterLayout;
 import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;

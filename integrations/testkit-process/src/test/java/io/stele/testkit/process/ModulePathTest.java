@@ -22,7 +22,7 @@ final class ModulePathTest {
             package app;
 
             import io.stele.client.*;
-            import io.stele.transport.codec.ErrorCode;
+            import io.stele.protocol.codec.ErrorCode;
 
             public class Main {
                 static final java.io.PrintStream OUT = System.out;

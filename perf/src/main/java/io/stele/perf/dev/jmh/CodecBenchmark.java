@@ -1,11 +1,11 @@
 package io.stele.perf.dev.jmh;
 
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.GoodbyeReason;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.codec.PutRequestEncoder;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.GoodbyeReason;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.PutRequestDecoder;
+import io.stele.protocol.codec.PutRequestEncoder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -2,7 +2,7 @@ package io.stele.backup.agent;
 
 import io.stele.backup.IoFailures;
 import io.stele.backup.UnavailableException;
-import io.stele.transport.Secrets;
+import io.stele.protocol.Secrets;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;

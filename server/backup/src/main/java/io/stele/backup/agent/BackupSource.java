@@ -2,7 +2,7 @@ package io.stele.backup.agent;
 
 import io.stele.backup.Point;
 import io.stele.backup.snapshot.SnapshotChunk;
-import io.stele.transport.snapshot.SnapshotHeader;
+import io.stele.protocol.snapshot.SnapshotHeader;
 import java.util.List;
 import org.agrona.MutableDirectBuffer;
 

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.stele.backup.BackupStore;
 import io.stele.backup.IoFailures;
 import io.stele.backup.Series;
-import io.stele.transport.PrivateFiles;
+import io.stele.protocol.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

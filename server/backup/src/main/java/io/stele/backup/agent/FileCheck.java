@@ -6,9 +6,9 @@ import io.stele.backup.SegmentDescriptor;
 import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
 import io.stele.storage.file.UnsupportedVersionException;
-import io.stele.transport.snapshot.SnapshotException;
-import io.stele.transport.snapshot.SnapshotHeader;
-import io.stele.transport.snapshot.SnapshotReader;
+import io.stele.protocol.snapshot.SnapshotException;
+import io.stele.protocol.snapshot.SnapshotHeader;
+import io.stele.protocol.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.io.InputStream;
 

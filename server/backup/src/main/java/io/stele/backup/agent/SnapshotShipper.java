@@ -4,7 +4,7 @@ import io.stele.backup.BackupFile;
 import io.stele.backup.Point;
 import io.stele.backup.Series;
 import io.stele.backup.snapshot.SnapshotChunk;
-import io.stele.transport.snapshot.SnapshotWriter;
+import io.stele.protocol.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.agrona.ExpandableArrayBuffer;

@@ -1,6 +1,6 @@
 package io.stele.backup.etcd;
 
-import io.stele.transport.snapshot.SnapshotException;
+import io.stele.protocol.snapshot.SnapshotException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

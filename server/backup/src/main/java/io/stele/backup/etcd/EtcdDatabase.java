@@ -4,7 +4,7 @@ import io.stele.machine.kv.HistoryImport.Version;
 import io.stele.machine.record.AuthRecord;
 import io.stele.machine.record.LeaseRecord;
 import io.stele.machine.record.MachineLimits;
-import io.stele.transport.codec.PermissionType;
+import io.stele.protocol.codec.PermissionType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

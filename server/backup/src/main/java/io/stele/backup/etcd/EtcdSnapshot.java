@@ -2,8 +2,8 @@ package io.stele.backup.etcd;
 
 import io.stele.backup.snapshot.RestoreSource;
 import io.stele.storage.page.PageStore;
-import io.stele.transport.snapshot.SnapshotException;
-import io.stele.transport.snapshot.SnapshotSummary;
+import io.stele.protocol.snapshot.SnapshotException;
+import io.stele.protocol.snapshot.SnapshotSummary;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

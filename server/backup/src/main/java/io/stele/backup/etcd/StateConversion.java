@@ -17,7 +17,7 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.StateDigest;
 import io.stele.storage.page.PageStore;
-import io.stele.transport.snapshot.SnapshotException;
+import io.stele.protocol.snapshot.SnapshotException;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.backup.BackupException;
 import io.stele.storage.file.UnsupportedVersionException;
-import io.stele.transport.Crc32c;
+import io.stele.protocol.Crc32c;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

@@ -14,8 +14,8 @@ import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.request.RequestType;
 import io.stele.storage.page.PageStore;
-import io.stele.transport.snapshot.SnapshotException;
-import io.stele.transport.snapshot.SnapshotReader;
+import io.stele.protocol.snapshot.SnapshotException;
+import io.stele.protocol.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.io.InputStream;
 

@@ -1,7 +1,7 @@
 package io.stele.backup.s3;
 
-import io.stele.transport.HostAndPort;
-import io.stele.transport.Secrets;
+import io.stele.protocol.HostAndPort;
+import io.stele.protocol.Secrets;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;

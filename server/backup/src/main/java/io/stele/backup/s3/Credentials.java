@@ -1,7 +1,7 @@
 package io.stele.backup.s3;
 
 import io.stele.backup.RefusedException;
-import io.stele.transport.Secrets;
+import io.stele.protocol.Secrets;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

@@ -3,7 +3,7 @@ package io.stele.backup.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.backup.RefusedException;
-import io.stele.transport.HostAndPort;
+import io.stele.protocol.HostAndPort;
 import java.io.IOException;
 import java.net.Authenticator;
 import java.net.HttpURLConnection;

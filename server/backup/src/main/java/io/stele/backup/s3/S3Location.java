@@ -1,6 +1,6 @@
 package io.stele.backup.s3;
 
-import io.stele.transport.HostAndPort;
+import io.stele.protocol.HostAndPort;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.regex.Matcher;

@@ -1,7 +1,7 @@
 package io.stele.backup.snapshot;
 
-import io.stele.transport.snapshot.SnapshotDescriptor;
-import io.stele.transport.snapshot.SnapshotWriter;
+import io.stele.protocol.snapshot.SnapshotDescriptor;
+import io.stele.protocol.snapshot.SnapshotWriter;
 import org.agrona.MutableDirectBuffer;
 
 /** The content of a snapshot's chunk, behind room for its header. */

@@ -7,8 +7,8 @@ import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
-import io.stele.transport.LongBuffer;
-import io.stele.transport.MalformedMessageException;
+import io.stele.protocol.LongBuffer;
+import io.stele.protocol.MalformedMessageException;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

@@ -14,7 +14,7 @@ import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.AuthRecord;
 import io.stele.machine.record.MachineLimits;
-import io.stele.transport.snapshot.SnapshotException;
+import io.stele.protocol.snapshot.SnapshotException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -11,7 +11,7 @@ import com.google.protobuf.CodedOutputStream;
 import io.stele.machine.MachineFixture;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
-import io.stele.transport.snapshot.SnapshotException;
+import io.stele.protocol.snapshot.SnapshotException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

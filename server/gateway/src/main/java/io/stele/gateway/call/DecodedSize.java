@@ -6,7 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.grpc.Status;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.io.IOException;
 
 /**

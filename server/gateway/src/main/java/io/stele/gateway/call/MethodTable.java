@@ -1,6 +1,6 @@
 package io.stele.gateway.call;
 
-import io.stele.transport.LimitLog;
+import io.stele.protocol.LimitLog;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -9,9 +9,9 @@ import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.node.Statuses;
-import io.stele.transport.ApiError;
-import io.stele.transport.Limit;
-import io.stele.transport.LimitLog;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.Limit;
+import io.stele.protocol.LimitLog;
 import io.stele.transport.client.OverloadGate;
 import java.io.IOException;
 

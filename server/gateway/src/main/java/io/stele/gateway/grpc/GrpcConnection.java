@@ -22,7 +22,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.stele.gateway.call.Traffic;
 import io.stele.gateway.port.PartialRequests;
-import io.stele.transport.Limit;
+import io.stele.protocol.Limit;
 import io.stele.transport.client.ChannelCaller;
 import java.io.IOException;
 import java.util.concurrent.Future;

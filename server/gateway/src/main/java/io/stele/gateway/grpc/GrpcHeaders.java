@@ -11,7 +11,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
 import io.stele.gateway.call.Callers;
-import io.stele.transport.TraceParent;
+import io.stele.protocol.TraceParent;
 import io.stele.transport.client.Caller;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;

@@ -20,9 +20,9 @@ import io.stele.gateway.call.Traffic;
 import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
-import io.stele.transport.LimitLog;
+import io.stele.protocol.LimitLog;
 import io.stele.transport.client.ClientBudget;
-import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndSettings;
 import io.stele.transport.client.OverloadGate;
 import java.util.function.Consumer;
 
@@ -52,7 +52,7 @@ public final class GrpcServer implements AutoCloseable {
         public static final Services GRPC_ONLY = new Services(true, null);
     }
 
-    private final FaceSettings settings;
+    private final FrontEndSettings settings;
     private final Routes routes;
     private final boolean isTracing;
     private final Traffic traffic;
@@ -64,7 +64,7 @@ public final class GrpcServer implements AutoCloseable {
     /** {@code notifier} completes the futures of {@link #close}. */
     public GrpcServer(
             MethodTable methods,
-            FaceSettings settings,
+            FrontEndSettings settings,
             int messageLengthMax,
             OverloadGate overload,
             EventExecutor notifier) {
@@ -91,7 +91,7 @@ public final class GrpcServer implements AutoCloseable {
         channel.pipeline().fireChannelRead(received).fireChannelReadComplete();
     }
 
-    FaceSettings settings() {
+    FrontEndSettings settings() {
         return settings;
     }
 

@@ -1,6 +1,6 @@
 package io.stele.gateway.grpc;
 
-import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndSettings;
 import java.util.concurrent.TimeUnit;
 
 /** gRPC's keepalive rules for one connection: when the server pings, and how often the client may. */
@@ -25,7 +25,7 @@ final class Keepalive {
     private boolean expectsPing = true;
     private int strikes;
 
-    Keepalive(FaceSettings settings, long nowNs) {
+    Keepalive(FrontEndSettings settings, long nowNs) {
         pingIntervalMinNs = TimeUnit.MILLISECONDS.toNanos(settings.keepaliveMinMs());
         intervalNs = TimeUnit.MILLISECONDS.toNanos(settings.keepaliveIntervalMs());
         timeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.keepaliveTimeoutMs());

@@ -23,7 +23,7 @@ import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.call.Requests;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
-import io.stele.transport.Limit;
+import io.stele.protocol.Limit;
 import io.stele.transport.client.ClientBudget;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -7,8 +7,8 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
-import io.stele.transport.Limit;
-import io.stele.transport.LimitLog;
+import io.stele.protocol.Limit;
+import io.stele.protocol.LimitLog;
 
 /** Names the limit in Netty's response to an oversized request, which has no body. */
 final class OversizedBodies extends ChannelOutboundHandlerAdapter {

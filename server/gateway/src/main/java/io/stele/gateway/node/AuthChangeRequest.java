@@ -1,8 +1,8 @@
 package io.stele.gateway.node;
 
 import com.google.protobuf.ByteString;
-import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.PermissionType;
+import io.stele.protocol.codec.AuthChange;
+import io.stele.protocol.codec.PermissionType;
 
 /**
  * A change of users or roles. Fields that the change does not use are empty.

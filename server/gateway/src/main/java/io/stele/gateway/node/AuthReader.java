@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import io.stele.gateway.authpb.Permission;
 import io.stele.gateway.etcdserverpb.AuthenticateResponse;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.AuthNameDecoder;
-import io.stele.transport.codec.AuthPermissionDecoder;
-import io.stele.transport.codec.AuthReplyDecoder;
-import io.stele.transport.codec.AuthenticateReplyDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.AuthNameDecoder;
+import io.stele.protocol.codec.AuthPermissionDecoder;
+import io.stele.protocol.codec.AuthReplyDecoder;
+import io.stele.protocol.codec.AuthenticateReplyDecoder;
 import java.util.ArrayList;
 import java.util.List;
 

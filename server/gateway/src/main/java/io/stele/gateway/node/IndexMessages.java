@@ -7,16 +7,16 @@ import io.stele.gateway.stelepb.IndexResponse;
 import io.stele.gateway.stelepb.IndexStatus;
 import io.stele.gateway.stelepb.SelectRequest;
 import io.stele.gateway.stelepb.SelectWatchRequest;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.IndexCreateRequestEncoder;
-import io.stele.transport.codec.IndexDropRequestEncoder;
-import io.stele.transport.codec.IndexItemDecoder;
-import io.stele.transport.codec.IndexListRequestEncoder;
-import io.stele.transport.codec.IndexReplyDecoder;
-import io.stele.transport.codec.LabelFormat;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.SelectRequestEncoder;
-import io.stele.transport.codec.SelectWatchRequestEncoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.IndexCreateRequestEncoder;
+import io.stele.protocol.codec.IndexDropRequestEncoder;
+import io.stele.protocol.codec.IndexItemDecoder;
+import io.stele.protocol.codec.IndexListRequestEncoder;
+import io.stele.protocol.codec.IndexReplyDecoder;
+import io.stele.protocol.codec.LabelFormat;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.SelectRequestEncoder;
+import io.stele.protocol.codec.SelectWatchRequestEncoder;
 import java.util.Locale;
 
 /** Translates label index requests into native ones, and the node's replies back. */

@@ -7,13 +7,13 @@ import io.stele.gateway.etcdserverpb.LeaseLeasesResponse;
 import io.stele.gateway.etcdserverpb.LeaseRevokeResponse;
 import io.stele.gateway.etcdserverpb.LeaseStatus;
 import io.stele.gateway.etcdserverpb.LeaseTimeToLiveResponse;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.LeaseGrantReplyDecoder;
-import io.stele.transport.codec.LeaseItemDecoder;
-import io.stele.transport.codec.LeaseKeepAliveReplyDecoder;
-import io.stele.transport.codec.LeaseLeasesReplyDecoder;
-import io.stele.transport.codec.LeaseRevokeReplyDecoder;
-import io.stele.transport.codec.LeaseTimeToLiveReplyDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.LeaseGrantReplyDecoder;
+import io.stele.protocol.codec.LeaseItemDecoder;
+import io.stele.protocol.codec.LeaseKeepAliveReplyDecoder;
+import io.stele.protocol.codec.LeaseLeasesReplyDecoder;
+import io.stele.protocol.codec.LeaseRevokeReplyDecoder;
+import io.stele.protocol.codec.LeaseTimeToLiveReplyDecoder;
 
 /** Translates the node's lease replies into etcd's responses. */
 public final class LeaseReader {

@@ -7,13 +7,13 @@ import io.stele.gateway.etcdserverpb.DowngradeResponse;
 import io.stele.gateway.etcdserverpb.HashKVResponse;
 import io.stele.gateway.etcdserverpb.HashResponse;
 import io.stele.gateway.etcdserverpb.MoveLeaderResponse;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.AlarmItemDecoder;
-import io.stele.transport.codec.AlarmReplyDecoder;
-import io.stele.transport.codec.DefragmentReplyDecoder;
-import io.stele.transport.codec.DowngradeReplyDecoder;
-import io.stele.transport.codec.HashKvReplyDecoder;
-import io.stele.transport.codec.MoveLeaderReplyDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.AlarmItemDecoder;
+import io.stele.protocol.codec.AlarmReplyDecoder;
+import io.stele.protocol.codec.DefragmentReplyDecoder;
+import io.stele.protocol.codec.DowngradeReplyDecoder;
+import io.stele.protocol.codec.HashKvReplyDecoder;
+import io.stele.protocol.codec.MoveLeaderReplyDecoder;
 
 /** Translates the node's replies to maintenance requests into etcd's responses. */
 public final class MaintenanceReader {

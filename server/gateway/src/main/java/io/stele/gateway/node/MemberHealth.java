@@ -1,8 +1,8 @@
 package io.stele.gateway.node;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.MemberProblem;
-import io.stele.transport.codec.StatusReplyDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.MemberProblem;
+import io.stele.protocol.codec.StatusReplyDecoder;
 
 /**
  * What the health checks need from a member's status. They decide by the codes, and only pass the texts on.

@@ -2,9 +2,9 @@ package io.stele.gateway.node;
 
 import io.stele.gateway.etcdserverpb.Member;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.MemberItemDecoder;
-import io.stele.transport.codec.MemberListReplyDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.MemberItemDecoder;
+import io.stele.protocol.codec.MemberListReplyDecoder;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,13 +3,13 @@ package io.stele.gateway.node;
 import io.grpc.Status;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.port.UnreadResponses;
-import io.stele.transport.CutFrameDescriptor;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.ReplyLengths;
-import io.stele.transport.ReplySplitter;
+import io.stele.protocol.CutFrameDescriptor;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.ReplyLengths;
+import io.stele.protocol.ReplySplitter;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ReplyPace;
-import io.stele.transport.codec.SnapshotReplyDecoder;
+import io.stele.protocol.codec.SnapshotReplyDecoder;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 

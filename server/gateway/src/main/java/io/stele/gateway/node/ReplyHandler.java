@@ -1,7 +1,7 @@
 package io.stele.gateway.node;
 
 import io.grpc.Status;
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.MessageSequence;
 import io.stele.transport.client.ReplyPace;
 import org.agrona.DirectBuffer;
 
@@ -25,7 +25,7 @@ public interface ReplyHandler {
         throw new IllegalStateException("no long reply was asked for");
     }
 
-    /** Whether it can handle the frames that {@link io.stele.transport.CutFrameDescriptor} describes. */
+    /** Whether it can handle the frames that {@link io.stele.protocol.CutFrameDescriptor} describes. */
     default boolean takesCutFrames() {
         return false;
     }

@@ -2,10 +2,10 @@ package io.stele.gateway.node;
 
 import io.stele.gateway.etcdserverpb.DowngradeInfo;
 import io.stele.gateway.etcdserverpb.StatusResponse;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.DiagnosticsReplyDecoder;
-import io.stele.transport.codec.MetricsReplyDecoder;
-import io.stele.transport.codec.StatusReplyDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.DiagnosticsReplyDecoder;
+import io.stele.protocol.codec.MetricsReplyDecoder;
+import io.stele.protocol.codec.StatusReplyDecoder;
 import java.util.List;
 
 /** Decodes the node's status, metrics and diagnostics replies. */

@@ -1,8 +1,8 @@
 package io.stele.gateway.node;
 
 import io.grpc.Status;
-import io.stele.transport.ApiError;
-import io.stele.transport.ErrorTexts;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.ErrorTexts;
 import java.util.List;
 
 /** Maps the node's errors to gRPC statuses. */

@@ -3,7 +3,7 @@ package io.stele.gateway.port;
 import io.grpc.Status;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import io.stele.transport.client.AcceptedSocket;
 
 /** One connection's account in the {@link PartialBudget}. It also decides whether the connection is read. */

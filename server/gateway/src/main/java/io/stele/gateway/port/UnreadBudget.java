@@ -1,9 +1,9 @@
 package io.stele.gateway.port;
 
 import io.netty.channel.Channel;
-import io.stele.transport.Limit;
-import io.stele.transport.LimitLog;
-import io.stele.transport.ReaderTimeouts;
+import io.stele.protocol.Limit;
+import io.stele.protocol.LimitLog;
+import io.stele.protocol.ReaderTimeouts;
 import io.stele.transport.client.MemoryAccount;
 import java.util.ArrayList;
 import java.util.Collections;

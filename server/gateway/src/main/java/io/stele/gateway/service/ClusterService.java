@@ -17,7 +17,7 @@ import io.stele.gateway.etcdserverpb.MemberUpdateResponse;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.node.MemberReader;
 import io.stele.gateway.node.NodeCalls;
-import io.stele.transport.codec.MemberOperation;
+import io.stele.protocol.codec.MemberOperation;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;

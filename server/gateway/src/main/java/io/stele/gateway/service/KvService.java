@@ -15,8 +15,8 @@ import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.node.Statuses;
 import io.stele.gateway.wire.WireMarshaller;
 import io.stele.gateway.wire.WireMessage;
-import io.stele.transport.ApiError;
-import io.stele.transport.Limit;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.Limit;
 import java.util.List;
 import java.util.function.Supplier;
 

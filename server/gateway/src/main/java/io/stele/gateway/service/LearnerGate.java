@@ -4,7 +4,7 @@ import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.node.MemberHealth;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.Statuses;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 
 /**
  * Refuses calls that an etcd learner refuses but the node would serve. Native clients may use a learner to discover the

@@ -18,7 +18,7 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.wire.WireMarshaller;
 import io.stele.gateway.wire.WireMessage;
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.MessageSequence;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -10,8 +10,8 @@ import io.stele.gateway.node.PacedReply;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.Statuses;
 import io.stele.gateway.wire.WireMessage;
-import io.stele.transport.ApiError;
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.MessageSequence;
 import org.agrona.DirectBuffer;
 
 /**

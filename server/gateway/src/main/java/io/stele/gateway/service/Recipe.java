@@ -17,7 +17,7 @@ import io.stele.gateway.node.LeaseReader;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.ReplyReader;
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.MessageSequence;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientBudget;
 import java.util.function.BiFunction;

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.Statuses;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -8,8 +8,8 @@ import io.stele.gateway.etcdserverpb.SnapshotResponse;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.PacedReply;
 import io.stele.gateway.node.ReplyHandler;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.SnapshotReplyDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.SnapshotReplyDecoder;
 
 /** One Snapshot call, forwarded chunk by chunk as the client reads. */
 final class SnapshotCall implements ReplyHandler {

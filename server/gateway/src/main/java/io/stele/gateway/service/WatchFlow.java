@@ -8,8 +8,8 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.NodeConnection;
 import io.stele.gateway.node.RevisionBudget;
 import io.stele.gateway.wire.WireMessage;
-import io.stele.transport.Limit;
-import io.stele.transport.ReaderTimeouts;
+import io.stele.protocol.Limit;
+import io.stele.protocol.ReaderTimeouts;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 

@@ -13,7 +13,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporter;
 import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporterBuilder;
 import io.opentelemetry.sdk.common.export.MemoryMode;
-import io.stele.transport.HostAndPort;
+import io.stele.protocol.HostAndPort;
 import io.stele.transport.tls.Pem;
 import io.stele.transport.tracing.RequestSpan;
 import io.stele.transport.tracing.TraceExporter;

@@ -1,6 +1,6 @@
 package io.stele.gateway.tracing;
 
-import io.stele.transport.HostAndPort;
+import io.stele.protocol.HostAndPort;
 import io.stele.transport.tracing.TraceExporter;
 import io.stele.transport.tracing.TraceExporterProvider;
 import java.util.Map;

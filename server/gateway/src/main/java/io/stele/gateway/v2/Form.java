@@ -2,7 +2,7 @@ package io.stele.gateway.v2;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.transport.GoLiteral;
+import io.stele.protocol.GoLiteral;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.stele.gateway.v2;
 
 import io.grpc.Status;
 import io.stele.gateway.node.Statuses;
-import io.stele.transport.ApiError;
-import io.stele.transport.ErrorTexts;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.ErrorTexts;
 
 /** A v2 error response. */
 final class KeysException extends Exception {

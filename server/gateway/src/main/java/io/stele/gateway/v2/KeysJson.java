@@ -1,6 +1,6 @@
 package io.stele.gateway.v2;
 
-import io.stele.transport.JsonText;
+import io.stele.protocol.JsonText;
 import java.time.Instant;
 
 /** Writes v2 responses with etcd's field names, field order and escaping. */

@@ -1,9 +1,9 @@
 package io.stele.gateway.v2;
 
 import io.netty.handler.codec.http.HttpMethod;
-import io.stele.transport.Limit;
-import io.stele.transport.LimitLog;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.Limit;
+import io.stele.protocol.LimitLog;
+import io.stele.protocol.PrintableText;
 
 /**
  * A parsed request to {@code /v2/keys}, validated in the same order as in etcd.

@@ -8,7 +8,7 @@ import io.stele.gateway.mvccpb.KeyValue;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.PacedReply;
 import io.stele.gateway.node.ReplyHandler;
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.MessageSequence;
 import io.stele.transport.client.Caller;
 import java.util.function.Consumer;
 

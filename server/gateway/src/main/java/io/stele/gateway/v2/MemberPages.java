@@ -7,7 +7,7 @@ import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.Statuses;
-import io.stele.transport.JsonText;
+import io.stele.protocol.JsonText;
 import io.stele.transport.client.Caller;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;

@@ -13,7 +13,7 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.node.StatusReader;
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.MessageSequence;
 import io.stele.transport.client.Caller;
 import java.util.List;
 import java.util.function.BiConsumer;

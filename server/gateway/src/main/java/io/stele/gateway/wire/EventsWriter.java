@@ -1,10 +1,10 @@
 package io.stele.gateway.wire;
 
 import io.netty.buffer.ByteBufAllocator;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.EventFlagsDecoder;
-import io.stele.transport.codec.KeyValueDecoder;
-import io.stele.transport.codec.WatchEventDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.EventFlagsDecoder;
+import io.stele.protocol.codec.KeyValueDecoder;
+import io.stele.protocol.codec.WatchEventDecoder;
 
 /**
  * Encodes the events of a WatchResponse straight from the node's frame, once for all watches that receive them.

@@ -4,8 +4,8 @@ import static io.stele.gateway.wire.WireBuffer.bytesLength;
 import static io.stele.gateway.wire.WireBuffer.fieldLength;
 import static io.stele.gateway.wire.WireBuffer.varintLength;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.KeyValueDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.KeyValueDecoder;
 import org.agrona.DirectBuffer;
 
 /**
@@ -38,7 +38,7 @@ final class PairWriter {
     private long version;
     private long lease;
 
-    /** Whether the pair is a stub: see {@link io.stele.transport.CutFrameDescriptor}. */
+    /** Whether the pair is a stub: see {@link io.stele.protocol.CutFrameDescriptor}. */
     private boolean isCut;
 
     /** Encodes the reply's next message, which must be a pair, as a field of the response. */

@@ -4,11 +4,11 @@ import static io.stele.gateway.wire.WireBuffer.fieldLength;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.PutReplyDecoder;
-import io.stele.transport.codec.TxnReplyDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.PutReplyDecoder;
+import io.stele.protocol.codec.TxnReplyDecoder;
 
 /**
  * Encodes a PutResponse, or the TxnResponse to a guarded update or a batch of puts.

@@ -2,8 +2,8 @@ package io.stele.gateway.wire;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.RangeReplyDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.RangeReplyDecoder;
 
 /**
  * Encodes one frame of a range as a RangeResponse. Only the last frame of a range has the header and the count.

@@ -9,7 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.gateway.stelepb.SelectWatchResponse;
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.MessageSequence;
 import io.stele.transport.client.SharedBytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.stele.gateway.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.stele.transport.ReplyLengths;
+import io.stele.protocol.ReplyLengths;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

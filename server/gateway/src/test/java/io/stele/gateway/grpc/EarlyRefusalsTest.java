@@ -27,7 +27,7 @@ import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.etcdserverpb.TxnResponse;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

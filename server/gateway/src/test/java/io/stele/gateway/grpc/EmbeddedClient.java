@@ -22,7 +22,7 @@ import io.stele.gateway.port.Budgets;
 import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.transport.client.ClientBudget;
-import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndSettings;
 import io.stele.transport.client.OverloadGate;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -85,7 +85,7 @@ final class EmbeddedClient extends Http2FrameAdapter implements AutoCloseable {
                 .open(server);
         GrpcServer.Budgets budgets = new GrpcServer.Budgets(
                 partial, Budgets.unread(1 << 24).open(server), heap.open(null), CallerGate.open(partial));
-        new GrpcServer(methods, FaceSettings.DEFAULT, MESSAGE_LENGTH_MAX, overload, server.eventLoop())
+        new GrpcServer(methods, FrontEndSettings.DEFAULT, MESSAGE_LENGTH_MAX, overload, server.eventLoop())
                 .serve(server, budgets, Http2CodecUtil.connectionPrefaceBuf());
         writer.writeSettings(out, new Http2Settings().initialWindowSize(streamWindow), out.newPromise());
         writer.writeSettingsAck(out, out.newPromise());

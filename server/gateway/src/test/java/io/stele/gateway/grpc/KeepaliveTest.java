@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.gateway.grpc.Keepalive.Action;
-import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndSettings;
 import org.junit.jupiter.api.Test;
 
 /** The defaults: clients may ping every 5 s; the server pings after 2 h and waits 20 s. */
 class KeepaliveTest {
-    private final Keepalive keepalive = new Keepalive(FaceSettings.DEFAULT, 0);
+    private final Keepalive keepalive = new Keepalive(FrontEndSettings.DEFAULT, 0);
 
     @Test
     void shouldPingASilentClientAndDisconnectItIfItStaysSilent() {

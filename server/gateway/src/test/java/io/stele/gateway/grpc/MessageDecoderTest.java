@@ -10,7 +10,7 @@ import io.netty.buffer.Unpooled;
 import io.stele.gateway.call.Traffic;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.harness.ParserFuzz;
-import io.stele.transport.LimitLog;
+import io.stele.protocol.LimitLog;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

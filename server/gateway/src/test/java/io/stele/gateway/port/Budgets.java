@@ -1,6 +1,6 @@
 package io.stele.gateway.port;
 
-import io.stele.transport.LimitLog;
+import io.stele.protocol.LimitLog;
 import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
 import java.util.function.LongSupplier;

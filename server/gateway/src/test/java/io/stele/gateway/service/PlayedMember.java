@@ -9,7 +9,7 @@ import io.stele.gateway.node.RevisionBudget;
 import io.stele.gateway.port.Budgets;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndSettings;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.frontend.FrontEndContext;
 import java.net.InetAddress;
@@ -27,7 +27,7 @@ public abstract class PlayedMember implements ClientHandler {
     protected PlayedMember(ClientLinkContext context, int divisor) {
         link = new NettyClientLink(context.address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
         calls = new NodeCalls(
-                new FrontEndContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}, List::of, List.of(), () -> false),
+                new FrontEndContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FrontEndSettings.DEFAULT, line -> {}, List::of, List.of(), () -> false),
                 thread,
                 new RevisionBudget(Budgets.account(), (128 << 20) / divisor),
                 Budgets.unlogged());

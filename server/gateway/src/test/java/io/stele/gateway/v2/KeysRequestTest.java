@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.netty.handler.codec.http.HttpMethod;
 import io.stele.harness.ParserFuzz;
-import io.stele.transport.LimitLog;
+import io.stele.protocol.LimitLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

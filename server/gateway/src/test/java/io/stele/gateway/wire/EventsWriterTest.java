@@ -3,9 +3,9 @@ package io.stele.gateway.wire;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.WatchEventEncoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.WatchEventEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;

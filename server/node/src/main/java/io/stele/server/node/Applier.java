@@ -11,8 +11,8 @@ import io.stele.server.node.read.ViewPublisher;
 import io.stele.server.node.request.Completions;
 import io.stele.server.node.state.StateStore;
 import io.stele.storage.wal.EntryView;
-import io.stele.transport.Crc32c;
-import io.stele.transport.LongBuffer;
+import io.stele.protocol.Crc32c;
+import io.stele.protocol.LongBuffer;
 import java.util.Arrays;
 import org.agrona.concurrent.NanoClock;
 

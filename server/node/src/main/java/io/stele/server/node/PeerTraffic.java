@@ -22,7 +22,7 @@ import io.stele.server.node.request.RequestPipeline;
 import io.stele.server.node.snapshot.SnapshotReceiver;
 import io.stele.server.node.snapshot.SnapshotSenders;
 import io.stele.server.node.state.StateView;
-import io.stele.transport.MalformedMessageException;
+import io.stele.protocol.MalformedMessageException;
 import io.stele.transport.peer.PeerHandler;
 import io.stele.transport.peer.codec.DigestReplyDecoder;
 import io.stele.transport.peer.codec.DigestVerdictDecoder;

@@ -9,7 +9,7 @@ import io.stele.backup.agent.Bookmark;
 import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Target;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.transport.codec.MemberOperation;
+import io.stele.protocol.codec.MemberOperation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

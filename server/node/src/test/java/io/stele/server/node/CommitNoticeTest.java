@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.SimCluster.Member;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.WatchCreateRequestEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.WatchCreateRequestEncoder;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Random;

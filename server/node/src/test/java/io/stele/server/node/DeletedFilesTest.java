@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.SimDisk;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

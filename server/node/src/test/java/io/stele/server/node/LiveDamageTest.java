@@ -11,7 +11,7 @@ import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.StorageException;
-import io.stele.transport.codec.MemberOperation;
+import io.stele.protocol.codec.MemberOperation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;

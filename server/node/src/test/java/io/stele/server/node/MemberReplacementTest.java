@@ -1,8 +1,8 @@
 package io.stele.server.node;
 
-import static io.stele.transport.codec.MemberOperation.ADD_AUTO_PROMOTED;
-import static io.stele.transport.codec.MemberOperation.ADD_LEARNER;
-import static io.stele.transport.codec.MemberOperation.REPLACE;
+import static io.stele.protocol.codec.MemberOperation.ADD_AUTO_PROMOTED;
+import static io.stele.protocol.codec.MemberOperation.ADD_LEARNER;
+import static io.stele.protocol.codec.MemberOperation.REPLACE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

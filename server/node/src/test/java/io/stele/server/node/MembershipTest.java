@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.AuthRequests;
 import io.stele.server.config.MemberRules;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.transport.codec.MemberOperation;
+import io.stele.protocol.codec.MemberOperation;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AutoClose;

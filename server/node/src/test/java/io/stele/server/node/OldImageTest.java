@@ -11,7 +11,7 @@ import io.stele.harness.Tier;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.Superblock;
-import io.stele.transport.codec.MemberOperation;
+import io.stele.protocol.codec.MemberOperation;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.IntroductionEncoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;

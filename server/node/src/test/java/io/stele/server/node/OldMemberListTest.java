@@ -19,7 +19,7 @@ import io.stele.storage.file.sim.FaultPlan;
 import io.stele.storage.file.sim.SimCrash;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.Superblock;
-import io.stele.transport.codec.MemberOperation;
+import io.stele.protocol.codec.MemberOperation;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -8,7 +8,7 @@ import io.stele.machine.FeatureLevel;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

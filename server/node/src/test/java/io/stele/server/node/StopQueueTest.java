@@ -9,7 +9,7 @@ import io.stele.machine.cluster.StopQueue.Entry;
 import io.stele.machine.request.RequestType;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.maintenance.StopQueueKeeper;
-import io.stele.transport.codec.MemberOperation;
+import io.stele.protocol.codec.MemberOperation;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.HashSet;
 import java.util.List;

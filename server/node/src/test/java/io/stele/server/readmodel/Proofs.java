@@ -3,7 +3,7 @@ package io.stele.server.readmodel;
 import io.stele.consensus.RaftStatus;
 import io.stele.consensus.quorum.Quorum;
 import io.stele.membership.Membership;
-import io.stele.transport.ReadConfirmation;
+import io.stele.protocol.ReadConfirmation;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;

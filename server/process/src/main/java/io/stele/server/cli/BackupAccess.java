@@ -10,7 +10,7 @@ import io.stele.backup.pack.KeyFile;
 import io.stele.server.config.ConfigException;
 import io.stele.server.host.FileAccess;
 import io.stele.server.host.Owner;
-import io.stele.transport.GoDuration;
+import io.stele.protocol.GoDuration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

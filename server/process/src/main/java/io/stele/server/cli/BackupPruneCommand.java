@@ -5,7 +5,7 @@ import io.stele.backup.IoFailures;
 import io.stele.backup.destination.Pruning;
 import io.stele.backup.restore.Catalog;
 import io.stele.server.config.ConfigException;
-import io.stele.transport.GoDuration;
+import io.stele.protocol.GoDuration;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;

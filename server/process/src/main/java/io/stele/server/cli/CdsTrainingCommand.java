@@ -12,7 +12,7 @@ import io.stele.server.node.platform.MemoryReturn;
 import io.stele.server.node.platform.ThreadScheduling;
 import io.stele.server.warmup.SampleLoad;
 import io.stele.server.warmup.ScratchCluster;
-import io.stele.transport.DirectoryTree;
+import io.stele.protocol.DirectoryTree;
 import io.stele.transport.platform.FreePorts;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;

@@ -4,7 +4,7 @@ import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.util.CachingDateFormatter;
-import io.stele.transport.Secrets;
+import io.stele.protocol.Secrets;
 import java.util.List;
 
 /** Time, level and message. Logback's pattern layout would load all its converters at each start. */

@@ -11,7 +11,7 @@ import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.BulkLoad;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.transport.DirectoryTree;
+import io.stele.protocol.DirectoryTree;
 import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceException;
 import io.stele.transport.source.SourceKey;

@@ -1,6 +1,6 @@
 package io.stele.server.cli;
 
-import io.stele.transport.Secrets;
+import io.stele.protocol.Secrets;
 import java.nio.file.AccessDeniedException;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -15,7 +15,7 @@ import io.stele.server.host.Logins;
 import io.stele.server.host.Owner;
 import io.stele.server.host.SystemUser;
 import io.stele.server.host.TokenStore;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import io.stele.transport.tls.CertificateFiles;
 import java.io.IOException;
 import java.nio.file.Files;

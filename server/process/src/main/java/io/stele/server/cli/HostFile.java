@@ -18,7 +18,7 @@ import io.stele.server.host.SystemUser;
 import io.stele.server.host.SystemdUnit;
 import io.stele.server.host.TokenStore;
 import io.stele.server.tls.ServerTls;
-import io.stele.transport.GoDuration;
+import io.stele.protocol.GoDuration;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package io.stele.server.cli;
 
-import io.stele.transport.DirectoryTree;
+import io.stele.protocol.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

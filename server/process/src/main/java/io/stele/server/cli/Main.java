@@ -32,7 +32,7 @@ import io.stele.storage.file.Mincore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.platform.DirectMemory;
-import io.stele.transport.snapshot.SnapshotException;
+import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.transport.tls.CheckedCertificates;
 import io.stele.transport.tls.TlsException;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.stele.server.cli;
 
 import io.stele.server.host.FileAccess;
 import io.stele.server.host.Impersonation;
-import io.stele.transport.snapshot.SnapshotException;
+import io.stele.protocol.snapshot.SnapshotException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.BiFunction;

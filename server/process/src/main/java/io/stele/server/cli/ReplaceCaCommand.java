@@ -6,7 +6,7 @@ import io.stele.server.host.CaReplacement;
 import io.stele.server.host.ClusterCa;
 import io.stele.server.host.Host;
 import io.stele.server.host.LocalAdmin;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;

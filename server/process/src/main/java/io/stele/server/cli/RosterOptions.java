@@ -4,7 +4,7 @@ import io.stele.server.config.ConfigException;
 import io.stele.server.config.InitialMember;
 import io.stele.server.lifecycle.Roster;
 import io.stele.server.lifecycle.rules.ReplicaPods;
-import io.stele.transport.GoDuration;
+import io.stele.protocol.GoDuration;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;

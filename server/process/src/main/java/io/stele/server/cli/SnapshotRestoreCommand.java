@@ -7,7 +7,7 @@ import io.stele.server.config.ConfigException;
 import io.stele.server.host.FileAccess;
 import io.stele.server.node.platform.EvictionBehind;
 import io.stele.server.node.snapshot.RevisionJump;
-import io.stele.transport.snapshot.SnapshotReader;
+import io.stele.protocol.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

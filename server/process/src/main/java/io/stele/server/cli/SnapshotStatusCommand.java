@@ -3,7 +3,7 @@ package io.stele.server.cli;
 import io.stele.backup.etcd.EtcdSnapshot;
 import io.stele.server.config.ConfigException;
 import io.stele.server.host.FileAccess;
-import io.stele.transport.snapshot.SnapshotSummary;
+import io.stele.protocol.snapshot.SnapshotSummary;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

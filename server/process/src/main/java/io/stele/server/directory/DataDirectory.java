@@ -7,7 +7,7 @@ import io.stele.storage.file.Ballast;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.wal.Superblock;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

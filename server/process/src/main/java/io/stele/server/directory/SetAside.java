@@ -2,8 +2,8 @@ package io.stele.server.directory;
 
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.wal.Superblock;
-import io.stele.transport.DirectoryTree;
-import io.stele.transport.PrivateFiles;
+import io.stele.protocol.DirectoryTree;
+import io.stele.protocol.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

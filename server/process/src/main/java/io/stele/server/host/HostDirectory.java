@@ -2,7 +2,7 @@ package io.stele.server.host;
 
 import io.stele.server.config.InitialMember;
 import io.stele.server.node.lineage.LineageDescriptor;
-import io.stele.transport.DurableFiles;
+import io.stele.protocol.DurableFiles;
 import io.stele.transport.tls.CertificateFiles;
 import java.io.Closeable;
 import java.io.IOException;

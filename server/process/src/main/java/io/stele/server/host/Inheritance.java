@@ -3,7 +3,7 @@ package io.stele.server.host;
 import io.stele.backup.destination.BackupStorage;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.FlagClass;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -3,7 +3,7 @@ package io.stele.server.host;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.network.AcceptLoop;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsException;
 import java.io.Closeable;

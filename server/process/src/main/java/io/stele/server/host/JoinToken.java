@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
-import io.stele.transport.Crc32c;
+import io.stele.protocol.Crc32c;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

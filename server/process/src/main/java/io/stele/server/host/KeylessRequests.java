@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ListenUrl;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.Pem;
 import java.io.ByteArrayInputStream;

@@ -3,7 +3,7 @@ package io.stele.server.host;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.join.AdminConnection;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.CertificateFiles;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.storage.file.DiskFileStore;
-import io.stele.transport.DurableFiles;
-import io.stele.transport.PrivateFiles;
+import io.stele.protocol.DurableFiles;
+import io.stele.protocol.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.HostStop;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import io.stele.transport.tls.TlsException;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.stele.server.host;
 
 import io.stele.server.config.ConfigException;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

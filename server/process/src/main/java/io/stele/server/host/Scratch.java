@@ -1,6 +1,6 @@
 package io.stele.server.host;
 
-import io.stele.transport.DirectoryTree;
+import io.stele.protocol.DirectoryTree;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

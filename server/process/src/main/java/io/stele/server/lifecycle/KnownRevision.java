@@ -12,7 +12,7 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.network.PeerNetwork;
 import io.stele.server.node.snapshot.RevisionJump;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import io.stele.transport.peer.PeerDialer;
 import java.io.IOException;
 import java.util.ArrayList;

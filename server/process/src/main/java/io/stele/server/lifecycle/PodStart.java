@@ -17,7 +17,7 @@ import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;

@@ -4,7 +4,7 @@ import io.stele.machine.cluster.StopQueue.Entry;
 import io.stele.server.lifecycle.rules.StopPlace;
 import io.stele.server.node.Node;
 import io.stele.server.node.maintenance.StopQueueKeeper;
-import io.stele.transport.PrivateFiles;
+import io.stele.protocol.PrivateFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -21,7 +21,7 @@ import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.wal.Superblock;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.stele.server.node.lineage.LineageReport;
 import io.stele.server.node.lineage.MemberFacts;
 import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.storage.wal.ClusterOrigin;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.TlsContext;

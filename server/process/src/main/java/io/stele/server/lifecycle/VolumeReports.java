@@ -4,7 +4,7 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.VolumeReport;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -3,7 +3,7 @@ package io.stele.server.tls;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import io.stele.transport.tls.CertificateExpiry;
 import io.stele.transport.tls.ReloadListener;
 import io.stele.transport.tls.TlsContext;

@@ -2,15 +2,15 @@ package io.stele.server.warmup;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.RequestEncoder;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.ClientHelloEncoder;
-import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.CompareTarget;
-import io.stele.transport.codec.ErrorReplyDecoder;
-import io.stele.transport.codec.GoodbyeDecoder;
-import io.stele.transport.codec.WatchCreateRequestEncoder;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.RequestEncoder;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.ClientHelloEncoder;
+import io.stele.protocol.codec.CompareResult;
+import io.stele.protocol.codec.CompareTarget;
+import io.stele.protocol.codec.ErrorReplyDecoder;
+import io.stele.protocol.codec.GoodbyeDecoder;
+import io.stele.protocol.codec.WatchCreateRequestEncoder;
 import io.stele.transport.frontend.SampleClient;
 import io.stele.transport.frontend.SampleRequests;
 import io.stele.transport.socket.FrameDescriptor;

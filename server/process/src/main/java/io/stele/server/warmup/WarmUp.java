@@ -7,7 +7,7 @@ import io.stele.server.node.Node;
 import io.stele.server.node.leadership.WarmUpPolicy.ClusterUse;
 import io.stele.server.node.platform.MemoryReturn;
 import io.stele.server.node.platform.ThreadScheduling;
-import io.stele.transport.DirectoryTree;
+import io.stele.protocol.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

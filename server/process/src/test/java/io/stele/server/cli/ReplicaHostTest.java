@@ -12,7 +12,7 @@ import io.stele.server.host.HostDirectory;
 import io.stele.server.host.HostPorts;
 import io.stele.server.host.LocalAdmin;
 import io.stele.server.join.AdminConnection;
-import io.stele.transport.codec.AuthChange;
+import io.stele.protocol.codec.AuthChange;
 import io.stele.transport.tls.CertificateSigner;
 import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.Pem;

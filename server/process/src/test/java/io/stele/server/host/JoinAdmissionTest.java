@@ -8,7 +8,7 @@ import io.stele.harness.Tier;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
-import io.stele.transport.Secrets;
+import io.stele.protocol.Secrets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

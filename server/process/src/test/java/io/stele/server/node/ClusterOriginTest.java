@@ -12,7 +12,7 @@ import io.stele.server.node.snapshot.SnapshotRestore;
 import io.stele.server.node.state.SetAsideStates;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.ClusterOrigin;
-import io.stele.transport.snapshot.SnapshotReader;
+import io.stele.protocol.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

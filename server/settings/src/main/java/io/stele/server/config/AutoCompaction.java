@@ -1,6 +1,6 @@
 package io.stele.server.config;
 
-import io.stele.transport.GoDuration;
+import io.stele.protocol.GoDuration;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,7 +1,7 @@
 package io.stele.server.config;
 
 import io.stele.backup.destination.BackupStores;
-import io.stele.transport.GoDuration;
+import io.stele.protocol.GoDuration;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Option;

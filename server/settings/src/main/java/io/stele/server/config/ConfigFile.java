@@ -1,6 +1,6 @@
 package io.stele.server.config;
 
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;

@@ -1,6 +1,6 @@
 package io.stele.server.config;
 
-import io.stele.transport.GoDuration;
+import io.stele.protocol.GoDuration;
 import io.stele.transport.discovery.DiscoveryStoreProvider;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsSettings;

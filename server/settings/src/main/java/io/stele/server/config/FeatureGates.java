@@ -1,6 +1,6 @@
 package io.stele.server.config;
 
-import io.stele.transport.GoLiteral;
+import io.stele.protocol.GoLiteral;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.stele.server.config;
 
-import io.stele.transport.GoLiteral;
+import io.stele.protocol.GoLiteral;
 import picocli.CommandLine.TypeConversionException;
 
 /** Converts the values of flags for picocli, in the syntax of etcd's flags: see {@link GoLiteral}. */

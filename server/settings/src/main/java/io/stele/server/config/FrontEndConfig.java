@@ -1,6 +1,6 @@
 package io.stele.server.config;
 
-import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndSettings;
 import java.util.List;
 
 /**
@@ -13,12 +13,12 @@ import java.util.List;
  * @param connectionsPerAddressMax the limit of client connections from one address
  */
 public record FrontEndConfig(
-        FaceSettings settings,
+        FrontEndSettings settings,
         List<ListenUrl> listenHttpUrls,
         List<ListenUrl> listenMetricsUrls,
         SnapshotFormat snapshotFormat,
         int connectionsPerAddressMax) {
-    public static final FrontEndConfig DEFAULT = of(FaceSettings.DEFAULT);
+    public static final FrontEndConfig DEFAULT = of(FrontEndSettings.DEFAULT);
 
     static final int BCRYPT_COST_MIN = 4;
     static final int BCRYPT_COST_MAX = 31;
@@ -38,7 +38,7 @@ public record FrontEndConfig(
     }
 
     /** Without further listeners or limits. */
-    public static FrontEndConfig of(FaceSettings settings) {
+    public static FrontEndConfig of(FrontEndSettings settings) {
         return new FrontEndConfig(settings, List.of(), List.of(), SnapshotFormat.STELE, Integer.MAX_VALUE);
     }
 }

@@ -1,7 +1,7 @@
 package io.stele.server.config;
 
-import io.stele.transport.GoDuration;
-import io.stele.transport.client.FaceSettings;
+import io.stele.protocol.GoDuration;
+import io.stele.transport.client.FrontEndSettings;
 import io.stele.transport.client.HttpAccess;
 import java.util.Arrays;
 import java.util.List;
@@ -133,8 +133,8 @@ final class FrontEndOptions {
         long intervalMs = millis("--grpc-keepalive-interval", keepaliveInterval);
         long timeoutMs = millis("--grpc-keepalive-timeout", keepaliveTimeout);
         boolean isLeftAlone = intervalMs == 0 || timeoutMs == 0;
-        FaceSettings usual = FaceSettings.DEFAULT;
-        FaceSettings settings = new FaceSettings(
+        FrontEndSettings usual = FrontEndSettings.DEFAULT;
+        FrontEndSettings settings = new FrontEndSettings(
                 hasValidCost() ? bcryptCost : usual.bcryptCost(),
                 enableV2,
                 maxConcurrentStreams == 0 ? Integer.MAX_VALUE : (int) Math.min(maxConcurrentStreams, Integer.MAX_VALUE),
@@ -168,7 +168,7 @@ final class FrontEndOptions {
         return hasValidCost()
                 ? List.of()
                 : List.of(
-                        "--bcrypt-cost " + bcryptCost + " is out of range: using " + FaceSettings.DEFAULT.bcryptCost());
+                        "--bcrypt-cost " + bcryptCost + " is out of range: using " + FrontEndSettings.DEFAULT.bcryptCost());
     }
 
     private boolean hasValidCost() {

@@ -2,7 +2,7 @@ package io.stele.server.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.transport.HostAndPort;
+import io.stele.protocol.HostAndPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

@@ -2,7 +2,7 @@ package io.stele.server.config;
 
 import io.stele.consensus.RaftConfig;
 import io.stele.machine.RequestLevel;
-import io.stele.transport.GoDuration;
+import io.stele.protocol.GoDuration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.stele.server.config;
 
-import io.stele.transport.EditDistance;
+import io.stele.protocol.EditDistance;
 import java.util.Collection;
 import java.util.Comparator;
 

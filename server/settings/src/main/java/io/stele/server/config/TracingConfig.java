@@ -1,6 +1,6 @@
 package io.stele.server.config;
 
-import io.stele.transport.HostAndPort;
+import io.stele.protocol.HostAndPort;
 
 /**
  * The settings of distributed tracing.

@@ -1,6 +1,6 @@
 package io.stele.server.config;
 
-import io.stele.transport.HostAndPort;
+import io.stele.protocol.HostAndPort;
 import java.net.URI;
 import java.net.URISyntaxException;
 import picocli.CommandLine.Option;

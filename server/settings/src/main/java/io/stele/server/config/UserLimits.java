@@ -1,7 +1,7 @@
 package io.stele.server.config;
 
 import io.netty.util.NetUtil;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.io.IOException;
 import java.io.Reader;
 import java.net.Inet6Address;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.harness.ParserFuzz;
 import io.stele.harness.Tier;
-import io.stele.transport.GoDuration;
+import io.stele.protocol.GoDuration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

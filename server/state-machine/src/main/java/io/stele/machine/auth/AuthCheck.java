@@ -1,11 +1,11 @@
 package io.stele.machine.auth;
 
 import io.stele.machine.record.Bytes;
-import io.stele.transport.ApiError;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.PermissionType;
-import io.stele.transport.view.AuthChangeView;
-import io.stele.transport.view.BytesView;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.PermissionType;
+import io.stele.protocol.view.AuthChangeView;
+import io.stele.protocol.view.BytesView;
 
 /** Validates a change of users and roles without reading the state. */
 public final class AuthCheck {

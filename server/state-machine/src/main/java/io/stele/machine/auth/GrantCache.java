@@ -3,7 +3,7 @@ package io.stele.machine.auth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.AuthRecord;
-import io.stele.transport.codec.PermissionType;
+import io.stele.protocol.codec.PermissionType;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Object2ObjectHashMap;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.Bytes;
 import io.stele.machine.record.StateDigest;
-import io.stele.transport.MalformedMessageException;
+import io.stele.protocol.MalformedMessageException;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.DirectBuffer;

@@ -1,6 +1,6 @@
 package io.stele.machine.auth;
 
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.MessageSequence;
 import org.agrona.DirectBuffer;
 
 /** The keys that a principal may read in one state of the users and roles. Immutable, so any thread may use it. */

@@ -2,8 +2,8 @@ package io.stele.machine.cluster;
 
 import io.stele.machine.request.Effect;
 import io.stele.machine.request.RequestType;
-import io.stele.transport.ApiError;
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.MessageSequence;
 import org.agrona.DirectBuffer;
 
 /**

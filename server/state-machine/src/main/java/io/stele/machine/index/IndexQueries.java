@@ -5,9 +5,9 @@ import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.record.MachineLimits;
 import io.stele.storage.page.io.Fetch;
-import io.stele.transport.ApiError;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.SelectRequestDecoder;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.SelectRequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,11 +3,11 @@ package io.stele.machine.index;
 import io.stele.machine.kv.KeyRange;
 import io.stele.machine.kv.LeaseTable;
 import io.stele.storage.page.layout.Slice;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
-import io.stele.transport.codec.LeaseExpireRequestDecoder;
-import io.stele.transport.codec.LeaseRevokeRequestDecoder;
-import io.stele.transport.view.DeleteRangeView;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.DeleteRangeRequestDecoder;
+import io.stele.protocol.codec.LeaseExpireRequestDecoder;
+import io.stele.protocol.codec.LeaseRevokeRequestDecoder;
+import io.stele.protocol.view.DeleteRangeView;
 import org.agrona.DirectBuffer;
 
 /**

@@ -8,8 +8,8 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.StateDigest;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.layout.Slice;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.view.SelectorView;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.view.SelectorView;
 import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 

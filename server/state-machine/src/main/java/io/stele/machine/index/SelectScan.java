@@ -3,7 +3,7 @@ package io.stele.machine.index;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.storage.page.io.Fetch;
-import io.stele.transport.codec.SelectRequestDecoder;
+import io.stele.protocol.codec.SelectRequestDecoder;
 import java.util.Arrays;
 
 /** One label query and its progress. It delays the sweep of its revision until it is closed. */

@@ -4,10 +4,10 @@ import io.stele.machine.kv.KeyRange;
 import io.stele.machine.label.InvalidSelectorException;
 import io.stele.machine.label.Quoted;
 import io.stele.machine.label.Selector;
-import io.stele.transport.ApiError;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.view.BytesView;
-import io.stele.transport.view.SelectorView;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.view.BytesView;
+import io.stele.protocol.view.SelectorView;
 
 /**
  * A selector and the index that gives its labels a meaning, as a query or a watch requests them; or why the request is

@@ -10,7 +10,7 @@ import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.io.Fetch;
 import io.stele.storage.page.layout.Slice;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

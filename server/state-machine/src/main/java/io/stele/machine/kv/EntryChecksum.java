@@ -2,8 +2,8 @@ package io.stele.machine.kv;
 
 import io.stele.storage.page.layout.Slice;
 import io.stele.storage.page.layout.SplitValue;
-import io.stele.transport.Crc32c;
-import io.stele.transport.Crc32cAlgebra;
+import io.stele.protocol.Crc32c;
+import io.stele.protocol.Crc32cAlgebra;
 import org.agrona.DirectBuffer;
 
 /**

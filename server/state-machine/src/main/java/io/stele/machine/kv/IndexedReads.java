@@ -2,12 +2,12 @@ package io.stele.machine.kv;
 
 import io.stele.index.KeyIndex;
 import io.stele.machine.record.MachineLimits;
-import io.stele.transport.MalformedMessageException;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.RangeRequestDecoder;
-import io.stele.transport.codec.SortOrder;
-import io.stele.transport.codec.SortTarget;
-import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.protocol.MalformedMessageException;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.RangeRequestDecoder;
+import io.stele.protocol.codec.SortOrder;
+import io.stele.protocol.codec.SortTarget;
+import io.stele.protocol.codec.TxnRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /**

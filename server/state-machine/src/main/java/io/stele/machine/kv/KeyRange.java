@@ -1,7 +1,7 @@
 package io.stele.machine.kv;
 
 import io.stele.machine.record.Bytes;
-import io.stele.transport.view.BytesView;
+import io.stele.protocol.view.BytesView;
 import org.agrona.DirectBuffer;
 
 /**

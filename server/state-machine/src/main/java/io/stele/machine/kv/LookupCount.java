@@ -1,9 +1,9 @@
 package io.stele.machine.kv;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.CompareDecoder;
-import io.stele.transport.codec.RangeRequestDecoder;
-import io.stele.transport.view.CompareView;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.CompareDecoder;
+import io.stele.protocol.codec.RangeRequestDecoder;
+import io.stele.protocol.view.CompareView;
 import org.agrona.DirectBuffer;
 
 /** Estimates, before execution, how many keys a transaction's comparisons and ranges may read. */

@@ -1,10 +1,10 @@
 package io.stele.machine.kv;
 
 import io.stele.storage.page.io.Fetch;
-import io.stele.transport.LongBuffer;
-import io.stele.transport.ReplyLengths;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.ContinuationDecoder;
+import io.stele.protocol.LongBuffer;
+import io.stele.protocol.ReplyLengths;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.ContinuationDecoder;
 import org.agrona.DirectBuffer;
 
 /**

@@ -7,11 +7,11 @@ import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
-import io.stele.transport.ApiError;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.PutFlagsDecoder;
-import io.stele.transport.view.DeleteRangeView;
-import io.stele.transport.view.PutView;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.PutFlagsDecoder;
+import io.stele.protocol.view.DeleteRangeView;
+import io.stele.protocol.view.PutView;
 import org.agrona.DirectBuffer;
 
 /** Executes puts and deletions, alone or in a transaction. */

@@ -1,17 +1,17 @@
 package io.stele.machine.kv;
 
 import io.stele.storage.page.io.Fetch;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.ReplyLengths;
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.DeleteRangeReplyDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.PutReplyDecoder;
-import io.stele.transport.codec.RangeReplyDecoder;
-import io.stele.transport.codec.RangeReplyEncoder;
-import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.ReplyLengths;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.DeleteRangeReplyDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.PutReplyDecoder;
+import io.stele.protocol.codec.RangeReplyDecoder;
+import io.stele.protocol.codec.RangeReplyEncoder;
+import io.stele.protocol.codec.RangeRequestDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -3,7 +3,7 @@ package io.stele.machine.kv;
 import io.stele.machine.record.Bytes;
 import io.stele.machine.record.KeyRecord;
 import io.stele.storage.page.layout.Slice;
-import io.stele.transport.codec.SortTarget;
+import io.stele.protocol.codec.SortTarget;
 import org.agrona.DirectBuffer;
 
 /** The lookups of a range's next slice, for a dry run. */

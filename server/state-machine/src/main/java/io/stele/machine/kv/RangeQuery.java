@@ -1,10 +1,10 @@
 package io.stele.machine.kv;
 
 import io.stele.machine.record.KeyRecord;
-import io.stele.transport.codec.RangeFlagsDecoder;
-import io.stele.transport.codec.RangeRequestDecoder;
-import io.stele.transport.codec.SortOrder;
-import io.stele.transport.codec.SortTarget;
+import io.stele.protocol.codec.RangeFlagsDecoder;
+import io.stele.protocol.codec.RangeRequestDecoder;
+import io.stele.protocol.codec.SortOrder;
+import io.stele.protocol.codec.SortTarget;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;

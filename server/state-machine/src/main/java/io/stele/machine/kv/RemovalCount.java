@@ -2,12 +2,12 @@ package io.stele.machine.kv;
 
 import io.stele.machine.request.Effect;
 import io.stele.machine.request.RequestType;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.AuthChangeRequestDecoder;
-import io.stele.transport.codec.IndexPurgeRequestDecoder;
-import io.stele.transport.codec.LeaseExpireRequestDecoder;
-import io.stele.transport.codec.LeaseRevokeRequestDecoder;
-import io.stele.transport.view.DeleteRangeView;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.AuthChangeRequestDecoder;
+import io.stele.protocol.codec.IndexPurgeRequestDecoder;
+import io.stele.protocol.codec.LeaseExpireRequestDecoder;
+import io.stele.protocol.codec.LeaseRevokeRequestDecoder;
+import io.stele.protocol.view.DeleteRangeView;
 import org.agrona.DirectBuffer;
 
 /** Determines, before a request is proposed, whether it adds data or how many keys it removes. */

@@ -1,11 +1,11 @@
 package io.stele.machine.kv;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.KeyValueEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.RangeRequestEncoder;
-import io.stele.transport.codec.SortOrder;
-import io.stele.transport.codec.SortTarget;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.KeyValueEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.RangeRequestEncoder;
+import io.stele.protocol.codec.SortOrder;
+import io.stele.protocol.codec.SortTarget;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;

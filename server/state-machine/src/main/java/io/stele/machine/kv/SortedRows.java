@@ -2,7 +2,7 @@ package io.stele.machine.kv;
 
 import io.stele.machine.record.Bytes;
 import io.stele.machine.record.RevisionView;
-import io.stele.transport.codec.SortTarget;
+import io.stele.protocol.codec.SortTarget;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 

@@ -1,6 +1,6 @@
 package io.stele.machine.label;
 
-import io.stele.transport.codec.LabelFormat;
+import io.stele.protocol.codec.LabelFormat;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -3,7 +3,7 @@ package io.stele.machine.label;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.stele.transport.codec.LabelFormat;
+import io.stele.protocol.codec.LabelFormat;
 
 /** Where a value keeps its labels: a format and, for JSON, an RFC 6901 pointer. Immutable. */
 public final class LabelSource {

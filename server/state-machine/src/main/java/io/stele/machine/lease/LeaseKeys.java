@@ -8,9 +8,9 @@ import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.ReadView;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.codec.LeaseTimeToLiveReplyDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.codec.LeaseTimeToLiveReplyDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -7,7 +7,7 @@ import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.kv.SortBudget;
 import io.stele.machine.kv.SortedRows;
 import io.stele.machine.record.LeaseRecord;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 

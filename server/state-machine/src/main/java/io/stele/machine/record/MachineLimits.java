@@ -1,6 +1,6 @@
 package io.stele.machine.record;
 
-import io.stele.transport.RequestFrame;
+import io.stele.protocol.RequestFrame;
 
 /** Limits of the state machine, and how much it does at a time. Defaults are etcd's where it has them. */
 public final class MachineLimits {

@@ -1,6 +1,6 @@
 package io.stele.machine.request;
 
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.MessageSequence;
 
 /** What a request is charged against {@code --quota-backend-bytes} before it is proposed. */
 public enum QuotaCost {

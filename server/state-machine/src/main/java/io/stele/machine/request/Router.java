@@ -1,14 +1,14 @@
 package io.stele.machine.request;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.AlarmAction;
-import io.stele.transport.codec.AlarmRequestDecoder;
-import io.stele.transport.codec.DowngradeAction;
-import io.stele.transport.codec.DowngradeRequestDecoder;
-import io.stele.transport.codec.MemberListRequestDecoder;
-import io.stele.transport.codec.RangeRequestDecoder;
-import io.stele.transport.codec.SelectRequestDecoder;
-import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.AlarmAction;
+import io.stele.protocol.codec.AlarmRequestDecoder;
+import io.stele.protocol.codec.DowngradeAction;
+import io.stele.protocol.codec.DowngradeRequestDecoder;
+import io.stele.protocol.codec.MemberListRequestDecoder;
+import io.stele.protocol.codec.RangeRequestDecoder;
+import io.stele.protocol.codec.SelectRequestDecoder;
+import io.stele.protocol.codec.TxnRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /** Evaluates {@link RouteRule}s. Reusable on one thread; allocates nothing. */

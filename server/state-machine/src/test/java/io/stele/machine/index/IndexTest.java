@@ -25,7 +25,7 @@ import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.cursor.Cursor;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

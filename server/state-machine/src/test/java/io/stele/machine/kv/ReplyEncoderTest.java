@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.ErrorReplyDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorReplyDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
 import org.junit.jupiter.api.Test;
 
 final class ReplyEncoderTest {

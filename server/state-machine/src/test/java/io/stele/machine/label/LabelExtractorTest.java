@@ -12,7 +12,7 @@ import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.stele.harness.ParserFuzz;
-import io.stele.transport.codec.LabelFormat;
+import io.stele.protocol.codec.LabelFormat;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.Arrays;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.kv.ReplyEncoder;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.ContinuationDecoder;
-import io.stele.transport.codec.ErrorReplyDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.ContinuationDecoder;
+import io.stele.protocol.codec.ErrorReplyDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 

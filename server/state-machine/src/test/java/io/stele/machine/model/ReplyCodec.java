@@ -2,20 +2,20 @@ package io.stele.machine.model;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.ReplyDecoder;
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.codec.CloseSessionReplyDecoder;
-import io.stele.transport.codec.CompactReplyDecoder;
-import io.stele.transport.codec.DeleteRangeReplyDecoder;
-import io.stele.transport.codec.ErrorReplyDecoder;
-import io.stele.transport.codec.KeyValueDecoder;
-import io.stele.transport.codec.LeaseGrantReplyDecoder;
-import io.stele.transport.codec.LeaseRevokeReplyDecoder;
-import io.stele.transport.codec.OpenSessionReplyDecoder;
-import io.stele.transport.codec.PutReplyDecoder;
-import io.stele.transport.codec.RangeReplyDecoder;
-import io.stele.transport.codec.TxnReplyDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.ReplyDecoder;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.codec.CloseSessionReplyDecoder;
+import io.stele.protocol.codec.CompactReplyDecoder;
+import io.stele.protocol.codec.DeleteRangeReplyDecoder;
+import io.stele.protocol.codec.ErrorReplyDecoder;
+import io.stele.protocol.codec.KeyValueDecoder;
+import io.stele.protocol.codec.LeaseGrantReplyDecoder;
+import io.stele.protocol.codec.LeaseRevokeReplyDecoder;
+import io.stele.protocol.codec.OpenSessionReplyDecoder;
+import io.stele.protocol.codec.PutReplyDecoder;
+import io.stele.protocol.codec.RangeReplyDecoder;
+import io.stele.protocol.codec.TxnReplyDecoder;
 import java.util.List;
 import org.agrona.DirectBuffer;
 

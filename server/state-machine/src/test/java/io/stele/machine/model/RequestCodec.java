@@ -2,13 +2,13 @@ package io.stele.machine.model;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.stele.transport.RequestEncoder;
-import io.stele.transport.codec.CompareEncoder;
-import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.CompareTarget;
-import io.stele.transport.codec.LeaseCheckpointRequestEncoder;
-import io.stele.transport.codec.LeaseExpireRequestEncoder;
-import io.stele.transport.codec.RangeRequestEncoder;
+import io.stele.protocol.RequestEncoder;
+import io.stele.protocol.codec.CompareEncoder;
+import io.stele.protocol.codec.CompareResult;
+import io.stele.protocol.codec.CompareTarget;
+import io.stele.protocol.codec.LeaseCheckpointRequestEncoder;
+import io.stele.protocol.codec.LeaseExpireRequestEncoder;
+import io.stele.protocol.codec.RangeRequestEncoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.ExpandableDirectByteBuffer;

@@ -3,7 +3,7 @@ package io.stele.machine.request;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.AuthRequests;
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.MessageSequence;
 import java.util.EnumSet;
 import java.util.Set;
 import org.agrona.DirectBuffer;

@@ -4,7 +4,7 @@ import io.stele.simulator.Decision;
 import io.stele.simulator.model.AuthModel;
 import io.stele.simulator.workload.AuthRequests;
 import io.stele.simulator.workload.Identity;
-import io.stele.transport.codec.AuthChange;
+import io.stele.protocol.codec.AuthChange;
 import java.util.SplittableRandom;
 
 /** Enables authentication and keeps changing users, passwords, roles and permissions, as root. */

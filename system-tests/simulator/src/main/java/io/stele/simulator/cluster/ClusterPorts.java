@@ -3,7 +3,7 @@ package io.stele.simulator.cluster;
 import io.stele.server.node.Node;
 import io.stele.simulator.Ports;
 import io.stele.storage.file.sim.SimDisk;
-import io.stele.transport.ReadConfirmation;
+import io.stele.protocol.ReadConfirmation;
 import io.stele.transport.peer.PeerLink;
 import org.agrona.concurrent.NanoClock;
 

@@ -9,10 +9,10 @@ import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.message.Messages;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.WatchSpec;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.transport.codec.WatchCreatedReplyDecoder;
-import io.stele.transport.codec.WatchEventsDecoder;
+import io.stele.protocol.codec.WatchCreatedReplyDecoder;
+import io.stele.protocol.codec.WatchEventsDecoder;
 
 /**
  * Reads a member's whole history with one watch from the oldest revision, and checks the events. Starts again if the

@@ -8,7 +8,7 @@ import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 

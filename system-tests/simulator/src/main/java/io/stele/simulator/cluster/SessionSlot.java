@@ -7,7 +7,7 @@ import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.ExactlyOnceWrite;
 import io.stele.simulator.workload.RequestWriter;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.stele.simulator.message;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.KeyValueDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.KeyValueDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.stele.simulator.model;
 
-import io.stele.transport.ApiError;
-import io.stele.transport.codec.AlarmAction;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.AlarmAction;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -4,10 +4,10 @@ import static io.stele.simulator.message.Messages.bytes;
 import static io.stele.simulator.message.Messages.decode;
 
 import io.stele.simulator.message.CanonicalReply;
-import io.stele.transport.ApiError;
-import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.AuthChangeRequestDecoder;
-import io.stele.transport.codec.PermissionType;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.AuthChange;
+import io.stele.protocol.codec.AuthChangeRequestDecoder;
+import io.stele.protocol.codec.PermissionType;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

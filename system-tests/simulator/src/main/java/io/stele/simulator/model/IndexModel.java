@@ -3,7 +3,7 @@ package io.stele.simulator.model;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.stele.simulator.message.SimLabels;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package io.stele.simulator.model;
 
-import io.stele.transport.codec.AlarmAction;
+import io.stele.protocol.codec.AlarmAction;
 import java.util.List;
 
 /** A request as the model sees it. Instances are never compared, so array components are safe. */

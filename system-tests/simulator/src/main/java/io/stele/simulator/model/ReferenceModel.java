@@ -4,7 +4,7 @@ import io.stele.machine.RequestSize;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.message.Change;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

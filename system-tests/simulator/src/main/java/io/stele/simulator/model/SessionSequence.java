@@ -2,15 +2,15 @@ package io.stele.simulator.model;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.AuthChangeRequestDecoder;
-import io.stele.transport.codec.CompactRequestDecoder;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
-import io.stele.transport.codec.LeaseGrantRequestDecoder;
-import io.stele.transport.codec.LeaseRevokeRequestDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.AuthChangeRequestDecoder;
+import io.stele.protocol.codec.CompactRequestDecoder;
+import io.stele.protocol.codec.DeleteRangeRequestDecoder;
+import io.stele.protocol.codec.LeaseGrantRequestDecoder;
+import io.stele.protocol.codec.LeaseRevokeRequestDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.PutRequestDecoder;
+import io.stele.protocol.codec.TxnRequestDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** The session and sequence number of an exactly-once write. */

@@ -5,8 +5,8 @@ import static io.stele.simulator.sweep.Actor.times;
 
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.workload.RequestWriter;
-import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.CompareTarget;
+import io.stele.protocol.codec.CompareResult;
+import io.stele.protocol.codec.CompareTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

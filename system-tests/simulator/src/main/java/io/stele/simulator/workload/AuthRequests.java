@@ -1,8 +1,8 @@
 package io.stele.simulator.workload;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
-import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.PermissionType;
+import io.stele.protocol.codec.AuthChange;
+import io.stele.protocol.codec.PermissionType;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

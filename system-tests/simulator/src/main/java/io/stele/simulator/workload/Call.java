@@ -2,16 +2,16 @@ package io.stele.simulator.workload;
 
 import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.message.Messages;
-import io.stele.transport.codec.CloseSessionRequestDecoder;
-import io.stele.transport.codec.CompactRequestDecoder;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
-import io.stele.transport.codec.IndexCreateRequestDecoder;
-import io.stele.transport.codec.IndexDropRequestDecoder;
-import io.stele.transport.codec.LeaseGrantRequestDecoder;
-import io.stele.transport.codec.LeaseRevokeRequestDecoder;
-import io.stele.transport.codec.OpenSessionRequestDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.protocol.codec.CloseSessionRequestDecoder;
+import io.stele.protocol.codec.CompactRequestDecoder;
+import io.stele.protocol.codec.DeleteRangeRequestDecoder;
+import io.stele.protocol.codec.IndexCreateRequestDecoder;
+import io.stele.protocol.codec.IndexDropRequestDecoder;
+import io.stele.protocol.codec.LeaseGrantRequestDecoder;
+import io.stele.protocol.codec.LeaseRevokeRequestDecoder;
+import io.stele.protocol.codec.OpenSessionRequestDecoder;
+import io.stele.protocol.codec.PutRequestDecoder;
+import io.stele.protocol.codec.TxnRequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
 

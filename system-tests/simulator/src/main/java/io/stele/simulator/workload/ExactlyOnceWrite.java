@@ -1,7 +1,7 @@
 package io.stele.simulator.workload;
 
-import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.CompareTarget;
+import io.stele.protocol.codec.CompareResult;
+import io.stele.protocol.codec.CompareTarget;
 
 /**
  * A write to a key with a single writer, which reveals whether it was applied twice or not at all.

@@ -3,9 +3,9 @@ package io.stele.simulator.workload;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.stele.simulator.message.SimLabels;
-import io.stele.transport.codec.LabelFormat;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.SelectRequestEncoder;
+import io.stele.protocol.codec.LabelFormat;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.SelectRequestEncoder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;

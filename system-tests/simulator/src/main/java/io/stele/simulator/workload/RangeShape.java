@@ -1,7 +1,7 @@
 package io.stele.simulator.workload;
 
-import io.stele.transport.codec.SortOrder;
-import io.stele.transport.codec.SortTarget;
+import io.stele.protocol.codec.SortOrder;
+import io.stele.protocol.codec.SortTarget;
 
 /** The options of a range request. */
 final class RangeShape {

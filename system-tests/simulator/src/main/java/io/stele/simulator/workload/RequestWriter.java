@@ -2,12 +2,12 @@ package io.stele.simulator.workload;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.stele.transport.RequestEncoder;
-import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.CompareTarget;
-import io.stele.transport.codec.PermissionType;
-import io.stele.transport.codec.ProbeRequestEncoder;
+import io.stele.protocol.RequestEncoder;
+import io.stele.protocol.codec.AuthChange;
+import io.stele.protocol.codec.CompareResult;
+import io.stele.protocol.codec.CompareTarget;
+import io.stele.protocol.codec.PermissionType;
+import io.stele.protocol.codec.ProbeRequestEncoder;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Encodes requests as a sequence of native protocol messages. */

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.stele.simulator.message.Change;
 import io.stele.simulator.message.SimLabels;
-import io.stele.transport.codec.EventFlagsEncoder;
+import io.stele.protocol.codec.EventFlagsEncoder;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 

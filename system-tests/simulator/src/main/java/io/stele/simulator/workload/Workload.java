@@ -2,10 +2,10 @@ package io.stele.simulator.workload;
 
 import io.stele.simulator.message.SimLabels;
 import io.stele.simulator.workload.WorkloadOptions.Kind;
-import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.CompareTarget;
-import io.stele.transport.codec.SortOrder;
-import io.stele.transport.codec.SortTarget;
+import io.stele.protocol.codec.CompareResult;
+import io.stele.protocol.codec.CompareTarget;
+import io.stele.protocol.codec.SortOrder;
+import io.stele.protocol.codec.SortTarget;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package io.stele.simulator.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stele.machine.kv.ReplyEncoder;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

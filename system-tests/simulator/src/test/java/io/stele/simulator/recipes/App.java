@@ -8,7 +8,7 @@ import io.stele.client.SteleException;
 import io.stele.client.UnknownOutcomeException;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.RecipeException;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;

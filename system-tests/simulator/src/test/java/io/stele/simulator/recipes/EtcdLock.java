@@ -11,8 +11,8 @@ import io.stele.client.PutOptions;
 import io.stele.client.SteleException;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.simulator.recipes.Holders.Holder;
-import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.CompareResult;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 

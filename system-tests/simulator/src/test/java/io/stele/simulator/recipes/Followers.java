@@ -1,13 +1,13 @@
 package io.stele.simulator.recipes;
 
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.MemberItemEncoder;
-import io.stele.transport.codec.MemberListReplyEncoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.ProbeReplyDecoder;
-import io.stele.transport.codec.ProbeReplyEncoder;
+import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.MemberItemEncoder;
+import io.stele.protocol.codec.MemberListReplyEncoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.ProbeReplyDecoder;
+import io.stele.protocol.codec.ProbeReplyEncoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

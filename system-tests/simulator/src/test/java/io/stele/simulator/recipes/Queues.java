@@ -6,7 +6,7 @@ import io.stele.client.UnknownOutcomeException;
 import io.stele.client.recipes.WorkQueue;
 import io.stele.simulator.recipes.Holders.Holder;
 import io.stele.simulator.recipes.Store.Pair;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

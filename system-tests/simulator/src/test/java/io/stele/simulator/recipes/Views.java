@@ -9,7 +9,7 @@ import io.stele.client.recipes.Discovery;
 import io.stele.client.recipes.PrefixCache;
 import io.stele.client.recipes.Stm;
 import io.stele.simulator.recipes.Store.Pair;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,16 +1,16 @@
 package io.stele.transport.client.sim;
 
-import io.stele.transport.MalformedMessageException;
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.SendResult;
+import io.stele.protocol.MalformedMessageException;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.SendResult;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.IoReader;
 import io.stele.transport.client.LentValues;
 import io.stele.transport.client.OverloadGate;
-import io.stele.transport.codec.GoodbyeReason;
+import io.stele.protocol.codec.GoodbyeReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

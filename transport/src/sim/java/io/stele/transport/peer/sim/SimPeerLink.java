@@ -1,6 +1,6 @@
 package io.stele.transport.peer.sim;
 
-import io.stele.transport.SendResult;
+import io.stele.protocol.SendResult;
 import io.stele.transport.peer.FrameGate;
 import io.stele.transport.peer.FrameSealer;
 import io.stele.transport.peer.KeyExchange;

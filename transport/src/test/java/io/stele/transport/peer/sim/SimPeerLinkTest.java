@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.SendResult;
+import io.stele.protocol.SendResult;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerIdentity;
 import io.stele.transport.peer.PeerLink;

@@ -1,16 +1,16 @@
 package io.stele.server.node.auth;
 
 import io.stele.machine.request.RequestType;
-import io.stele.transport.codec.AlarmRequestDecoder;
-import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.AuthChangeRequestDecoder;
-import io.stele.transport.codec.CompactRequestDecoder;
-import io.stele.transport.codec.MemberChangeRequestDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MoveLeaderRequestDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.view.BytesView;
-import io.stele.transport.view.RequestHead;
+import io.stele.protocol.codec.AlarmRequestDecoder;
+import io.stele.protocol.codec.AuthChange;
+import io.stele.protocol.codec.AuthChangeRequestDecoder;
+import io.stele.protocol.codec.CompactRequestDecoder;
+import io.stele.protocol.codec.MemberChangeRequestDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.MoveLeaderRequestDecoder;
+import io.stele.protocol.codec.PutRequestDecoder;
+import io.stele.protocol.view.BytesView;
+import io.stele.protocol.view.RequestHead;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

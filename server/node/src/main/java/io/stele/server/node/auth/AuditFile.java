@@ -1,6 +1,6 @@
 package io.stele.server.node.auth;
 
-import io.stele.transport.PrivateFiles;
+import io.stele.protocol.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;

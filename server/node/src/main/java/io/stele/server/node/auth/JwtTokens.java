@@ -7,7 +7,7 @@ import io.stele.machine.auth.AuthTable;
 import io.stele.machine.auth.Principal;
 import io.stele.machine.record.AuthRecord;
 import io.stele.server.config.AuthConfig;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import io.stele.transport.tls.WatchedFiles;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;

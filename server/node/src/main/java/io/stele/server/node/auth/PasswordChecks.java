@@ -1,7 +1,7 @@
 package io.stele.server.node.auth;
 
-import io.stele.transport.ApiError;
-import io.stele.transport.PasswordHash;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.PasswordHash;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientBudget;
 import java.util.HashMap;

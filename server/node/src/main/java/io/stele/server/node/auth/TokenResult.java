@@ -1,6 +1,6 @@
 package io.stele.server.node.auth;
 
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 
 /** Receives the outcome of a login or of a token entry, on the node thread. */
 @FunctionalInterface

@@ -22,7 +22,7 @@ import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.file.Checksum;
 import io.stele.storage.wal.EntryView;
-import io.stele.transport.LongBuffer;
+import io.stele.protocol.LongBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.MutableDirectBuffer;

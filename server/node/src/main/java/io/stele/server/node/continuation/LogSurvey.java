@@ -11,7 +11,7 @@ import io.stele.server.node.state.StateView;
 import io.stele.server.node.survivor.ContinueRule;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.MemberReport;
-import io.stele.transport.MalformedMessageException;
+import io.stele.protocol.MalformedMessageException;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.LogQueryDecoder;
 import io.stele.transport.peer.codec.LogQueryEncoder;

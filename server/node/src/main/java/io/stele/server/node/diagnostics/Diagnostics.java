@@ -17,7 +17,7 @@ import io.stele.server.node.state.StateView;
 import io.stele.server.node.usage.Accounts;
 import io.stele.server.node.watch.WatchHub;
 import io.stele.storage.wal.EntryView;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import io.stele.transport.metrics.GrpcCodes;
 import io.stele.transport.metrics.MetricsWriter;
 import java.util.concurrent.TimeUnit;

@@ -4,7 +4,7 @@ import io.stele.consensus.RaftStatus;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
-import io.stele.transport.codec.MemberProblem;
+import io.stele.protocol.codec.MemberProblem;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

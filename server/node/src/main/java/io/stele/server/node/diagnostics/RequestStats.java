@@ -7,7 +7,7 @@ import io.stele.machine.request.RouteRule;
 import io.stele.server.node.agent.Durations;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Stage;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import io.stele.transport.metrics.GrpcCodes;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;

@@ -8,7 +8,7 @@ import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.storage.wal.EntryView;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import io.stele.transport.metrics.GrpcCodes;
 import io.stele.transport.metrics.MetricsWriter;
 import java.util.ArrayDeque;

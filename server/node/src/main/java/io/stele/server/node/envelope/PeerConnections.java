@@ -1,9 +1,9 @@
 package io.stele.server.node.envelope;
 
 import io.stele.server.node.member.Peers;
-import io.stele.transport.LongBuffer;
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.SendResult;
+import io.stele.protocol.LongBuffer;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.SendResult;
 import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;

@@ -1,11 +1,11 @@
 package io.stele.server.node.envelope;
 
-import io.stele.transport.LongBuffer;
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.SendResult;
+import io.stele.protocol.LongBuffer;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.SendResult;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.LentValues;
-import io.stele.transport.codec.GoodbyeReason;
+import io.stele.protocol.codec.GoodbyeReason;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -1,8 +1,8 @@
 package io.stele.server.node.envelope;
 
-import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.ErrorReplyDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorReplyDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 
 /** Receives the final reply of one request. It may be called in the middle of an apply, so it must submit nothing. */

@@ -1,6 +1,6 @@
 package io.stele.server.node.envelope;
 
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 
 /** Notified when a request ends, successfully or not. */
 @FunctionalInterface

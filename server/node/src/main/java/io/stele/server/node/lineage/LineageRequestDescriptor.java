@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.storage.wal.ClusterOrigin;
-import io.stele.transport.codec.LineageRequestDecoder;
-import io.stele.transport.codec.LineageRequestEncoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.LineageRequestDecoder;
+import io.stele.protocol.codec.LineageRequestEncoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

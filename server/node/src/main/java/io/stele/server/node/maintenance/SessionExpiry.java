@@ -6,8 +6,8 @@ import io.stele.machine.SessionsView;
 import io.stele.server.node.envelope.InternalRequests;
 import io.stele.server.node.log.IndexAges;
 import io.stele.server.node.state.StateView;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.SessionExpireRequestEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.SessionExpireRequestEncoder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 

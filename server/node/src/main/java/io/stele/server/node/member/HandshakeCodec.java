@@ -2,7 +2,7 @@ package io.stele.server.node.member;
 
 import io.stele.server.node.identity.PeerOrigin;
 import io.stele.storage.wal.ClusterOrigin;
-import io.stele.transport.MalformedMessageException;
+import io.stele.protocol.MalformedMessageException;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.IntroductionEncoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;

@@ -7,7 +7,7 @@ import io.stele.server.node.lineage.LineageReport;
 import io.stele.server.node.lineage.LineageRule;
 import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.state.StateIntegrity;
-import io.stele.transport.PrintableText;
+import io.stele.protocol.PrintableText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

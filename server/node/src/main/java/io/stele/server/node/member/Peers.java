@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
 
 /** Sending to other members, and their status. */
 public interface Peers {
-    /** Sends a frame without blocking; returns a {@link io.stele.transport.SendResult}. */
+    /** Sends a frame without blocking; returns a {@link io.stele.protocol.SendResult}. */
     int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length);
 
     /** Whether a BULK frame would be refused for now, so that a long one need not be built; a hint. */

@@ -1,7 +1,7 @@
 package io.stele.server.node.peer;
 
-import io.stele.transport.Crc32c;
-import io.stele.transport.Crc32cAlgebra;
+import io.stele.protocol.Crc32c;
+import io.stele.protocol.Crc32cAlgebra;
 import org.agrona.DirectBuffer;
 
 /** Computes the CRC32C of an encoded append and of each payload in it, reading a long payload only once. */

@@ -2,7 +2,7 @@ package io.stele.server.node.peer;
 
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
-import io.stele.transport.MalformedMessageException;
+import io.stele.protocol.MalformedMessageException;
 import io.stele.transport.peer.codec.LogEntryDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import java.nio.ByteOrder;

@@ -2,8 +2,8 @@ package io.stele.server.node.read;
 
 import io.stele.server.node.diagnostics.HitStats;
 import io.stele.server.node.usage.PrefixTable;
-import io.stele.transport.view.BytesView;
-import io.stele.transport.view.RequestHead;
+import io.stele.protocol.view.BytesView;
+import io.stele.protocol.view.RequestHead;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;

@@ -10,8 +10,8 @@ import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.state.StateView;
-import io.stele.transport.ApiError;
-import io.stele.transport.Limit;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.Limit;
 
 /** Decides from the request table whether this member accepts a request, and how it is routed. */
 final class Admission {

@@ -8,8 +8,8 @@ import io.stele.server.node.envelope.PeerConnections;
 import io.stele.server.node.read.CallerHits;
 import io.stele.server.node.usage.Account;
 import io.stele.server.node.usage.Accounts;
-import io.stele.transport.view.BytesView;
-import io.stele.transport.view.RequestHead;
+import io.stele.protocol.view.BytesView;
+import io.stele.protocol.view.RequestHead;
 
 /** Finds the accounts of a request, and adds what it has used to them and to its key prefix. Allocates nothing. */
 final class Billing {

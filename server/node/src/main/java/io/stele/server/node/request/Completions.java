@@ -7,7 +7,7 @@ import io.stele.server.node.counters.NodeCounters;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.storage.wal.EntryView;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 
 /** Completes proposed requests when the log has decided their outcome, or when it can no longer be learned. */
 public final class Completions {

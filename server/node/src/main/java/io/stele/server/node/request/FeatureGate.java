@@ -7,8 +7,8 @@ import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.metadata.MemberLevel;
 import io.stele.server.node.state.StateView;
-import io.stele.transport.ApiError;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 

@@ -11,8 +11,8 @@ import io.stele.server.node.request.WaitingReads.Need;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.file.StorageException;
-import io.stele.transport.ApiError;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.ErrorCode;
 import org.agrona.DirectBuffer;
 
 /** Executes the requests that do not go through the log. The state machine executes the others when it applies them. */

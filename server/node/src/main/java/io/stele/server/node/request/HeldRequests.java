@@ -6,7 +6,7 @@ import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.member.Peers;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import io.stele.transport.client.MemoryAccount;
 import java.util.function.Consumer;
 

@@ -5,8 +5,8 @@ import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.client.MemoryAccount;
-import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.LeaseKeepAliveRequestDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
 import java.util.function.LongPredicate;
 
 /**

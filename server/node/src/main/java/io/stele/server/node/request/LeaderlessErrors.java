@@ -4,10 +4,10 @@ import io.stele.machine.request.Route;
 import io.stele.machine.request.Router;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
-import io.stele.transport.ApiError;
-import io.stele.transport.codec.MemberChangeRequestDecoder;
-import io.stele.transport.codec.MemberOperation;
-import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.MemberChangeRequestDecoder;
+import io.stele.protocol.codec.MemberOperation;
+import io.stele.protocol.codec.MessageHeaderDecoder;
 
 /** etcd's error for a request that has waited in vain for a leader, and has had no effect. */
 final class LeaderlessErrors {

@@ -4,8 +4,8 @@ import io.stele.consensus.log.Entry;
 import io.stele.machine.request.RequestType;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.storage.wal.EntryView;
-import io.stele.transport.codec.LeaseRevokeRequestDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.LeaseRevokeRequestDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
 import org.agrona.collections.Long2LongHashMap;
 
 /**

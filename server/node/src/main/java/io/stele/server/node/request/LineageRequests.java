@@ -6,8 +6,8 @@ import io.stele.server.node.lineage.LineageDescriptor;
 import io.stele.server.node.lineage.LineageRequestDescriptor;
 import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.member.LineageCheck;
-import io.stele.transport.codec.LineageReplyEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.LineageReplyEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Answers the queries that arrive on the peer port. */

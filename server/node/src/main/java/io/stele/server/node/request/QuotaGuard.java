@@ -3,7 +3,7 @@ package io.stele.server.node.request;
 import io.stele.machine.request.QuotaCost;
 import io.stele.machine.request.RequestType;
 import io.stele.server.node.state.StateView;
-import io.stele.transport.MessageSequence;
+import io.stele.protocol.MessageSequence;
 import org.agrona.DirectBuffer;
 
 /**

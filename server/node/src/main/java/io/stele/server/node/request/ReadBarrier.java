@@ -3,8 +3,8 @@ package io.stele.server.node.request;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.ReplyListener;
 import io.stele.server.node.envelope.Responder;
-import io.stele.transport.codec.MemberListRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.MemberListRequestEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
 import java.util.function.Consumer;
 import org.agrona.ExpandableArrayBuffer;
 

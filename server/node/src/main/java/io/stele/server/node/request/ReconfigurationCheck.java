@@ -10,7 +10,7 @@ import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.Arrays;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.stele.server.node.request;
 import io.stele.consensus.RaftStatus;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;

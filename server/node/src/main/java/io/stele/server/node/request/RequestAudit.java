@@ -9,8 +9,8 @@ import io.stele.server.node.auth.AuditLog;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.ReplyListener;
 import io.stele.server.node.state.StateView;
-import io.stele.transport.ApiError;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.ErrorCode;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 

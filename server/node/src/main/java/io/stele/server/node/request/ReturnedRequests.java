@@ -3,10 +3,10 @@ package io.stele.server.node.request;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.PeerConnections;
 import io.stele.server.node.envelope.Responder;
-import io.stele.transport.ApiError;
-import io.stele.transport.SendResult;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.SendResult;
 import io.stele.transport.client.MemoryAccount;
-import io.stele.transport.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorCode;
 
 /**
  * Forwarded requests that had no effect here because this member is no longer the leader, or is transferring

@@ -3,7 +3,7 @@ package io.stele.server.node.request;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;
-import io.stele.transport.Limit;
+import io.stele.protocol.Limit;
 import io.stele.transport.client.MemoryAccount;
 import java.util.EnumMap;
 import java.util.function.Consumer;

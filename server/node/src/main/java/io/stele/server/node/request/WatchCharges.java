@@ -2,11 +2,11 @@ package io.stele.server.node.request;
 
 import io.stele.server.node.watch.NewWatch;
 import io.stele.server.node.watch.WatchLimits;
-import io.stele.transport.RequestFrame;
+import io.stele.protocol.RequestFrame;
 import io.stele.transport.client.ClientBudget;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.WatchCanceledReplyDecoder;
-import io.stele.transport.codec.WatchCreatedReplyDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.WatchCanceledReplyDecoder;
+import io.stele.protocol.codec.WatchCreatedReplyDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;

@@ -8,8 +8,8 @@ import io.stele.server.node.state.StateView;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.ReadView;
 import io.stele.storage.page.cursor.Cursor;
-import io.stele.transport.snapshot.SnapshotDescriptor;
-import io.stele.transport.snapshot.SnapshotHeader;
+import io.stele.protocol.snapshot.SnapshotDescriptor;
+import io.stele.protocol.snapshot.SnapshotHeader;
 import org.agrona.MutableDirectBuffer;
 
 /** Pins the current state and reads it as the chunks of a snapshot file. Used by the node's thread. */

@@ -1,7 +1,7 @@
 package io.stele.server.node.snapshot;
 
 import io.stele.server.config.ClusterConfig;
-import io.stele.transport.snapshot.SnapshotException;
+import io.stele.protocol.snapshot.SnapshotException;
 
 /**
  * The one rule by which every restore and recovery raises the revision: <b>the jump counts from the highest revision

@@ -8,7 +8,7 @@ import io.stele.server.node.state.StateView;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.ReadView;
 import io.stele.storage.page.cursor.Cursor;
-import io.stele.transport.SendResult;
+import io.stele.protocol.SendResult;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.codec.SnapshotChunkEncoder;

@@ -6,7 +6,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
-import io.stele.transport.MalformedMessageException;
+import io.stele.protocol.MalformedMessageException;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.SnapshotAckDecoder;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.stele.backup.snapshot.SnapshotContent;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.page.layout.Slice;
-import io.stele.transport.snapshot.SnapshotWriter;
+import io.stele.protocol.snapshot.SnapshotWriter;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 

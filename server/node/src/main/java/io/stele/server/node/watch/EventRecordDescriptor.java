@@ -3,8 +3,8 @@ package io.stele.server.node.watch;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.machine.record.RevisionView;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.WatchEventEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.WatchEventEncoder;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

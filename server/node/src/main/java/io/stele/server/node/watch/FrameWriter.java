@@ -1,12 +1,12 @@
 package io.stele.server.node.watch;
 
-import io.stele.transport.LongBuffer;
+import io.stele.protocol.LongBuffer;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
-import io.stele.transport.codec.EventFlagsEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.ReplyFlagsEncoder;
-import io.stele.transport.codec.WatchEventsEncoder;
+import io.stele.protocol.codec.EventFlagsEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.ReplyFlagsEncoder;
+import io.stele.protocol.codec.WatchEventsEncoder;
 import java.nio.ByteOrder;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -3,7 +3,7 @@ package io.stele.server.node.watch;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.kv.HistoryReader;
 import io.stele.machine.record.RevisionView;
-import io.stele.transport.LongBuffer;
+import io.stele.protocol.LongBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 

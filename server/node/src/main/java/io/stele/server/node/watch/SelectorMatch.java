@@ -5,7 +5,7 @@ import io.stele.machine.label.LabelExtractor;
 import io.stele.machine.label.LabelSource;
 import io.stele.machine.label.Labels;
 import io.stele.machine.record.RevisionView;
-import io.stele.transport.codec.EventFlagsEncoder;
+import io.stele.protocol.codec.EventFlagsEncoder;
 import org.agrona.DirectBuffer;
 
 /** Classifies one event for selector watches. Its two values are parsed once, when the first watch needs them. */

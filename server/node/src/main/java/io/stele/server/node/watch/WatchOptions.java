@@ -1,6 +1,6 @@
 package io.stele.server.node.watch;
 
-import io.stele.transport.codec.WatchFlagsDecoder;
+import io.stele.protocol.codec.WatchFlagsDecoder;
 
 /**
  * The options of a watch.

@@ -1,12 +1,12 @@
 package io.stele.server.node.watch;
 
-import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.ErrorReplyEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.WatchCancelCause;
-import io.stele.transport.codec.WatchCanceledReplyEncoder;
-import io.stele.transport.codec.WatchCreatedReplyEncoder;
-import io.stele.transport.codec.WatchProgressReplyEncoder;
+import io.stele.protocol.codec.ErrorCode;
+import io.stele.protocol.codec.ErrorReplyEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.WatchCancelCause;
+import io.stele.protocol.codec.WatchCanceledReplyEncoder;
+import io.stele.protocol.codec.WatchCreatedReplyEncoder;
+import io.stele.protocol.codec.WatchProgressReplyEncoder;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /** Encodes the watch replies other than events: created, cancelled and progress. */

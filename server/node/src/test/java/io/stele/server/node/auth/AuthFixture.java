@@ -8,7 +8,7 @@ import io.stele.machine.StateMachine;
 import io.stele.machine.auth.Principal;
 import io.stele.machine.record.MachineLimits;
 import io.stele.server.config.AuthConfig;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import io.stele.transport.client.Caller;
 import java.util.ArrayList;
 import java.util.List;

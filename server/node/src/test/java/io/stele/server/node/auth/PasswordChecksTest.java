@@ -3,8 +3,8 @@ package io.stele.server.node.auth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.ApiError;
-import io.stele.transport.PasswordHash;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.PasswordHash;
 import io.stele.transport.client.Caller;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.transport.TraceParent;
+import io.stele.protocol.TraceParent;
 import io.stele.transport.client.Caller;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.tracing.RequestSpan;

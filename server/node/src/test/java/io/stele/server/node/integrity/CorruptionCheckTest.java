@@ -16,7 +16,7 @@ import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.cursor.Cursor;
-import io.stele.transport.codec.MemberOperation;
+import io.stele.protocol.codec.MemberOperation;
 import io.stele.transport.peer.codec.DigestReplyDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import java.util.ArrayList;

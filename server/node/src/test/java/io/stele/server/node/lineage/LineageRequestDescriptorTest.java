@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.storage.wal.ClusterOrigin;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.LineageRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.LineageRequestEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.transport.ApiError;
-import io.stele.transport.codec.MemberOperation;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.MemberOperation;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.HashSet;
 import java.util.List;

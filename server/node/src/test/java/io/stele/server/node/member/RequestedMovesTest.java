@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.transport.codec.MemberOperation;
+import io.stele.protocol.codec.MemberOperation;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.stele.machine.AuthRequests;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.model.Request;
 import io.stele.server.node.SimCluster;
-import io.stele.transport.ReplySplitter;
+import io.stele.protocol.ReplySplitter;
 import io.stele.transport.client.sim.SimClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.stele.machine.index.LabelWorkload;
 import io.stele.machine.index.Selection;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.stele.machine.MachineRestore;
 import io.stele.machine.StateBootstrap;
 import io.stele.machine.model.Request;
 import io.stele.storage.page.PageStore;
-import io.stele.transport.ApiError;
+import io.stele.protocol.ApiError;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -15,10 +15,10 @@ import io.stele.storage.file.FileStore;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.EntryView;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.FeatureLevelRequestDecoder;
-import io.stele.transport.codec.IndexCreateRequestDecoder;
-import io.stele.transport.codec.IndexPurgeRequestDecoder;
+import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.FeatureLevelRequestDecoder;
+import io.stele.protocol.codec.IndexCreateRequestDecoder;
+import io.stele.protocol.codec.IndexPurgeRequestDecoder;
 import java.util.Arrays;
 import org.agrona.collections.LongHashSet;
 

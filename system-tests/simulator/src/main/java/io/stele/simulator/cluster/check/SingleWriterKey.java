@@ -7,7 +7,7 @@ import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.message.Change;
 import io.stele.simulator.message.Messages;
 import io.stele.simulator.workload.ExactlyOnceWrite;
-import io.stele.transport.codec.DeleteRangeReplyDecoder;
+import io.stele.protocol.codec.DeleteRangeReplyDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

@@ -6,7 +6,7 @@ import io.stele.simulator.Violation;
 import io.stele.simulator.message.Change;
 import io.stele.simulator.workload.WatchSpec;
 import io.stele.simulator.workload.Workload;
-import io.stele.transport.codec.EventFlagsDecoder;
+import io.stele.protocol.codec.EventFlagsDecoder;
 
 /**
  * Checks one watch across reconnects. It must deliver exactly the matching changes of the committed log, from its start

@@ -1,2 +1,0 @@
-/** The snapshot file format, with its writer and a verifying reader. */
-package io.stele.transport.snapshot;
