@@ -24,11 +24,11 @@
     <module>index</module>
     <module>transport/protocol</module>
     <module>transport</module>
-    <module>server/state-machine</module>
+    <module>server/machine</module>
     <module>server/backup</module>
     <module>server/settings</module>
     <module>server/node</module>
-    <module>server/process</module>
+    <module>server</module>
     <module>client</module>
     <module>integrations/client-etcd</module>
     <module>client/ctl</module>

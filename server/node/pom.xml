@@ -122,21 +122,6 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <execution>
-            <id>empty-jar</id>
-            <phase>prepare-package</phase><!-- before moditect, whatever order a profile gives the plugins -->
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>module</classifier>
-              <attach>false</attach>
-              <outputDirectory>${project.build.directory}/empty</outputDirectory>
-              <excludes>
-                <exclude>**</exclude>
-              </excludes>
-            </configuration>
-          </execution>
           <execution><!-- simulated members, for the server's tests -->
             <goals>
               <goal>test-jar</goal>
@@ -144,57 +129,6 @@
             <configuration>
               <!-- Also without tests: Maven resolves test dependencies in any case. -->
               <skip>false</skip>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- The settings, the node and the process were released as one automatic module, stele.server. Maven puts a jar
-           on the module path only if a descriptor requires it, so that name is now a descriptor that requires all
-           three. It has a jar of its own, because only automatic modules can use libraries on the class path. -->
-      <plugin>
-        <groupId>org.moditect</groupId>
-        <artifactId>moditect-maven-plugin</artifactId>
-        <version>1.3.0.Final</version>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals>
-              <goal>add-module-info</goal>
-            </goals>
-            <configuration>
-              <overwriteExistingFiles>true</overwriteExistingFiles>
-              <modules>
-                <module>
-                  <file>${project.build.directory}/empty/${project.build.finalName}-module.jar</file>
-                  <moduleInfoSource>
-                    module stele.server {
-                      requires transitive stele.settings;
-                      requires transitive stele.node;
-                      requires transitive stele.server.process;
-                    }
-                  </moduleInfoSource>
-                </module>
-              </modules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals>
-              <goal>attach-artifact</goal>
-            </goals>
-            <configuration>
-              <artifacts>
-                <artifact>
-                  <file>${project.build.directory}/modules/${project.build.finalName}-module.jar</file>
-                  <classifier>module</classifier>
-                </artifact>
-              </artifacts>
             </configuration>
           </execution>
         </executions>

@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>stele-settings</artifactId>
-  <description>A member's settings, and the flags, variables and files that give them</description>
+  <description>A member's validated settings</description>
 
   <dependencies>
     <dependency>
@@ -24,10 +24,6 @@
     <dependency>
       <groupId>io.stele</groupId>
       <artifactId>stele-backup</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>org.yaml</groupId>

@@ -52,7 +52,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.stele.consensus..", "io.stele.storage..", "io.stele.index..", "io.stele.server..")
+                        "io.stele.consensus..", "io.stele.storage..", "io.stele.index..", "io.stele.server..", "io.stele.node..", "io.stele.settings..")
                 .check(CLASSES);
     }
 
@@ -70,7 +70,7 @@ class ArchitectureTest {
 
     @Test
     void shouldHaveNoCycles() {
-        slices().matching("io.stele.transport.(**)").should().beFreeOfCycles().check(CLASSES);
+        slices().matching("io.stele.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.stele.testkit;
 
 import io.stele.client.SteleClient;
 import io.stele.server.Server;
-import io.stele.server.config.ServerConfig;
+import io.stele.settings.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.protocol.ClusterLayout;
 import io.stele.protocol.DirectoryTree;

@@ -11,7 +11,7 @@ import io.stele.perf.versus.LargeSuite;
 import io.stele.perf.versus.LatencySuite;
 import io.stele.perf.versus.OperationsSuite;
 import io.stele.perf.versus.ProductionSuite;
-import io.stele.server.config.Version;
+import io.stele.settings.Version;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

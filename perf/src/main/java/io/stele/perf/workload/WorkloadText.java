@@ -1,6 +1,6 @@
 package io.stele.perf.workload;
 
-import io.stele.server.config.BoundedYaml;
+import io.stele.settings.BoundedYaml;
 import io.stele.protocol.PrintableText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

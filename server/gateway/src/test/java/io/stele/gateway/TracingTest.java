@@ -188,7 +188,7 @@ final class TracingTest {
     void shouldLoadNothingWhileTracingIsOff() throws Exception {
         String log = runProgram(0, System.getProperty("java.class.path"));
 
-        assertTrue(log.contains("io.stele.server.node.diagnostics.Diagnostics source:"));
+        assertTrue(log.contains("io.stele.node.diagnostics.Diagnostics source:"));
         Pattern tracing =
                 Pattern.compile("io\\.opentelemetry|io\\.stele.*\\.(tracing\\.|RequestTraces|TraceContextDecoder)");
         assertEquals(List.of(), log.lines().filter(tracing.asPredicate()).toList());

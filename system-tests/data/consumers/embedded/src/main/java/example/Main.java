@@ -16,6 +16,8 @@ public final class Main {
             cause.printStackTrace();
             Runtime.getRuntime().halt(FailStop.STORAGE_FAILURE);
         };
-        Server.launch(options.toConfig(), halt).close();
+        try (Server server = Server.launch(options.toConfig(), halt)) {
+            System.out.println(server.clientUrls().get(0).toString());
+        }
     }
 }

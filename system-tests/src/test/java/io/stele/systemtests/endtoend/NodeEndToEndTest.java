@@ -17,7 +17,7 @@ import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.client.Timings;
 import io.stele.server.check.DirectoryCheck;
-import io.stele.server.config.ServerConfig;
+import io.stele.settings.ServerConfig;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;

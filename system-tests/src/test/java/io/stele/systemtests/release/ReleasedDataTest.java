@@ -22,7 +22,7 @@ import io.stele.client.recipes.WorkQueue;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.server.cli.Main;
-import io.stele.server.node.lineage.LineageFile;
+import io.stele.node.lineage.LineageFile;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStore;

@@ -1,8 +1,8 @@
 package io.stele.simulator.check;
 
 import io.stele.machine.StateCheck;
-import io.stele.server.node.Node;
-import io.stele.server.node.state.SetAsideStates;
+import io.stele.node.Node;
+import io.stele.node.state.SetAsideStates;
 import io.stele.simulator.Violation;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;

@@ -1,6 +1,6 @@
 package io.stele.simulator.cli;
 
-import io.stele.server.config.Version;
+import io.stele.settings.Version;
 import io.stele.simulator.Goals;
 import io.stele.simulator.Ports;
 import io.stele.simulator.Verdict;

@@ -3,7 +3,7 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 
 import io.stele.backup.agent.BackupLimits;
-import io.stele.server.config.BackupConfig;
+import io.stele.settings.BackupConfig;
 import io.stele.simulator.Prng;
 import java.nio.file.Path;
 import java.util.SplittableRandom;

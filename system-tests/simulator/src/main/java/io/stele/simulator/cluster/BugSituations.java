@@ -4,7 +4,7 @@ import static io.stele.simulator.SimTime.SECOND_NS;
 
 import io.stele.consensus.Raft;
 import io.stele.consensus.Role;
-import io.stele.server.node.Node;
+import io.stele.node.Node;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.cluster.check.TrackedMember;
 import io.stele.transport.peer.codec.ForwardedReplyDecoder;

@@ -1,6 +1,6 @@
 package io.stele.simulator.cluster;
 
-import io.stele.server.node.Node;
+import io.stele.node.Node;
 import io.stele.simulator.Ports;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.protocol.ReadConfirmation;

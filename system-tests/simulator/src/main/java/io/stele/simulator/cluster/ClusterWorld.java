@@ -2,11 +2,11 @@ package io.stele.simulator.cluster;
 
 import static io.stele.simulator.SimTime.MS_NS;
 
-import io.stele.server.config.ClusterConfig;
-import io.stele.server.config.ServerConfig;
-import io.stele.server.node.Joining;
-import io.stele.server.sim.SimHost;
-import io.stele.server.sim.Testbed;
+import io.stele.settings.ClusterConfig;
+import io.stele.settings.ServerConfig;
+import io.stele.node.Joining;
+import io.stele.node.sim.SimHost;
+import io.stele.node.sim.Testbed;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.Prng;

@@ -1,13 +1,13 @@
 package io.stele.simulator.cluster;
 
-import static io.stele.server.sim.SimThread.CHECKPOINT;
-import static io.stele.server.sim.SimThread.SPACE;
-import static io.stele.server.sim.SimThread.SYNC;
-import static io.stele.server.sim.SimThread.WRITER;
+import static io.stele.node.sim.SimThread.CHECKPOINT;
+import static io.stele.node.sim.SimThread.SPACE;
+import static io.stele.node.sim.SimThread.SYNC;
+import static io.stele.node.sim.SimThread.WRITER;
 import static io.stele.simulator.SimTime.MS_NS;
 
-import io.stele.server.node.Node;
-import io.stele.server.sim.SimThread;
+import io.stele.node.Node;
+import io.stele.node.sim.SimThread;
 import io.stele.simulator.cluster.DiskDelay.Calls;
 import io.stele.simulator.cluster.check.TrackedMember;
 import java.util.SplittableRandom;

@@ -5,7 +5,7 @@ import static io.stele.simulator.message.Messages.decode;
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
-import io.stele.server.node.peer.MessageReader;
+import io.stele.node.peer.MessageReader;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;

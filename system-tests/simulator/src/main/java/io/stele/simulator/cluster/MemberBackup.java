@@ -3,10 +3,10 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 
 import io.stele.backup.agent.Bookmark;
-import io.stele.server.node.Node;
-import io.stele.server.node.backup.BackupContext;
-import io.stele.server.node.backup.BackupStatus;
-import io.stele.server.sim.SimThread;
+import io.stele.node.Node;
+import io.stele.node.backup.BackupContext;
+import io.stele.node.backup.BackupStatus;
+import io.stele.node.sim.SimThread;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Violation;
 import io.stele.simulator.cluster.check.TrackedMember;

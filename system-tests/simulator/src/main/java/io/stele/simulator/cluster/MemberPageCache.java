@@ -3,7 +3,7 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 
 import io.stele.machine.StateMachine;
-import io.stele.server.node.Node;
+import io.stele.node.Node;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.cluster.check.TrackedMember;

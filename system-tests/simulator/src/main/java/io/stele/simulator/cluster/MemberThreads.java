@@ -1,6 +1,6 @@
 package io.stele.simulator.cluster;
 
-import io.stele.server.sim.SimThread;
+import io.stele.node.sim.SimThread;
 import io.stele.simulator.cluster.DiskDelay.Calls;
 import io.stele.simulator.cluster.check.TrackedMember;
 import java.util.EnumMap;

@@ -1,7 +1,7 @@
 package io.stele.simulator.cluster;
 
 import io.stele.consensus.Message;
-import io.stele.server.node.peer.MessageReader;
+import io.stele.node.peer.MessageReader;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.cluster.check.DurabilityCheck;
 import io.stele.simulator.cluster.check.TrackedMember;

@@ -1,7 +1,7 @@
 package io.stele.simulator.single;
 
-import io.stele.server.sim.SimHost;
-import io.stele.server.sim.Testbed;
+import io.stele.node.sim.SimHost;
+import io.stele.node.sim.Testbed;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Rot;

@@ -1,12 +1,12 @@
 package io.stele.simulator.single;
 
 import io.stele.index.KeyIndex;
-import io.stele.server.node.Node;
-import io.stele.server.node.NodeContext;
-import io.stele.server.sim.SimHost;
-import io.stele.server.sim.SimThread;
-import io.stele.server.sim.Testbed;
-import io.stele.server.sim.Wiring;
+import io.stele.node.Node;
+import io.stele.node.NodeContext;
+import io.stele.node.sim.SimHost;
+import io.stele.node.sim.SimThread;
+import io.stele.node.sim.Testbed;
+import io.stele.node.sim.Wiring;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.NodeLogs;

@@ -5,7 +5,7 @@ import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.kv.IndexedReads;
 import io.stele.machine.kv.ReplyEncoder;
-import io.stele.server.node.Node;
+import io.stele.node.Node;
 import io.stele.simulator.Ports;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.workload.RequestWriter;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.TreeIds;
-import io.stele.server.node.NodeContext;
-import io.stele.server.node.log.SetAsideWrites;
-import io.stele.server.sim.SimHost;
-import io.stele.server.sim.Wiring;
+import io.stele.node.NodeContext;
+import io.stele.node.log.SetAsideWrites;
+import io.stele.node.sim.SimHost;
+import io.stele.node.sim.Wiring;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.wal.Superblock;

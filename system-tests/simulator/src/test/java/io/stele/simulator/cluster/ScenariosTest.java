@@ -5,7 +5,7 @@ import static io.stele.simulator.SimTime.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.consensus.Role;
-import io.stele.server.node.Node;
+import io.stele.node.Node;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.workload.RequestWriter;

@@ -2,7 +2,7 @@ package io.stele.simulator.planted;
 
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.stele.server.node.Node;
+import io.stele.node.Node;
 import io.stele.simulator.cluster.PausedReaderScript;
 import io.stele.simulator.cluster.Profile;
 import java.lang.reflect.Field;

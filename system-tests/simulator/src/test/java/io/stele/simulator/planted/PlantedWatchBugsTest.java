@@ -9,7 +9,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.consensus.Role;
 import io.stele.consensus.log.Entry;
-import io.stele.server.node.Node;
+import io.stele.node.Node;
 import io.stele.simulator.cluster.ClusterPorts;
 import io.stele.simulator.cluster.Profile;
 import io.stele.simulator.planted.FlawedClients.Flaw;

@@ -1,8 +1,8 @@
 package io.stele.simulator.cluster.check;
 
 import io.stele.machine.StateMachine;
-import io.stele.server.node.Node;
-import io.stele.server.sim.SimHost;
+import io.stele.node.Node;
+import io.stele.node.sim.SimHost;
 import io.stele.simulator.Build;
 import io.stele.storage.file.sim.SimDisk;
 

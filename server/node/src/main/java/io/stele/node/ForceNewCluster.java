@@ -1,0 +1,146 @@
+package io.stele.node;
+
+import io.stele.machine.MachineRestore;
+import io.stele.machine.StateMachine;
+import io.stele.machine.record.MemberRecord;
+import io.stele.membership.Membership;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.ServerConfig;
+import io.stele.node.lineage.LineageFile;
+import io.stele.node.lineage.LineageReport;
+import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.metadata.MemberMetadata;
+import io.stele.node.snapshot.RevisionJump;
+import io.stele.node.state.OpenState;
+import io.stele.storage.file.StorageException;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.Wal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements {@code --force-new-cluster} before the node starts: after permanent quorum loss, this member continues
+ * alone with all its data.
+ *
+ * <p>Whether the last entries of its log were committed is unknown. They are applied, because clients may have had them
+ * acknowledged. Only then are the other members removed, whatever membership changes were in progress.
+ *
+ * <p>The lost members may have acknowledged further writes. As after a restore, the revision therefore jumps ahead and
+ * is marked as compacted, see {@link RevisionJump}.
+ */
+final class ForceNewCluster {
+    private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
+
+    private final MemberMetadata metadata;
+    private final LineageFile lineage;
+    private final Wal wal;
+    private final OpenState state;
+    private final PageStore store;
+    private final StateMachine machine;
+    private final long memberId;
+
+    ForceNewCluster(MemberMetadata metadata, LineageFile lineage, Wal wal, OpenState state) {
+        this.lineage = lineage;
+        this.metadata = metadata;
+        this.wal = wal;
+        this.state = state;
+        store = state.store();
+        machine = state.machine();
+        memberId = metadata.memberId();
+    }
+
+    /** Does nothing for a member that has no cluster yet. Afterwards the state must be opened again. */
+    void begin(NodeContext context, ClusterOrigin origin) {
+        ServerConfig config = context.config;
+        if (metadata.isFenced()) {
+            throw new StorageException(
+                    StorageException.Kind.CORRUPT,
+                    "--force-new-cluster: the state of this member is damaged or has diverged; use"
+                            + " another member or restore a snapshot");
+        }
+        if (machine.members().membership().isEmpty()) {
+            return;
+        }
+        LogReplay.applyAll(wal, state);
+        Membership membership = machine.members().membership();
+        if (!membership.contains(memberId)) {
+            throw new StorageException(
+                    StorageException.Kind.CORRUPT,
+                    "--force-new-cluster: this member was removed from its cluster and lacks later"
+                            + " writes; use another member or restore a snapshot");
+        }
+        long revisionBump = revisionBump(context);
+        supersede(config);
+        metadata.saveOrigin(origin); // before the state, so that no crash leaves the new timeline under the old origin
+        clearVoteFloor(); // before the state too, because a sole voter with a vote floor never leads
+        if (membership.memberIds().length > 1) {
+            machine.members().keepOnly(memberId);
+            StateMachine.markInstalled(store); // the log does not lead to this state, so a backup must not continue
+            LOG.warn(
+                    "--force-new-cluster removed members {}; move their data directories away before they start again",
+                    others(membership));
+        }
+        config.cluster().movedMembers().stream()
+                .filter(moved -> moved.name().equals(config.name()))
+                .forEach(this::moveTo);
+        if (revisionBump > 0) {
+            long revision = machine.revision();
+            MachineRestore.bump(store, revisionBump, true);
+            StateMachine.markInstalled(store);
+            LOG.warn(
+                    "--force-new-cluster continues at revision {} instead of {}, and has compacted the history",
+                    revision + revisionBump,
+                    revision);
+        }
+        store.checkpoint(); // makes the applied state durable before the WAL is released
+    }
+
+    private long revisionBump(NodeContext context) {
+        long bump = context.config.cluster().revisionBump();
+        List<MemberRecord> others = machine.members().members().stream()
+                .filter(member -> member.memberId() != memberId)
+                .toList();
+        return bump == 0 ? 0 : RevisionJump.amount(machine.revision(), context.knownRevision.applyAsLong(others), bump);
+    }
+
+    /** Before the origin changes, because a crash would then lose the one that is superseded. */
+    private void supersede(ServerConfig config) {
+        MemberTimeline former = OwnTimeline.of(config.cluster(), metadata, machine, List.of());
+        lineage.save(new LineageReport(former, lineage.read().after(former, metadata.hasUnboundedVoteFloor())));
+        if (former.isCopy() && former.members().size() > 1) {
+            LOG.warn(
+                    "--force-new-cluster runs at {}, which is not this member's listed address, so it is taken for a"
+                            + " copy and does not stop the other members",
+                    former.peerUrls());
+        }
+    }
+
+    /** In the same checkpoint as the removals: at its new address, a copy must never know its original's peers. */
+    private void moveTo(InitialMember moved) {
+        List<String> peerUrls =
+                moved.peerUrls().stream().map(ListenUrl::toString).toList();
+        machine.members().move(memberId, moved.name(), peerUrls);
+        StateMachine.markInstalled(store);
+        LOG.warn("--force-new-cluster lists this member at {}, as --moved-members requests", peerUrls);
+    }
+
+    /** Clears the vote floor: the lost entries could only have come from the removed members. */
+    private void clearVoteFloor() {
+        if (metadata.hasVoteFloor()) {
+            LOG.error("the WAL was damaged earlier: acknowledged entries after index {} are lost", wal.lastIndex());
+            metadata.clearVoteFloor();
+        }
+    }
+
+    private String others(Membership membership) {
+        return Arrays.stream(membership.memberIds())
+                .filter(id -> id != memberId)
+                .mapToObj(Long::toHexString)
+                .collect(Collectors.joining(", "));
+    }
+}

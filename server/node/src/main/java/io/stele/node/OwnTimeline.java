@@ -1,0 +1,31 @@
+package io.stele.node;
+
+import io.stele.machine.MachineView;
+import io.stele.machine.record.MemberRecord;
+import io.stele.settings.ClusterConfig;
+import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.member.ListedAddresses;
+import io.stele.node.metadata.MemberMetadata;
+import java.util.List;
+
+/** Describes this member from its flags, its superblock and its state. */
+final class OwnTimeline {
+    private OwnTimeline() {}
+
+    /** {@code seedMembers} stand in for an empty member list, and the listed URLs for advertised wildcards. */
+    static MemberTimeline of(
+            ClusterConfig cluster, MemberMetadata metadata, MachineView machine, List<MemberRecord> seedMembers) {
+        List<MemberRecord> members = machine.members().membership().isEmpty()
+                ? seedMembers
+                : machine.members().members();
+        List<String> urls = ListedAddresses.advertised(cluster);
+        MemberRecord listed = machine.members().member(metadata.memberId());
+        return new MemberTimeline(
+                metadata.clusterId(),
+                metadata.origin(),
+                metadata.memberId(),
+                urls.isEmpty() && listed != null ? listed.peerUrls() : urls,
+                members,
+                machine.featureLevel());
+    }
+}

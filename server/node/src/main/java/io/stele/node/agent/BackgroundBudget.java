@@ -1,0 +1,123 @@
+package io.stele.node.agent;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The budget for all background work. Each task gets a share of the time: after a step it rests until its share holds
+ * again. Steps are measured by the clock, so waiting for the disk counts like using the CPU, and a cold page cache
+ * needs no rule of its own. No share is 0, so every task finishes under any load.
+ *
+ * <p>The checkpoint's thread calls {@link #restNs}. The other tasks run on the node's thread.
+ */
+public final class BackgroundBudget {
+    /** A node that had no foreground work for this long is idle; shorter gaps are waits for the disk or for clients. */
+    private static final long IDLE_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** A task may save up its unused share for this long, so that short steps need not sleep one by one. */
+    private static final long CREDIT_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** The tasks, with their shares while the node is busy and idle, and the shortest and longest rest. */
+    public enum Task {
+        /** Removes compacted versions. With less, history would grow faster under load than it is removed. */
+        SWEEP(25, 100, 0, 1_000),
+        /** Converts, packs and moves pages and values. It only returns space, so it can wait. */
+        RELOCATION(5, 100, 0, 1_000),
+        /** Verifies unused data. The shortest rest limits what it reads from the disk. */
+        SCRUB(1, 1, 25, 10_000),
+        /** Copies the state for a backup's snapshot. The log is backed up meanwhile, so it can take its time. */
+        BACKUP(3, 100, 0, 1_000),
+        /** Syncs the page file, on its own thread. It leaves half of the disk's time to the WAL. */
+        CHECKPOINT(50, 50, 0, 20);
+
+        private final int busyPercent;
+        private final int idlePercent;
+        private final long restNsMin;
+        /** A process pause during a step must not suspend the task for long. */
+        private final long restNsMax;
+
+        Task(int busyPercent, int idlePercent, long restMsMin, long restMsMax) {
+            this.busyPercent = busyPercent;
+            this.idlePercent = idlePercent;
+            restNsMin = TimeUnit.MILLISECONDS.toNanos(restMsMin);
+            restNsMax = TimeUnit.MILLISECONDS.toNanos(restMsMax);
+        }
+    }
+
+    private final Map<Task, Account> accounts = new EnumMap<>(Task.class);
+    private long lastForegroundNs;
+    private volatile boolean isCheckpointUrgent;
+
+    public BackgroundBudget(long nowNs) {
+        lastForegroundNs = nowNs;
+        for (Task task : Task.values()) {
+            accounts.put(task, new Account(nowNs));
+        }
+    }
+
+    public void onForegroundWork(long nowNs) {
+        lastForegroundNs = nowNs;
+    }
+
+    /** While something waits for the checkpoint, it takes long steps and no rests. */
+    public void checkpointUrgent(boolean isUrgent) {
+        if (isCheckpointUrgent != isUrgent) { // called in every duty cycle, and a volatile store is not free
+            isCheckpointUrgent = isUrgent;
+        }
+    }
+
+    public boolean isCheckpointUrgent() {
+        return isCheckpointUrgent;
+    }
+
+    /** The share of the time that the task may take now. */
+    public int percent(Task task, long nowNs) {
+        if (task == Task.CHECKPOINT) {
+            return isCheckpointUrgent ? 100 : task.busyPercent;
+        }
+        return isBusy(nowNs) ? task.busyPercent : task.idlePercent;
+    }
+
+    /** Whether the task may take a step. */
+    public boolean allows(Task task, long nowNs) {
+        return nowNs - accounts.get(task).dueNs >= 0 || percent(task, nowNs) == 100;
+    }
+
+    /** The task has taken a step. */
+    public void charge(Task task, long beginNs, long endNs) {
+        Account account = accounts.get(task);
+        boolean isDebtForgiven = account.dueNs - beginNs > 0; // the node is idle
+        long creditNs = isDebtForgiven ? 0 : Math.min(beginNs - account.dueNs, CREDIT_NS);
+        account.dueNs = endNs - creditNs + restNs(task, endNs - beginNs, beginNs);
+        if (isBusy(beginNs)) {
+            lastForegroundNs += endNs - beginNs; // requests may have arrived during the step
+        }
+    }
+
+    /** Accounts for a step, and returns how long the task has to rest after it. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // each account has one writer
+    public long restNs(Task task, long stepNs, long nowNs) {
+        accounts.get(task).usedNs += stepNs;
+        int percent = percent(task, nowNs);
+        return Math.max(task.restNsMin, Math.min(task.restNsMax, stepNs * (100 - percent) / percent));
+    }
+
+    /** The time that the task has taken since the start. */
+    public long usedNs(Task task) {
+        return accounts.get(task).usedNs;
+    }
+
+    private boolean isBusy(long nowNs) {
+        return nowNs - lastForegroundNs < IDLE_AFTER_NS;
+    }
+
+    private static final class Account {
+        long dueNs;
+        volatile long usedNs;
+
+        Account(long nowNs) {
+            dueNs = nowNs;
+        }
+    }
+}

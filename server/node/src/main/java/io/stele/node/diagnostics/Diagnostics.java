@@ -1,0 +1,240 @@
+package io.stele.node.diagnostics;
+
+import io.stele.consensus.log.Entry;
+import io.stele.machine.request.RequestType;
+import io.stele.node.backup.BackupStatus;
+import io.stele.node.counters.NodeCounters;
+import io.stele.node.envelope.Envelope;
+import io.stele.node.envelope.Origin;
+import io.stele.node.envelope.PeerConnections;
+import io.stele.node.envelope.RequestObserver;
+import io.stele.node.envelope.Responder;
+import io.stele.node.log.ReplicatedLog;
+import io.stele.node.member.Peers;
+import io.stele.node.platform.ThreadUsage;
+import io.stele.node.settings.NodeConfig;
+import io.stele.node.state.StateView;
+import io.stele.node.usage.Accounts;
+import io.stele.node.watch.WatchHub;
+import io.stele.storage.wal.EntryView;
+import io.stele.protocol.codec.ErrorCode;
+import io.stele.transport.metrics.GrpcCodes;
+import io.stele.transport.metrics.MetricsWriter;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/** Observes the node for logs, metrics and the status page. It decides nothing. */
+public final class Diagnostics {
+    private static final long PEER_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final NodeConfig config;
+    private final ReplicatedLog log;
+    private final StateView state;
+    private final Peers peers;
+    private final LongFunction<BackupStatus> backup;
+    private final NodeCounters counters = new NodeCounters();
+    private final RequestStats stats = new RequestStats();
+    private final LeadershipLog leadership;
+    private final SlowRequestLog slowRequests;
+    private final PhaseTimes phases = new PhaseTimes();
+    private final StallLog stalls;
+    private final PeerMonitor peerMonitor;
+    private final QuorumMonitor quorum;
+
+    /** Null if tracing is off. */
+    private final RequestTraces traces;
+
+    private long nextPeerCheckNs;
+    private long lastTickNs;
+
+    public Diagnostics(
+            NodeConfig config,
+            ReplicatedLog log,
+            StateView state,
+            Peers peers,
+            LongFunction<BackupStatus> backup,
+            Supplier<ThreadUsage> threadUsage,
+            RequestTraces traces,
+            long nowNs) {
+        this.backup = backup;
+        this.traces = traces;
+        lastTickNs = nowNs;
+        this.config = config;
+        this.log = log;
+        this.state = state;
+        this.peers = peers;
+        leadership = new LeadershipLog(log.status(), peers, counters, config.electionTimeoutNs(), nowNs);
+        slowRequests = new SlowRequestLog(peers, config, nowNs);
+        stalls = new StallLog(log, phases, new StallCause(threadUsage, nowNs), config.tickNs(), nowNs);
+        peerMonitor = new PeerMonitor(log.status(), peers, leadership);
+        quorum = new QuorumMonitor(log.status(), peers, peerMonitor, config, nowNs);
+        nextPeerCheckNs = nowNs;
+    }
+
+    public NodeCounters counters() {
+        return counters;
+    }
+
+    public PhaseTimes phases() {
+        return phases;
+    }
+
+    public LeadershipLog leadership() {
+        return leadership;
+    }
+
+    public boolean cannotCommit() {
+        return quorum.problem() != null;
+    }
+
+    /** See {@link QuorumMonitor#onHeartbeat}. */
+    public void onHeartbeat(boolean leaderCannotCommit) {
+        quorum.onHeartbeat(leaderCannotCommit);
+    }
+
+    /** See {@link QuorumMonitor#surveyFinding}. */
+    public void onSurvey(String finding, boolean awaitsLostWrites) {
+        quorum.onSurvey(finding, awaitsLostWrites);
+    }
+
+    public PeerMonitor peerMonitor() {
+        return peerMonitor;
+    }
+
+    /** A request has arrived from a client or a follower. */
+    public void onArrival(Envelope request) {
+        if (traces != null) {
+            traces.onArrival(request);
+        }
+    }
+
+    /** Any thread. */
+    public HitStats newHitStats() {
+        return new HitStats(slowRequests.thresholds, traces == null ? caller -> false : traces.newSampler());
+    }
+
+    /** Adds an I/O thread's hits to the metrics, the slow request log and the traces, and empties its record. */
+    public void takeHits(HitStats hits, PeerConnections connections) {
+        counters.onReadsOnIoThread(hits.ranges.count, hits.txns.count);
+        stats.takeHits(hits);
+        for (int i = 0; i < hits.singles.size(); i++) {
+            HitStats.Single single = hits.singles.get(i);
+            Envelope request = single.open();
+            long repliedNs = single.receivedNs() + request.totalNs();
+            slowRequests.onCompleted(request, ErrorCode.OK, connections, repliedNs);
+            if (single.isSampled()) {
+                traces.onSampled(request);
+                traces.onCompleted(request, ErrorCode.OK, repliedNs);
+            }
+        }
+        hits.clear();
+    }
+
+    public RequestObserver requestObserver(PeerConnections connections) {
+        return (request, outcome, nowNs) -> onCompleted(request, outcome, connections, nowNs);
+    }
+
+    public Reports reports(Responder responder, WatchHub watches, IntSupplier pendingCount, BooleanSupplier isBehind) {
+        NodeMetricsWriter metrics = new NodeMetricsWriter(
+                config,
+                log,
+                state,
+                peers,
+                counters,
+                page -> writeMetrics(page, isBehind.getAsBoolean()),
+                pendingCount,
+                watches);
+        return new Reports(config, log, state, responder, quorum, metrics, this::statusPageJson, isBehind);
+    }
+
+    /** A duty cycle begins, {@code gapNs} after the previous one, or {@code awakeGapNs} without planned sleep. */
+    public void onCycle(long gapNs, long awakeGapNs, long nowNs) {
+        counters.onCycle(gapNs);
+        if (stalls.onCycle(awakeGapNs, nowNs)) {
+            peerMonitor.onPause(awakeGapNs);
+            quorum.onPause(awakeGapNs);
+        }
+        phases.onCycle(nowNs);
+    }
+
+    /** See {@link QuorumMonitor#onDisk} for the first three. */
+    public void onTick(String diskStall, boolean isDiskHung, String diskSlowness, long fsyncWaitNs, long nowNs) {
+        lastTickNs = nowNs;
+        stalls.onTick(state.areFilesLost() ? 0 : fsyncWaitNs, nowNs);
+        quorum.onFiles(state.lostFilesProblem());
+        quorum.onDisk(diskStall, isDiskHung, diskSlowness);
+        if (state.lostReason() == null) { // it has no quorum by intent
+            quorum.onTick(nowNs);
+        }
+        stats.window().onTick(nowNs);
+        if (nowNs - nextPeerCheckNs >= 0) {
+            nextPeerCheckNs = nowNs + PEER_CHECK_INTERVAL_NS;
+            peerMonitor.check(nowNs);
+        }
+    }
+
+    public void onApplied(long logIndex, EntryView entry, boolean isAwaited, long tookNs, long nowNs) {
+        stalls.onBusy(tookNs);
+        if (entry.type() != Entry.NOOP && entry.type() != Entry.MEMBERSHIP) {
+            RequestType type = RequestType.of(entry.buffer(), entry.offset());
+            stats.onApplied(type, tookNs);
+            slowRequests.onApplied(logIndex, type, entry, isAwaited, tookNs, nowNs);
+        }
+    }
+
+    /** A forwarded request is logged on both members, and counted on the one that its client is connected to. */
+    private void onCompleted(Envelope request, ErrorCode outcome, PeerConnections connections, long nowNs) {
+        if (request.type() == null || request.origin() == Origin.INTERNAL) {
+            return;
+        }
+        ErrorCode code = outcome.value() < GrpcCodes.COUNT && outcome.value() >= 0 ? outcome : ErrorCode.UNKNOWN;
+        slowRequests.onCompleted(request, code, connections, nowNs);
+        if (request.span() != null) {
+            traces.onCompleted(request, code, nowNs);
+        }
+        if (request.origin() != Origin.CLIENT || request.caller().isProbe()) {
+            return;
+        }
+        stats.onCompleted(request, code, !connections.isLocal(request.connectionId()));
+        if ((code == ErrorCode.UNAVAILABLE || code == ErrorCode.DEADLINE_EXCEEDED)
+                && RequestStats.isWrite(request.type())) {
+            counters.onProposalFailed();
+            if (request.isExpired(nowNs)) {
+                quorum.onWriteTimedOut(nowNs);
+            }
+        } else if (code == ErrorCode.OK && RequestStats.isWrite(request.type())) {
+            quorum.onWriteSucceeded(nowNs);
+        }
+    }
+
+    private void writeMetrics(MetricsWriter page, boolean isBehind) {
+        stats.write(page);
+        page.counter(
+                "stele_io_thread_reads_total",
+                "Reads that I/O threads have answered from the key index.",
+                counters.ioThreadReadCount());
+        slowRequests.write(page);
+        page.counter(
+                "stele_tracing_exported_requests_total",
+                "Sampled requests that the collector has taken.",
+                traces == null ? 0 : traces.sink().exportedCount());
+        page.counter(
+                "stele_tracing_dropped_requests_total",
+                "Sampled requests that were not exported.",
+                traces == null ? 0 : traces.sink().droppedCount());
+        phases.write(page);
+        stalls.write(page);
+        SnapshotReport.write(page, counters.snapshots());
+        BackupReport.write(page, backup.apply(lastTickNs));
+        page.gauge("stele_commit_stalled", "1 while writes cannot be committed.", quorum.problem() == null ? 0 : 1);
+        page.gauge("stele_replica_behind", "1 while this read replica is behind or cut off.", isBehind ? 1 : 0);
+    }
+
+    private String statusPageJson(Accounts accounts, long nowNs) {
+        return new StatusPageData(log, state, peers, peerMonitor, stats, leadership, slowRequests)
+                .json(counters.snapshots(), backup.apply(nowNs), accounts, nowNs);
+    }
+}

@@ -1,0 +1,2 @@
+/** A request's state from arrival to reply, and the sending of replies. */
+package io.stele.node.envelope;

@@ -1,0 +1,2 @@
+/** Election priority and leadership transfer. */
+package io.stele.node.leadership;

@@ -1,0 +1,67 @@
+package io.stele.node.lineage;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The recoveries and restores that a member knows of. Each is recorded as what its host was just before, and gives up
+ * all other members of that timeline.
+ *
+ * @param superseded those that led to this member's timeline, oldest first
+ * @param lostTo the one that has given up this member; null if there is none
+ */
+public record Lineage(List<MemberTimeline> superseded, MemberTimeline lostTo) {
+    public static final Lineage NONE = new Lineage(List.of(), null);
+
+    static final int SUPERSEDED_MAX = 32;
+
+    public Lineage {
+        List<MemberTimeline> distinct = superseded.stream().distinct().toList();
+        superseded = List.copyOf(distinct.subList(Math.max(0, distinct.size() - SUPERSEDED_MAX), distinct.size()));
+    }
+
+    /** The lineage of a cluster that begins on this member's host. A copy and a sole member give up no member. */
+    public Lineage after(MemberTimeline former) {
+        return after(former, false);
+    }
+
+    /** {@code isRolledBack}: whether the member knows its disk to be old, so that its list may lack members. */
+    public Lineage after(MemberTimeline former, boolean isRolledBack) {
+        boolean supersedes = !former.isCopy() && (former.members().size() != 1 || isRolledBack);
+        return new Lineage(supersedes ? concat(superseded, List.of(former)) : superseded, null);
+    }
+
+    /** With the records of another member of the same timeline. */
+    public Lineage with(Lineage other) {
+        List<MemberTimeline> news = other.superseded.stream()
+                .filter(timeline -> !superseded.contains(timeline))
+                .toList();
+        return new Lineage(concat(news, superseded), lostTo);
+    }
+
+    public Lineage withLostTo(MemberTimeline recovery) {
+        return new Lineage(superseded, recovery);
+    }
+
+    /**
+     * What a starting member takes from its file. A recovery that crashed before it changed the origin has superseded
+     * nothing, and a file that has outlived its member's data does not stop the next member.
+     */
+    public Lineage validFor(MemberTimeline own) {
+        return new Lineage(
+                superseded.stream()
+                        .filter(timeline -> timeline.clusterId() != own.clusterId()
+                                || timeline.origin().id() != own.origin().id())
+                        .toList(),
+                lostTo != null && lostTo.hasPeer(own) ? lostTo : null);
+    }
+
+    /** Whether one of the recoveries that led to this timeline has given up that member. */
+    public boolean hasGivenUp(MemberTimeline member) {
+        return superseded.stream().anyMatch(timeline -> timeline.hasPeer(member));
+    }
+
+    private static List<MemberTimeline> concat(List<MemberTimeline> first, List<MemberTimeline> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+}

@@ -1,0 +1,164 @@
+package io.stele.node.lineage;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.storage.wal.ClusterOrigin;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The bytes of a {@link LineageReport}, in a query's reply and in files. Little endian. The facts follow only in a
+ * reply. Readers ignore what follows the last part that they know.
+ *
+ * <pre>
+ *  report   | CRC32C of the rest, 4 | count, 4 | is lost, 4 | own timeline | count superseded ones | lost to, if lost |
+ *  timeline  | cluster ID, 8 | origin ID, 8 | origin status, 4 | feature level, 4 | count, 4 | itself | count members |
+ *  facts    | has removed the sender, 4 | incarnation, 8 | unlisted members' IDs | linked members' IDs |
+ *  IDs      | count, 4 | count member IDs, 8 each |
+ *  member   | length, 4 | a MemberRecord |
+ * </pre>
+ */
+public final class LineageDescriptor {
+    public static final int LENGTH_MAX = 16 * 1024 * 1024;
+
+    private static final int MEMBERS_MAX = 1024;
+
+    private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
+    private int limit = Integer.BYTES;
+
+    private LineageDescriptor() {}
+
+    public static byte[] encode(LineageReport report) {
+        LineageDescriptor writer = new LineageDescriptor();
+        Lineage lineage = report.lineage();
+        writer.putInt(lineage.superseded().size());
+        writer.putInt(lineage.lostTo() == null ? 0 : 1);
+        writer.putTimeline(report.member());
+        lineage.superseded().forEach(writer::putTimeline);
+        if (lineage.lostTo() != null) {
+            writer.putTimeline(lineage.lostTo());
+        }
+        if (report.facts() != null) {
+            writer.putFacts(report.facts());
+        }
+        byte[] bytes = Arrays.copyOf(writer.out.byteArray(), writer.limit);
+        ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN).putInt(checksum(bytes));
+        return bytes;
+    }
+
+    /** Throws an {@link IllegalArgumentException} for anything but a report. */
+    public static LineageReport decode(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN);
+        try {
+            if (in.getInt() != checksum(bytes)) {
+                throw new IllegalArgumentException("the lineage has a wrong checksum");
+            }
+            int count = count(in, Lineage.SUPERSEDED_MAX);
+            boolean isLost = count(in, 1) == 1;
+            MemberTimeline own = timeline(in);
+            List<MemberTimeline> superseded = new ArrayList<>();
+            while (superseded.size() < count) {
+                superseded.add(timeline(in));
+            }
+            Lineage lineage = new Lineage(superseded, isLost ? timeline(in) : null);
+            return new LineageReport(own, lineage, in.hasRemaining() ? facts(in) : null);
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("the lineage is cut off", e);
+        }
+    }
+
+    private void putTimeline(MemberTimeline timeline) {
+        putLong(timeline.clusterId());
+        putLong(timeline.origin().id());
+        putInt(timeline.origin().status().code());
+        putInt(timeline.featureLevel());
+        putInt(timeline.members().size());
+        putMember(new MemberRecord(timeline.memberId(), "", timeline.peerUrls(), List.of()));
+        timeline.members().forEach(this::putMember);
+    }
+
+    private void putFacts(MemberFacts facts) {
+        putInt(facts.hasRemovedSender() ? 1 : 0);
+        putLong(facts.incarnation());
+        putIds(facts.unlistedIds());
+        putIds(facts.linkedIds());
+    }
+
+    private void putIds(List<Long> ids) {
+        putInt(ids.size());
+        ids.forEach(this::putLong);
+    }
+
+    private void putMember(MemberRecord member) {
+        int length = member.encode(out, limit + Integer.BYTES);
+        putInt(length);
+        limit += length;
+    }
+
+    private void putInt(int value) {
+        out.putInt(limit, value, LITTLE_ENDIAN);
+        limit += Integer.BYTES;
+    }
+
+    private void putLong(long value) {
+        out.putLong(limit, value, LITTLE_ENDIAN);
+        limit += Long.BYTES;
+    }
+
+    private static MemberTimeline timeline(ByteBuffer in) {
+        long clusterId = in.getLong();
+        ClusterOrigin origin = new ClusterOrigin(in.getLong(), ClusterOrigin.Status.of(in.getInt()));
+        int featureLevel = in.getInt();
+        int count = count(in, MEMBERS_MAX);
+        MemberRecord self = member(in);
+        List<MemberRecord> members = new ArrayList<>();
+        while (members.size() < count) {
+            members.add(member(in));
+        }
+        return new MemberTimeline(clusterId, origin, self.memberId(), self.peerUrls(), members, featureLevel);
+    }
+
+    private static MemberFacts facts(ByteBuffer in) {
+        return new MemberFacts(count(in, 1) == 1, in.getLong(), ids(in), ids(in));
+    }
+
+    private static List<Long> ids(ByteBuffer in) {
+        int count = count(in, MEMBERS_MAX);
+        List<Long> ids = new ArrayList<>();
+        while (ids.size() < count) {
+            ids.add(in.getLong());
+        }
+        return ids;
+    }
+
+    private static MemberRecord member(ByteBuffer in) {
+        byte[] bytes = new byte[count(in, in.remaining())];
+        in.get(bytes);
+        MemberRecord member = MemberRecord.decode(new UnsafeBuffer(bytes), 0, bytes.length);
+        if (member.peerUrls() == null) {
+            throw new IllegalArgumentException("the lineage has a member without peer URLs");
+        }
+        return member;
+    }
+
+    private static int count(ByteBuffer in, int max) {
+        int count = in.getInt();
+        if (count < 0 || count > max) {
+            throw new IllegalArgumentException("the lineage has a count of " + count + ", not 0 to " + max);
+        }
+        return count;
+    }
+
+    private static int checksum(byte[] bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, Integer.BYTES, bytes.length - Integer.BYTES);
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,89 @@
+package io.stele.node.lineage;
+
+import io.stele.storage.file.FileStore;
+import io.stele.storage.file.StorageException;
+import io.stele.storage.file.StoredFile;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A data directory's {@link Lineage}. The file exists only after a recovery, and older releases ignore it. */
+public final class LineageFile {
+    public static final String NAME = "lineage";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LineageFile.class);
+    private static final String NEW_NAME = NAME + ".new";
+
+    private final FileStore files;
+    private final AtomicReference<LineageReport> staged = new AtomicReference<>();
+    private boolean isWaitingForSpace;
+
+    public LineageFile(FileStore files) {
+        this.files = files;
+    }
+
+    /** Damage does not keep a member from starting: its queries bring the lineage back. */
+    public Lineage read() {
+        if (!files.exists(NAME)) {
+            return Lineage.NONE;
+        }
+        try (StoredFile file = files.open(NAME)) {
+            byte[] bytes = new byte[(int) Math.min(file.length(), LineageDescriptor.LENGTH_MAX)];
+            if (!file.readFully(0, ByteBuffer.wrap(bytes))) {
+                throw new IllegalArgumentException("the disk cannot read it");
+            }
+            return LineageDescriptor.decode(bytes).lineage();
+        } catch (IllegalArgumentException e) {
+            LOG.error(
+                    "ignoring the damaged file '{}': {}; only its peers can now tell this member of earlier recoveries",
+                    NAME,
+                    e.getMessage());
+            return Lineage.NONE;
+        }
+    }
+
+    /** Atomic, and durable when it returns. */
+    public void save(LineageReport report) {
+        if (report.lineage().equals(Lineage.NONE) && !files.exists(NAME)) {
+            return;
+        }
+        if (files.exists(NEW_NAME)) {
+            files.delete(NEW_NAME);
+        }
+        byte[] bytes = LineageDescriptor.encode(report);
+        try (StoredFile file = files.create(NEW_NAME, bytes.length)) {
+            file.write(0, ByteBuffer.wrap(bytes));
+            file.sync();
+        }
+        files.rename(NEW_NAME, NAME);
+    }
+
+    /** For the node thread, which must not wait for the disk. */
+    public void stage(LineageReport report) {
+        staged.set(report);
+    }
+
+    /** For one other thread. False if nothing is staged, or if it stays staged because the disk is full. */
+    public boolean saveStaged() {
+        LineageReport report = staged.get();
+        if (report == null) {
+            return false;
+        }
+        try {
+            save(report);
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.NO_SPACE) {
+                throw e;
+            }
+            if (!isWaitingForSpace) {
+                LOG.warn("cannot save the file '{}' until the disk has space: {}", NAME, e.getMessage());
+            }
+            isWaitingForSpace = true;
+            return false;
+        }
+        isWaitingForSpace = false;
+        staged.compareAndSet(report, null);
+        return true;
+    }
+}

@@ -1,0 +1,14 @@
+package io.stele.node.lineage;
+
+import io.stele.storage.wal.ClusterOrigin;
+
+/**
+ * A member's answer to a {@link LineageQuery}.
+ *
+ * @param facts null in a file
+ */
+public record LineageReport(MemberTimeline member, Lineage lineage, MemberFacts facts) {
+    public LineageReport(MemberTimeline member, Lineage lineage) {
+        this(member, lineage, null);
+    }
+}

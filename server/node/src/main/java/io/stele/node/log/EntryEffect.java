@@ -1,0 +1,41 @@
+package io.stele.node.log;
+
+import io.stele.machine.StateMachine;
+import io.stele.machine.auth.PrincipalEntry;
+import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.request.RequestType;
+import io.stele.storage.wal.EntryView;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.TokenAction;
+import io.stele.protocol.codec.TokenRequestDecoder;
+
+/** What a log entry changes, as far as a restarted member must know it before it has a leader. */
+enum EntryEffect {
+    /** The voters, the learners or their peer URLs. */
+    MEMBERSHIP,
+    /** Users, roles, or whether authentication is enabled. */
+    ACCESS,
+    /** Deletes tokens that the members already refuse for their age. */
+    TOKEN_EXPIRY,
+    NONE;
+
+    static EntryEffect of(EntryView entry) {
+        if (entry.type() == StateMachine.MEMBERSHIP) {
+            return MemberTable.onlyPublishes(entry.buffer(), entry.offset(), entry.length()) ? NONE : MEMBERSHIP;
+        }
+        if (entry.type() != StateMachine.COMMAND && entry.type() != PrincipalEntry.TYPE) {
+            return NONE;
+        }
+        RequestType type = RequestType.of(entry.buffer(), entry.offset());
+        if (type == RequestType.TOKEN) {
+            TokenRequestDecoder token = new TokenRequestDecoder()
+                    .wrapAndApplyHeader(entry.buffer(), entry.offset(), new MessageHeaderDecoder());
+            return token.action() == TokenAction.EXPIRE ? TOKEN_EXPIRY : NONE;
+        }
+        return type == RequestType.AUTH_CHANGE ? ACCESS : NONE;
+    }
+
+    boolean mayRestrictAccess() {
+        return this == ACCESS || this == TOKEN_EXPIRY;
+    }
+}

@@ -1,0 +1,229 @@
+package io.stele.node.member;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.node.identity.LocalMember;
+import io.stele.node.identity.OriginRules;
+import io.stele.node.identity.PeerOrigin;
+import io.stele.node.identity.Relation;
+import io.stele.node.legacy.LegacyOrigin;
+import io.stele.node.log.ReplicatedLog;
+import io.stele.node.metadata.MemberMetadata;
+import io.stele.storage.wal.ClusterOrigin;
+import java.util.concurrent.TimeUnit;
+import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows the {@linkplain ClusterOrigin origin} that each peer has reported, saves this member's as {@link OriginRules}
+ * decide, and reports the peers that it refuses.
+ */
+public final class OriginCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(OriginCheck.class);
+
+    private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Longer than the interval of handshakes, so a peer that runs stays counted. */
+    private static final long REFUSAL_AGE_NS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    private record Refusal(long heardNs, long loggedNs) {}
+
+    private final MemberMetadata metadata;
+    private final ReplicatedLog log;
+    private final RaftStatus raft;
+    private final PeerRegistry peers;
+    private final Long2ObjectHashMap<PeerOrigin> reports = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Refusal> refusals = new Long2ObjectHashMap<>();
+    private final LocalMember self;
+
+    /** Peers of this origin whose log contradicts this member's committed entries, with the term they led. */
+    private final Long2LongHashMap contradicting = new Long2LongHashMap(-1);
+
+    private ClusterOrigin saved;
+    private ClusterOrigin announced;
+    private long announcedLeaderTerm;
+
+    OriginCheck(MemberMetadata metadata, ReplicatedLog log, PeerRegistry peers, LocalMember self) {
+        this.self = self;
+        this.metadata = metadata;
+        this.log = log;
+        raft = log.status();
+        this.peers = peers;
+        saved = metadata.origin();
+        announced = saved;
+    }
+
+    /** Whether the peer's current process has shown an origin with which this member may work. */
+    public boolean isAdmitted(long memberId) {
+        return peers.version(memberId) != null;
+    }
+
+    public boolean isRefused(long memberId) {
+        return refusals.containsKey(memberId);
+    }
+
+    /** What the peer has reported; null unless it is admitted. */
+    public PeerOrigin reportOf(long memberId) {
+        return isAdmitted(memberId) ? reports.get(memberId) : null;
+    }
+
+    boolean sharesOrigin(long memberId) {
+        return Relation.of(metadata.origin(), reportOf(memberId)) == Relation.SAME;
+    }
+
+    /** Begins to save a leader's origin. */
+    public void adoptFrom(long leaderId) {
+        ClusterOrigin origin = reports.get(leaderId).origin();
+        leaveFor(origin);
+        metadata.stageOrigin(origin);
+    }
+
+    /**
+     * A provisional member's entries may be from a bootstrap that the others have forgotten, whose terms they use
+     * again: such an entry could pass for a write, or win an election.
+     */
+    private void leaveFor(ClusterOrigin other) {
+        if (!metadata.origin().matches(other)) {
+            log.discardUncommitted();
+        }
+    }
+
+    /** Refuses a leader until it restarts or leaves its term. One that was merely deposed then gets the entries. */
+    public void onContradiction(long memberId, long term, long nowNs) {
+        contradicting.put(memberId, term);
+        log.forgetLeader();
+        refuse(memberId, nowNs);
+    }
+
+    void onPeerRestarted(long memberId) {
+        reports.remove(memberId);
+        contradicting.remove(memberId);
+    }
+
+    /** Settles the origin when it can. Returns whether the peers need a new handshake at once. */
+    boolean advance() {
+        observeSaved();
+        if (self.nextOrigin().isProvisional() && self.hasCommitted()) {
+            metadata.stageOrigin(OriginRules.afterCommit(self.nextOrigin()));
+        }
+        ClusterOrigin origin = metadata.origin();
+        long leaderTerm = origin.isProvisional() && raft.isLeader() ? raft.term() : 0;
+        boolean isNews = !origin.equals(announced) || leaderTerm != announcedLeaderTerm;
+        announced = origin;
+        announcedLeaderTerm = leaderTerm;
+        return isNews;
+    }
+
+    /** Whether the admitted peer's origin can still change, so that handshakes should go on. */
+    boolean isProvisional(long memberId) {
+        return reports.get(memberId).origin().isProvisional();
+    }
+
+    /** Returns false if the rest of the handshake must be ignored. */
+    boolean onReport(long memberId, PeerOrigin report, long term, long nowNs) {
+        if (term > contradicting.get(memberId)) {
+            contradicting.remove(memberId);
+        }
+        PeerOrigin before = reports.get(memberId);
+        if (before != null
+                && report.origin().isProvisional()
+                && !before.origin().isProvisional()) {
+            return false; // a later handshake has overtaken this one
+        }
+        reports.put(memberId, report);
+        if (LegacyOrigin.supersedes(report.origin(), self.nextOrigin())) {
+            change(report.origin());
+        }
+        Relation relation = relationTo(memberId);
+        if (!relation.isAdmitted()) {
+            refuse(memberId, nowNs);
+            return false;
+        }
+        refusals.remove(memberId);
+        peers.onRelation(memberId, relation);
+        return true;
+    }
+
+    private Relation relationTo(long memberId) {
+        return contradicting.containsKey(memberId)
+                ? Relation.FOREIGN
+                : Relation.of(metadata.origin(), reports.get(memberId));
+    }
+
+    /**
+     * A peer remembers an earlier disk of this member. This member then belongs to that peer's cluster, and must not
+     * help other empty members to start a new one. Call once it has a vote floor.
+     */
+    void onRecognizedBy(long memberId) {
+        ClusterOrigin origin = reports.get(memberId).origin();
+        if (!origin.isProvisional() && OriginRules.mayAdopt(self, origin)) {
+            leaveFor(origin);
+            change(origin);
+        }
+    }
+
+    private void change(ClusterOrigin origin) {
+        if (!origin.equals(self.nextOrigin())) {
+            metadata.saveOrigin(origin);
+            observeSaved();
+        }
+    }
+
+    /** Call before asking about a peer: a staged origin may have become durable, which makes others foreign. */
+    public void observeSaved() {
+        ClusterOrigin origin = metadata.origin();
+        if (origin.equals(saved)) {
+            return;
+        }
+        saved = origin;
+        if (!origin.isProvisional()) {
+            LOG.info("the cluster's origin is {}", origin);
+        }
+        reports.forEachLong((memberId, report) -> peers.onRelation(memberId, relationTo(memberId)));
+    }
+
+    private void refuse(long memberId, long nowNs) {
+        peers.onRelation(memberId, Relation.FOREIGN);
+        Refusal before = refusals.get(memberId);
+        boolean logs = before == null || nowNs - before.loggedNs() >= LOG_INTERVAL_NS;
+        refusals.put(memberId, new Refusal(nowNs, logs ? nowNs : before.loggedNs()));
+        if (logs && contradicting.containsKey(memberId)) {
+            LOG.error(
+                    "log mismatch: refusing member {}, which lacks entries that this member has committed, up to index"
+                            + " {}. A majority was bootstrapped anew, or restored from old disks. Both sides keep their"
+                            + " data. Follow 'Members refuse each other' in docs/recovery.md",
+                    peers.describe(memberId),
+                    raft.commitIndex());
+        } else if (logs) {
+            LOG.error(
+                    "cluster origin mismatch: refusing member {}, whose data has origin {}; this member's has origin"
+                            + " {}. One side was bootstrapped or restored anew, for example on empty disks. Both keep"
+                            + " their data. Stop the members whose data you do not want, move their data directories"
+                            + " away, and follow 'Members refuse each other' in docs/recovery.md",
+                    peers.describe(memberId),
+                    reports.get(memberId).origin(),
+                    metadata.origin());
+        }
+    }
+
+    /** Forgets peers that have gone silent or were removed. */
+    void expire(long nowNs) {
+        for (var each = refusals.values().iterator(); each.hasNext(); ) {
+            if (nowNs - each.next().heardNs() >= REFUSAL_AGE_NS_MAX) {
+                each.remove();
+            }
+        }
+        for (var each = reports.keySet().iterator(); each.hasNext(); ) {
+            long memberId = each.nextLong();
+            if (!isAdmitted(memberId) && !peers.knows(memberId)) {
+                contradicting.remove(memberId);
+                each.remove();
+            }
+        }
+        peers.refused().clear();
+        for (var each = refusals.keySet().iterator(); each.hasNext(); ) {
+            peers.refused().add(each.nextLong());
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.stele.node.member;
+
+import io.stele.node.identity.Incarnation;
+import io.stele.node.identity.PeerOrigin;
+import io.stele.node.metadata.MemberMetadata;
+import org.agrona.collections.LongHashSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Saves the highest incarnation number of each peer, and knows whether a peer may be judged by the saved one. */
+final class PeerIncarnations {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerIncarnations.class);
+
+    private final MemberMetadata metadata;
+    private final Peers peers;
+    private final OriginCheck origins;
+
+    /**
+     * The peers whose current process may be judged by a number that they reported while they were provisional. That
+     * holds until the process ends, because it may catch up with another peer before this member's answer reaches it.
+     */
+    private final LongHashSet comparable = new LongHashSet();
+
+    private long lastStaleBootId;
+
+    PeerIncarnations(MemberMetadata metadata, Peers peers, OriginCheck origins) {
+        this.metadata = metadata;
+        this.peers = peers;
+        this.origins = origins;
+    }
+
+    /** The new process may have another disk. */
+    void onPeerRestarted(long memberId) {
+        comparable.remove(memberId);
+    }
+
+    /** Whether the peer's current process may be judged by the number that this member remembers. */
+    boolean isComparable(long memberId) {
+        return !metadata.wasPeerProvisional(memberId)
+                || (origins.isAdmitted(memberId) && comparable.contains(memberId));
+    }
+
+    /** Takes what an admitted peer says of itself. For {@code lostTerm}, see {@link Incarnation#countsAnswer}. */
+    void onReport(long memberId, long incarnation, long bootId, long lostTerm) {
+        PeerOrigin peer = origins.reportOf(memberId);
+        boolean isRecordedProcess = bootId == metadata.peerBootId(memberId);
+        if (isRecordedProcess || Incarnation.isComparableWithProvisional(peer, lostTerm)) {
+            comparable.add(memberId);
+        }
+        if (incarnation > (isComparable(memberId) ? metadata.peerIncarnation(memberId) : 0)) {
+            metadata.recordPeer(memberId, incarnation, bootId, peer.origin().isProvisional());
+        } else if (incarnation != 0 && !isRecordedProcess && bootId != lastStaleBootId) {
+            lastStaleBootId = bootId;
+            LOG.warn(
+                    "member {} reported stale incarnation {} (highest seen: {}); check for a restored or"
+                            + " emptied data directory, or a second process with the same member ID",
+                    peers.describe(memberId),
+                    incarnation,
+                    metadata.peerIncarnation(memberId));
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.stele.node.member;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.node.identity.LocalMember;
+import io.stele.node.log.ReplicatedLog;
+import io.stele.node.metadata.MemberMetadata;
+import io.stele.storage.wal.ClusterOrigin;
+
+/** The {@link LocalMember} of a running node, read from the owners of its state. */
+final class RunningMember implements LocalMember {
+    private final MemberMetadata metadata;
+    private final ReplicatedLog log;
+    private final RaftStatus raft;
+    private final PeerRegistry peers;
+    private final AddressChange address;
+    private final Witnesses witnesses;
+
+    RunningMember(
+            MemberMetadata metadata,
+            ReplicatedLog log,
+            PeerRegistry peers,
+            AddressChange address,
+            Witnesses witnesses) {
+        this.metadata = metadata;
+        this.log = log;
+        raft = log.status();
+        this.peers = peers;
+        this.address = address;
+        this.witnesses = witnesses;
+    }
+
+    @Override
+    public ClusterOrigin origin() {
+        return metadata.origin();
+    }
+
+    @Override
+    public ClusterOrigin nextOrigin() {
+        return metadata.stagedOrigin();
+    }
+
+    @Override
+    public long term() {
+        return raft.term();
+    }
+
+    @Override
+    public long durableTerm() {
+        return metadata.term();
+    }
+
+    @Override
+    public long firstIndex() {
+        return log.reader().firstIndex();
+    }
+
+    @Override
+    public long lastIndex() {
+        return raft.lastIndex();
+    }
+
+    @Override
+    public long lastTerm() {
+        return log.lastTerm();
+    }
+
+    @Override
+    public long commitIndex() {
+        return raft.commitIndex();
+    }
+
+    @Override
+    public long commitTerm() {
+        return log.commitTerm();
+    }
+
+    /** Damage before the member's first term cannot have cost it any. */
+    @Override
+    public boolean hasLostEntries() {
+        return (metadata.isFenced() && raft.term() > 0) || metadata.hasVoteFloor();
+    }
+
+    @Override
+    public boolean isAcknowledged() {
+        return witnesses.isAcknowledged();
+    }
+
+    @Override
+    public boolean isAnswered() {
+        return peers.hasAnyAnswered();
+    }
+
+    @Override
+    public long voteFloorTerm() {
+        return metadata.voteFloorTerm();
+    }
+
+    @Override
+    public boolean commitsAlone() {
+        return log.isForked()
+                || (raft.membership().isSoleVoter(raft.memberId())
+                        && (raft.isLeader() || raft.leaderId() == 0)
+                        && !raft.isMembershipChangePending()
+                        && !hasLostEntries());
+    }
+
+    @Override
+    public boolean isUnlisted() {
+        return address.isUnlisted();
+    }
+
+    @Override
+    public boolean hasLeft(long peerId) {
+        return peers.isInRemovalGrace(peerId) && peerId != raft.leaderId();
+    }
+}

@@ -1,0 +1,167 @@
+package io.stele.node.request;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.request.RequestType;
+import io.stele.machine.request.Route;
+import io.stele.machine.request.RouteRule;
+import io.stele.machine.request.Router;
+import io.stele.node.envelope.Envelope;
+import io.stele.node.envelope.Origin;
+import io.stele.node.envelope.Responder;
+import io.stele.node.state.StateView;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.Limit;
+
+/** Decides from the request table whether this member accepts a request, and how it is routed. */
+final class Admission {
+    /** Keys that a read-only transaction may look at between two heartbeats. */
+    private static final int LOCAL_LOOKUPS_MAX = 10_000;
+
+    private final RaftStatus raft;
+    private final StateView state;
+    private final int requestBytesMax;
+    private final Responder responder;
+    private final ReplicaLag replica;
+    private final CatchUp catchUp;
+    private final Router router = new Router();
+
+    Admission(
+            RaftStatus raft,
+            StateView state,
+            int requestBytesMax,
+            Responder responder,
+            ReplicaLag replica,
+            CatchUp catchUp) {
+        this.catchUp = catchUp;
+        this.replica = replica;
+        this.requestBytesMax = requestBytesMax;
+        this.responder = responder;
+        this.raft = raft;
+        this.state = state;
+    }
+
+    /** Why the request is refused, in etcd's order; null if it is accepted. */
+    ApiError refusal(Envelope request) {
+        ApiError error = unavailability(request);
+        if (error != null || request.isValidated()) {
+            return error;
+        }
+        error = state.machine().checks().validate(request.buffer(), request.offset(), request.length());
+        if (error == null && request.type() == RequestType.TXN) { // the only costly check, and it reads no state
+            request.markValidated();
+        }
+        return error;
+    }
+
+    /** Fails a request with its {@link #refusal}, and logs the limit behind that, if it has one. */
+    void refuse(Envelope request, ApiError refusal) {
+        if (refusal == ApiError.TOO_MANY_REQUESTS) {
+            responder.refuse(request, Limit.LEASES);
+            return;
+        }
+        if (refusal == ApiError.REQUEST_TOO_LARGE) {
+            responder.limits().onReached(request.length() > requestBytesMax ? Limit.REQUEST_LENGTH : Limit.KEY_LENGTH);
+        } else if (refusal == ApiError.TOO_MANY_OPERATIONS) { // too deep a nesting does not reach the node
+            responder.limits().onReached(Limit.TXN_OPERATIONS);
+        }
+        responder.fail(request, refusal);
+    }
+
+    /** Why this member does not serve the request's type now; null if it does. */
+    ApiError unavailability(Envelope request) {
+        if (request.type() == null || !isAllowedFrom(request)) {
+            return request.origin() == Origin.PEER_PORT ? ApiError.NOT_ON_PEER_PORT : ApiError.UNIMPLEMENTED;
+        }
+        if (!state.serves() && !isServedDespiteCorruption(request)) {
+            return state.isFencedOrLost() ? ApiError.UNHEALTHY : ApiError.CORRUPT;
+        }
+        if (catchUp.bars(request) || (state.areFilesLost() && !isServedWithoutFiles(request))) {
+            return ApiError.UNHEALTHY;
+        }
+        if (request.origin() == Origin.INTERNAL || servesAsFollower()) {
+            return null;
+        }
+        if (replica.isReplica()) {
+            return isServedWhileBehind(request) ? null : ApiError.UNHEALTHY;
+        }
+        return isServedByLearner(request) ? null : ApiError.NOT_FOR_LEARNER;
+    }
+
+    /** False for an ordinary learner, and for a read replica that is behind. */
+    boolean servesAsFollower() {
+        return !raft.membership().isLearner(raft.memberId()) || (replica.isReplica() && !replica.isBehind());
+    }
+
+    /** A long read-only transaction is proposed, because only an apply yields to heartbeats. */
+    Route route(Envelope request) {
+        if (request.type() == RequestType.SELECT_WATCH
+                && !state.machine().indexes().covers(request.buffer(), request.offset(), request.length())) {
+            return Route.READ_INDEX; // the index may have been created in an entry that this member has not applied
+        }
+        Route route = tableRoute(request);
+        boolean isLongRead = route != Route.PROPOSE
+                && request.type().routeRule() == RouteRule.BY_TXN_OPERATIONS
+                && state.machine().checks().lookupCount(request.buffer(), request.offset(), request.length())
+                        > LOCAL_LOOKUPS_MAX;
+        return isLongRead ? Route.PROPOSE : route;
+    }
+
+    /** Whether a local read has asked to see all that this member knows to be committed, and would not yet. */
+    boolean awaitsCommit(Envelope request) {
+        return state.machine().appliedIndex() < raft.commitIndex()
+                && router.awaitsCommit(request.buffer(), request.offset(), request.length());
+    }
+
+    /** For a request that has not been checked yet. */
+    boolean isWrite(Envelope request) {
+        return unavailability(request) == null && tableRoute(request) == Route.PROPOSE;
+    }
+
+    private Route tableRoute(Envelope request) {
+        return router.route(request.type(), request.buffer(), request.offset(), request.length());
+    }
+
+    private static boolean isAllowedFrom(Envelope request) {
+        return switch (request.type().availability().source()) {
+            case INTERNAL -> request.principal().kind() == Principal.Kind.INTERNAL;
+            case CLIENT_PORT -> request.origin() != Origin.PEER_PORT;
+            case ANY_PORT -> true;
+            case PEER_PORT -> request.origin() == Origin.PEER_PORT;
+        };
+    }
+
+    boolean isServedDespiteCorruption(Envelope request) {
+        return switch (request.type().availability().onCorruption()) {
+            case REFUSE -> false;
+            case SERVE_UNLESS_FENCED -> !state.isFencedOrLost();
+            case SERVE -> true;
+        };
+    }
+
+    /**
+     * A follower whose files are lost applies nothing more, so its clients should try another member. It still returns
+     * forwarded requests. A leader is up to date, and {@link Proposals} decides on its writes.
+     */
+    private boolean isServedWithoutFiles(Envelope request) {
+        Route route = tableRoute(request);
+        return raft.isLeader()
+                ? route != Route.RECONFIGURE
+                : route == Route.LOCAL || request.origin() == Origin.FORWARDED;
+    }
+
+    /** The reply to any other request would wait behind the missing entries, so its client should move at once. */
+    private boolean isServedWhileBehind(Envelope request) {
+        return tableRoute(request) == Route.LOCAL
+                && request.type() != RequestType.WATCH_CREATE
+                && request.type() != RequestType.SELECT_WATCH;
+    }
+
+    private boolean isServedByLearner(Envelope request) {
+        return switch (request.type().availability().onLearner()) {
+            case REFUSE -> false;
+            case SERVE_IF_LOCAL -> tableRoute(request) == Route.LOCAL;
+            case SERVE -> true;
+        };
+    }
+}

@@ -1,0 +1,260 @@
+package io.stele.node.request;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.node.envelope.Envelope;
+import io.stele.node.envelope.Origin;
+import io.stele.node.envelope.Responder;
+import io.stele.node.envelope.Stage;
+import io.stele.node.member.Peers;
+import io.stele.protocol.ApiError;
+import io.stele.transport.client.MemoryAccount;
+import java.util.function.Consumer;
+
+/**
+ * Requests that cannot reach the leader's log yet and have had no effect, in order of arrival. {@linkplain
+ * Envelope#isUrgent Urgent} ones have a line of their own.
+ *
+ * <pre>
+ *   no leader is known        they wait for the election, as in etcd; requests that do not fit are refused
+ *   the write window is full  they wait; when their line is full too, the node applies back pressure to clients
+ *   the leader link is full   likewise
+ *   a long request is ahead   likewise
+ *   the checkpoint is behind  likewise
+ *   the WAL awaits a segment  likewise
+ *   the leader is not ready   during a leadership transfer, or behind another membership change
+ * </pre>
+ *
+ * <p>During a leadership transfer a full line causes back pressure instead of refusals. A request does not time out
+ * while the writes ahead of it are answered.
+ */
+final class HeldRequests {
+    /** Heap bytes of the requests of this member's clients in one line, not counting the last one added. */
+    static final int BYTES_MAX = 16 * 1024 * 1024;
+
+    /** What the requests of a line wait for. */
+    private enum Wait {
+        /** A leader, if there is none. */
+        LEADER,
+        /** A very long request of this member's clients is ahead, which only they have to follow. */
+        LONG_REQUEST,
+        CAPACITY
+    }
+
+    private static final class Line {
+        private final MemoryAccount account = new MemoryAccount(Long.MAX_VALUE);
+        private final RequestQueue<Envelope> requests = RequestQueue.of(account);
+        private long forwardedBytes;
+        private int forwardedCount;
+        private Wait wait = Wait.LEADER;
+
+        boolean isFullForClients() {
+            return account.bytes() - forwardedBytes >= BYTES_MAX;
+        }
+
+        Envelope counted(Envelope request, int sign) {
+            if (request.origin() == Origin.FORWARDED) {
+                forwardedBytes += (long) sign * request.footprint();
+                forwardedCount += sign;
+            }
+            return request;
+        }
+    }
+
+    private final RaftStatus raft;
+    private final Peers peers;
+    private final WriteWindow window;
+    private final Responder responder;
+    private final Consumer<Envelope> resubmit;
+    private final LeaderlessErrors leaderless;
+    private final Line urgent = new Line();
+    private final Line ordinary = new Line();
+
+    /** The request being resubmitted: if it is held again, it keeps its place. */
+    private Envelope retried;
+
+    private long answeredCount;
+    private long progressNs;
+
+    HeldRequests(RaftStatus raft, Peers peers, WriteWindow window, Responder responder, Consumer<Envelope> resubmit) {
+        this.raft = raft;
+        this.peers = peers;
+        this.window = window;
+        this.responder = responder;
+        this.resubmit = resubmit;
+        leaderless = new LeaderlessErrors(responder);
+    }
+
+    /** The window that the writes wait for. */
+    WriteWindow window() {
+        return window;
+    }
+
+    private Line lineOf(Envelope request) {
+        return request.isUrgent() ? urgent : ordinary;
+    }
+
+    /** Holds the request, or fails it with {@code ifFull}. */
+    void hold(Envelope request, ApiError ifFull, long nowNs) {
+        if (!fits(request) && !raft.isTransferring()) {
+            responder.fail(request, ifFull);
+        } else {
+            keep(request, nowNs);
+        }
+    }
+
+    /** Each follower bounds what it forwards, so their sum bounds what the leader holds. */
+    private boolean fits(Envelope request) {
+        Line line = lineOf(request);
+        return request == retried
+                || (request.origin() == Origin.FORWARDED
+                        ? line.forwardedBytes
+                                < (long) raft.membership().memberIds().length * ForwardedRequests.BYTES_MAX
+                        : !line.isFullForClients());
+    }
+
+    /** Holds a request for which the link to the leader, or its log, has no capacity. */
+    void holdBackPressured(Envelope request, long nowNs) {
+        if (request.origin() == Origin.FORWARDED && !fits(request)) {
+            responder.fail(request, ApiError.TOO_MANY_REQUESTS); // a full line stops clients, but not followers
+        } else {
+            lineOf(request).wait = Wait.CAPACITY;
+            keep(request, nowNs);
+        }
+    }
+
+    /** Holds a very long request that has to wait for the one before it, or a request that follows such a one. */
+    void holdForLongRequest(Envelope request, long nowNs) {
+        lineOf(request).wait = Wait.LONG_REQUEST;
+        keep(request, nowNs);
+    }
+
+    /** Removes a request that its client has cancelled; null if it is not here. */
+    Envelope remove(long connectionId, long correlationId) {
+        Envelope found = urgent.requests.remove(connectionId, correlationId);
+        return found == null ? ordinary.requests.remove(connectionId, correlationId) : found;
+    }
+
+    /** Whether requests wait for capacity or for a long request, so that this one has to queue behind them. */
+    boolean isAheadOf(Envelope request) {
+        return lineOf(request).wait != Wait.LEADER;
+    }
+
+    /** Likewise for capacity alone. */
+    boolean awaitsCapacityBefore(Envelope request) {
+        return lineOf(request).wait == Wait.CAPACITY;
+    }
+
+    /** Tells the window which ordinary requests wait for it. */
+    void afterApply(long nowNs) {
+        window.afterApply(ordinary.wait == Wait.CAPACITY, ordinary.requests.count(), ordinary.forwardedCount, nowNs);
+    }
+
+    /** Whether a write, with the requests that wait here, would miss its deadline. */
+    boolean isTooLate(Envelope write, long nowNs) {
+        return write == retried
+                ? window.refusesOldest(write, nowNs)
+                : window.refusesNew(write, ordinary.requests.count(), ordinary.forwardedCount, nowNs);
+    }
+
+    /** Whether the clients have to keep their requests. */
+    boolean isFull() {
+        return stopsClients(ordinary) || stopsClients(urgent);
+    }
+
+    /** Likewise for urgent ones. */
+    boolean isFullForUrgent() {
+        return stopsClients(urgent);
+    }
+
+    private boolean stopsClients(Line line) {
+        return line.isFullForClients() && (line.wait != Wait.LEADER || raft.isTransferring());
+    }
+
+    /** The log or the leader has answered one of this member's writes. */
+    void onProgress(long nowNs) {
+        answeredCount++;
+        progressNs = nowNs;
+    }
+
+    long answeredCount() {
+        return answeredCount;
+    }
+
+    /** Removes the requests that other members have forwarded, and returns their number. */
+    int removeForwarded(Consumer<Envelope> to) {
+        return removeForwarded(urgent, to) + removeForwarded(ordinary, to);
+    }
+
+    private int removeForwarded(Line line, Consumer<Envelope> to) {
+        if (line.forwardedBytes == 0) {
+            return 0;
+        }
+        line.forwardedBytes = 0;
+        line.forwardedCount = 0;
+        return line.requests.removeIf(request -> request.origin() == Origin.FORWARDED, request -> {
+            renew(request);
+            to.accept(request);
+        });
+    }
+
+    private void renew(Envelope request) {
+        if (answeredCount > 0 && !request.isUrgent()) {
+            request.onProgress(progressNs);
+        }
+    }
+
+    /** Resubmits at most so many requests of each line once they can go on, and fails those that have timed out. */
+    int doWork(int limit, long nowNs) {
+        return doWork(urgent, limit, nowNs) + doWork(ordinary, limit, nowNs);
+    }
+
+    private int doWork(Line line, int limit, long nowNs) {
+        line.wait = Wait.LEADER;
+        boolean hasLeader = !line.requests.isEmpty() && isLeaderReachable();
+        int workCount = 0;
+        for (; !line.requests.isEmpty(); workCount++) {
+            Envelope oldest = line.requests.peek();
+            renew(oldest);
+            boolean isExpired = oldest.isExpired(nowNs);
+            if (!isExpired && (!hasLeader || workCount >= limit || window.isFullFor(oldest))) {
+                line.wait = hasLeader ? Wait.CAPACITY : Wait.LEADER;
+                break;
+            }
+            line.counted(line.requests.poll(), -1);
+            if (isExpired) {
+                responder.fail(oldest, raft.leaderId() == 0 ? leaderless.errorFor(oldest) : ApiError.TIMEOUT);
+            } else if (!responder.endIfAbandoned(oldest) && !retry(oldest)) {
+                break;
+            }
+        }
+        return workCount;
+    }
+
+    private boolean isLeaderReachable() {
+        long leaderId = raft.leaderId();
+        return (raft.isLeader() && raft.transferTarget() == 0)
+                || (peers.hasAcknowledged(leaderId) && peers.isConnected(leaderId) && peers.isHeard(leaderId));
+    }
+
+    /** False if the request is held again. */
+    private boolean retry(Envelope request) {
+        retried = request;
+        try {
+            resubmit.accept(request);
+            return retried != null;
+        } finally {
+            retried = null;
+        }
+    }
+
+    private void keep(Envelope request, long nowNs) {
+        Line line = lineOf(request);
+        request.retain().enter(Stage.QUEUE, nowNs);
+        if (request == retried) {
+            line.requests.addFirst(line.counted(request, 1));
+            retried = null;
+        } else {
+            line.requests.add(line.counted(request, 1));
+        }
+    }
+}

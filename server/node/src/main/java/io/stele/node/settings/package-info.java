@@ -1,0 +1,2 @@
+/** The settings of a running node. */
+package io.stele.node.settings;

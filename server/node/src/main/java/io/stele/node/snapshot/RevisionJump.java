@@ -1,0 +1,70 @@
+package io.stele.node.snapshot;
+
+import io.stele.settings.ClusterConfig;
+import io.stele.protocol.snapshot.SnapshotException;
+
+/**
+ * The one rule by which every restore and recovery raises the revision: <b>the jump counts from the highest revision
+ * that is known to have been issued</b>, and not from that of the state which continues. So no fencing token is issued
+ * twice, and every watch ends at the compaction. The bump is the margin for the writes of which nothing is known. A
+ * bump of 0 is the operator's request to keep the revision and the history.
+ */
+public final class RevisionJump {
+    /** Stands for a known revision where there is none. */
+    public static final long UNKNOWN = 0;
+
+    private static final long STEP = ClusterConfig.REVISION_BUMP_DEFAULT;
+
+    private RevisionJump() {}
+
+    /** What to add to the {@code revision} of the state that continues. */
+    public static long amount(long revision, long known, long bump) {
+        return bump == 0 ? 0 : Math.addExact(Math.max(0, known - revision), bump);
+    }
+
+    /**
+     * A revision at least the default bump after this one. It is round, so that copies of a backup that end at slightly
+     * different revisions yield the same.
+     */
+    public static long roundedAfter(long revision) {
+        return Math.multiplyExact(revision / STEP + 2, STEP);
+    }
+
+    /**
+     * The rule for a restore. Members that restore separately must reach the same revision, so what only one of them
+     * knows never changes its result. That member refuses instead, and names the bump that all of them need.
+     *
+     * @param bump the operator's; null for the default, with which a snapshot that undoes no known write keeps its
+     *     revision, as in a migration
+     * @param ofBackup the highest revision in the continuous backup that is restored, which all members read
+     * @param ofHost the highest revision that this member alone knows of
+     */
+    public record Restore(Long bump, long ofBackup, long ofHost, boolean hasPeers) {
+        /** What to add to the restored revision. */
+        public long amount(long revision) {
+            long known = Math.max(ofBackup, ofHost);
+            long amount = hasPeers ? sharedAmount(revision) : soleAmount(revision, known);
+            // A watcher that has seen the known revision resumes at the next one, which must be compacted too.
+            if (known > revision && revision + amount <= known + 1 && (bump == null || bump > 0)) {
+                throw new SnapshotException("revisions up to " + known + " may have been issued, and a restore at "
+                        + (revision + amount) + " would issue them again; restore every member with --bump-revision "
+                        + (roundedAfter(known) - revision) + " --mark-compacted");
+            }
+            return amount;
+        }
+
+        private long soleAmount(long revision, long known) {
+            if (bump != null) {
+                return RevisionJump.amount(revision, known, bump);
+            }
+            return ofBackup == UNKNOWN && known <= revision ? 0 : roundedAfter(known) - revision;
+        }
+
+        private long sharedAmount(long revision) {
+            if (bump != null) {
+                return bump;
+            }
+            return ofBackup == UNKNOWN ? 0 : roundedAfter(ofBackup) - revision;
+        }
+    }
+}

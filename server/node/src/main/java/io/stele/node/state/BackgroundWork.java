@@ -1,0 +1,137 @@
+package io.stele.node.state;
+
+import io.stele.index.KeyIndex;
+import io.stele.machine.StateMachine;
+import io.stele.node.agent.BackgroundBudget;
+import io.stele.node.agent.BackgroundBudget.Task;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.io.Fetch;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
+
+/** Runs the sweep, relocation and the scrub on the node's thread, a short step at a time, within their budget. */
+public final class BackgroundWork {
+    /** Versions or pages in one step. */
+    private static final int STEP_ITEMS = 8;
+
+    /** Removals that one item may cause: two versions, in two trees. */
+    private static final int REMOVALS_PER_ITEM = 4;
+
+    /** How long the node may sleep while a task rests. */
+    private static final long RESTING_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** How often the store is polled for pages to relocate. */
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** A store that is not written to is purged once compacted versions take a 16th of it. */
+    private static final int PURGED_SHARE = 16;
+
+    private final BackgroundBudget budget;
+    private final NanoClock clock;
+    private final long growthWindowNs;
+    private final BackgroundScrub scrub = new BackgroundScrub();
+    private final Fetch sweepFetch = new Fetch();
+    private PageStore store;
+    private KeyIndex index;
+    private StateMachine machine;
+    private GrowthForecast forecast;
+    private long nextPollNs;
+    private boolean isSweeping;
+    private boolean isRelocating;
+    private boolean isScrubbing;
+
+    /** {@code growthWindowNs}: see {@link GrowthForecast}. */
+    public BackgroundWork(BackgroundBudget budget, NanoClock clock, long growthWindowNs) {
+        this.budget = budget;
+        this.clock = clock;
+        this.growthWindowNs = growthWindowNs;
+    }
+
+    void restart(OpenState state) {
+        long nowNs = clock.nanoTime();
+        store = state.store();
+        index = state.index();
+        machine = state.machine();
+        forecast = new GrowthForecast(growthWindowNs, machine.compactRevision(), nowNs);
+        store.expectGrowth(GrowthForecast.UNKNOWN);
+        scrub.restart(store, nowNs);
+        nextPollNs = nowNs;
+    }
+
+    /** Returns the work done. The scrub reports none, so that it only runs in duty cycles that happen anyway. */
+    int doWork(boolean isDiskFull, long nowNs) {
+        if (nowNs - nextPollNs >= 0) {
+            nextPollNs = nowNs + POLL_INTERVAL_NS;
+            poll(isDiskFull, nowNs);
+        }
+        isScrubbing = scrub.isInPass(nowNs);
+        if (isScrubbing && budget.allows(Task.SCRUB, nowNs)) {
+            long beginNs = clock.nanoTime();
+            if (scrub.step(nowNs)) {
+                budget.charge(Task.SCRUB, beginNs, clock.nanoTime());
+            }
+        }
+        int workCount = index.doWork(nowNs); // uses no disk, and paces itself
+        // A removal copies pages before it frees any. If they do not fit, the next checkpoint frees some.
+        if (isDiskFull && !store.ensureSpace(REMOVALS_PER_ITEM, 0)) {
+            suspend();
+            return workCount;
+        }
+        int items = isDiskFull ? 1 : STEP_ITEMS;
+        isSweeping =
+                machine.sweep().isCompacting() || (isDiskFull && machine.sweep().compactedBytes() > 0);
+        if (isSweeping && !sweepFetch.isWaiting() && budget.allows(Task.SWEEP, nowNs)) {
+            long beginNs = clock.nanoTime();
+            if (machine.sweep().fetch(items, isDiskFull, sweepFetch)) {
+                workCount += machine.sweep().doBackgroundWork(items, isDiskFull);
+            }
+            budget.charge(Task.SWEEP, beginNs, clock.nanoTime());
+        }
+        if (isRelocating && budget.allows(Task.RELOCATION, nowNs)) {
+            long beginNs = clock.nanoTime();
+            int pages = store.reclaim(items);
+            budget.charge(Task.RELOCATION, beginNs, clock.nanoTime());
+            isRelocating = pages > 0 || store.pageCache().isReading();
+            workCount += pages;
+        }
+        return workCount;
+    }
+
+    /** No task can proceed, so none needs a wake-up. */
+    void suspend() {
+        isSweeping = false;
+        isRelocating = false;
+        isScrubbing = false;
+    }
+
+    boolean isUnderWay() {
+        return isSweeping || isRelocating || isScrubbing;
+    }
+
+    /** The time after which the node should wake up to continue; 0 if it need not. */
+    long delayNs() {
+        return isSweeping || isRelocating ? RESTING_SLEEP_NS : 0;
+    }
+
+    private void poll(boolean isDiskFull, long nowNs) {
+        long growth = forecast.update(machine.sweep().appendedBytes(), machine.compactRevision(), nowNs);
+        store.expectGrowth(isDiskFull ? 0 : growth);
+        if (growth == 0 && machine.sweep().compactedBytes() * PURGED_SHARE > store.spaceUsed()) {
+            machine.sweep().purgeCompacted();
+        }
+        isRelocating = true;
+    }
+
+    public BackgroundBudget budget() {
+        return budget;
+    }
+
+    /** Bytes that the scrub has verified since the start. */
+    public long scrubbedBytes() {
+        return scrub.verifiedBytes();
+    }
+
+    public long scrubPassCount() {
+        return scrub.passCount();
+    }
+}

@@ -1,0 +1,16 @@
+package io.stele.node.survivor;
+
+import io.stele.storage.wal.ClusterOrigin;
+
+/**
+ * What a recovery needs to know of one member's disk.
+ *
+ * @param isFenced whether its state is damaged or has diverged. Its log still shows which writes a recovery from
+ *     another member would lose, but no cluster can continue from it.
+ */
+public record Survivor(ClusterOrigin origin, LogEnd log, boolean isFenced) {
+    /** The same words in a running member's status and in {@code stele check}. */
+    public String describe() {
+        return "the log ends at " + log + (isFenced ? ", but the state is damaged: recover from another member" : "");
+    }
+}

@@ -1,2 +1,0 @@
-/** Logs, metrics and the status page. Nothing here changes what the node does. */
-package io.stele.server.node.diagnostics;

@@ -1,2 +1,0 @@
-/** Election priority and leadership transfer. */
-package io.stele.server.node.leadership;

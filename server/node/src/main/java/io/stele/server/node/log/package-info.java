@@ -1,2 +1,0 @@
-/** The replicated log: connects the Raft core to the WAL and its fsyncs. */
-package io.stele.server.node.log;

@@ -1,2 +1,0 @@
-/** Entries that the node proposes by itself: alarms, compactions, index slices and feature levels. */
-package io.stele.server.node.maintenance;

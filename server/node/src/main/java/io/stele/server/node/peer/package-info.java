@@ -1,2 +1,0 @@
-/** Encodes and decodes Raft messages as peer frames. */
-package io.stele.server.node.peer;

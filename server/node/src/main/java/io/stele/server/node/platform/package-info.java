@@ -1,2 +1,0 @@
-/** Everything in this module that calls Linux or the JDK's internals, each call with a fallback. */
-package io.stele.server.node.platform;

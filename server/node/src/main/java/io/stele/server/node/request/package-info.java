@@ -1,2 +1,0 @@
-/** The request pipeline: admission, authorization, routing, forwarding and completion. */
-package io.stele.server.node.request;

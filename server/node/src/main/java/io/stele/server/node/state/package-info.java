@@ -1,2 +1,0 @@
-/** The applied state: its owner, its views, its integrity and its background work. */
-package io.stele.server.node.state;

@@ -1,2 +1,0 @@
-/** The pure rules that say from which member a cluster continues when Raft can elect none. */
-package io.stele.server.node.survivor;

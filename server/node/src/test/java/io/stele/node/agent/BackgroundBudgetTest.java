@@ -1,0 +1,57 @@
+package io.stele.node.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.node.agent.BackgroundBudget.Task;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class BackgroundBudgetTest {
+    private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final BackgroundBudget budget = new BackgroundBudget(0);
+
+    @ParameterizedTest
+    @CsvSource({
+        "SWEEP, true, 20000, 25",
+        "SWEEP, true, 5000000, 25",
+        "SWEEP, false, 20000, 100",
+        "RELOCATION, true, 20000, 5",
+        "RELOCATION, false, 20000, 100",
+        "SCRUB, false, 1000000, 1"
+    })
+    void shouldGiveATaskItsShareRegardlessOfItsStepLength(Task task, boolean isBusy, long stepNs, int percent) {
+        long endNs = 10_000 * MS;
+        for (long nowNs = 0; nowNs < endNs; ) {
+            if (isBusy) {
+                budget.onForegroundWork(nowNs);
+            }
+            if (budget.allows(task, nowNs)) {
+                budget.charge(task, nowNs, nowNs + stepNs);
+                nowNs += stepNs;
+            } else {
+                nowNs += MS;
+            }
+        }
+        assertEquals(percent, 100.0 * (double) budget.usedNs(task) / (double) endNs, percent * 0.05);
+    }
+
+    @Test
+    void shouldResumeSoonAfterAProcessPauseDuringAStep() {
+        budget.charge(Task.SWEEP, 0, 60_000 * MS);
+        assertFalse(budget.allows(Task.SWEEP, 60_001 * MS));
+        budget.onForegroundWork(61_000 * MS);
+        assertTrue(budget.allows(Task.SWEEP, 61_000 * MS));
+    }
+
+    @Test
+    void shouldNotPauseACheckpointThatWritesWaitFor() {
+        assertEquals(3 * MS, budget.restNs(Task.CHECKPOINT, 3 * MS, 0));
+        budget.checkpointUrgent(true);
+        assertEquals(0, budget.restNs(Task.CHECKPOINT, 3 * MS, 0));
+    }
+}

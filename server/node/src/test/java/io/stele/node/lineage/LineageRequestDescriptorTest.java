@@ -1,0 +1,61 @@
+package io.stele.node.lineage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.storage.wal.ClusterOrigin;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.LineageRequestEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import java.util.List;
+import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.Test;
+
+/** The URL at which a member connects to the unlisted sender of a query. */
+final class LineageRequestDescriptorTest {
+    private static final ClusterOrigin ORIGIN = new ClusterOrigin(7, ClusterOrigin.Status.SETTLED);
+    private static final MemberTimeline PLAIN = member(1, "http://m1:2380");
+    private static final MemberTimeline SECURE = member(1, "http://m1:2381", "https://m1:2380");
+
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+
+    @Test
+    void shouldGiveTheListedUrlOfACopy() {
+        MemberTimeline copy = member(2, "http://m2:2380").at(List.of("http://staging:2380"));
+
+        assertEquals("http://m2:2380", LineageRule.linkUrl(PLAIN, sent(copy)));
+    }
+
+    @Test
+    void shouldTakeOnlyAnHttpsUrlIfTheMemberHasOne() {
+        assertNull(LineageRule.linkUrl(SECURE, sent(member(2, "http://m2:2380"))));
+        assertEquals(
+                "https://m2:2380", LineageRule.linkUrl(SECURE, sent(member(2, "http://m2:2381", "https://m2:2380"))));
+    }
+
+    @Test
+    void shouldFindNoUrlBeyondTheBlock() {
+        sent(member(2, "http://m2:2380"));
+        MessageHeaderEncoder header = new MessageHeaderEncoder().wrap(buffer, 0);
+
+        // Release 0.7.0 sends the first of these lengths.
+        for (int extra = 0; extra < Short.BYTES + "http://m2:2380".length(); extra++) {
+            header.blockLength(LineageRequestEncoder.BLOCK_LENGTH + extra);
+            assertEquals(MemberTimeline.of(9, ORIGIN, 2), LineageRequestDescriptor.decode(buffer, 0));
+        }
+    }
+
+    /** The frame must stay one whole message for a receiver that knows only the schema. */
+    private MemberTimeline sent(MemberTimeline sender) {
+        int limit = LineageRequestDescriptor.encode(buffer, 0, 1, sender);
+        assertEquals(limit, MessageSequence.measure(buffer, 0, limit));
+        return LineageRequestDescriptor.decode(buffer, 0);
+    }
+
+    private static MemberTimeline member(long memberId, String... peerUrls) {
+        List<String> urls = List.of(peerUrls);
+        return new MemberTimeline(
+                9, ORIGIN, memberId, urls, List.of(new MemberRecord(memberId, "", urls, List.of())), 5);
+    }
+}

@@ -1,0 +1,167 @@
+package io.stele.server.cli;
+
+import io.stele.settings.ClusterConfig;
+import io.stele.settings.ConfigException;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
+import io.stele.server.host.FileAccess;
+import io.stele.transport.source.KeySource;
+import io.stele.transport.source.KeySourceException;
+import io.stele.transport.source.KeySourceProvider;
+import io.stele.transport.tls.TlsSettings;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code stele import-etcd}: creates a data directory from the contents of a running etcd. */
+@Command(
+        name = "import-etcd",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Creates a data directory from a running etcd, as of one revision.",
+            "Copied: keys, values, versions, revisions, and leases with their IDs and TTLs.",
+            "Not copied: earlier history (it counts as compacted), users, roles, alarms and members.",
+            "It refuses an etcd that has authentication enabled, unless you give --allow-auth-disabled."
+        })
+final class ImportCommand implements Callable<Integer> {
+    private static final String SOURCE = "etcd";
+
+    private static final String AUTH_NOT_COPIED = "users and roles are not copied, and authentication is disabled in"
+            + " the new cluster: create them and run 'stelectl auth enable' before opening it to clients";
+
+    @Option(names = "--endpoint", required = true, description = "Client URL of etcd: http[s]://host:port.")
+    private String endpoint;
+
+    @Option(
+            names = "--user",
+            description =
+                    "name:password of a user that may read all keys, or name with the password in ETCDCTL_PASSWORD.")
+    private String user;
+
+    @Option(names = "--cacert", description = "CA bundle that verifies etcd's certificate (default: the JVM's).")
+    private Path caFile;
+
+    @Option(names = "--cert", description = "Client certificate to present to etcd.")
+    private Path certFile;
+
+    @Option(names = "--key", description = "Private key of --cert.")
+    private Path keyFile;
+
+    @Option(names = "--insecure-skip-tls-verify", description = "Do not verify etcd's certificate, as with --auto-tls.")
+    private boolean skipsVerification;
+
+    @Option(
+            names = "--allow-auth-disabled",
+            description = "Import an etcd that has authentication enabled, although every client can then read and"
+                    + " change all keys.")
+    private boolean allowsAuthDisabled;
+
+    @Option(names = "--revision", defaultValue = "0", description = "Which revision to copy (default: the newest).")
+    private long revision;
+
+    @Option(
+            names = "--data-dir",
+            defaultValue = "stele.data",
+            description =
+                    "Directory to create, with a subdirectory per member of a cluster (default: ${DEFAULT-VALUE}).")
+    private Path directory;
+
+    @Option(names = "--name", defaultValue = "default", description = "Member name in a single-member cluster.")
+    private String name;
+
+    @Option(names = "--initial-cluster", description = "All members: name=URL, comma-separated (default: one member).")
+    private String initialCluster;
+
+    @Option(
+            names = "--initial-cluster-token",
+            defaultValue = "stele-cluster",
+            description = "Unique token of the new cluster (default: ${DEFAULT-VALUE}).")
+    private String token;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException {
+        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter err = spec.commandLine().getErr();
+        try (FileAccess target = FileAccess.to(directory)) {
+            target.call(path -> {
+                DataImport.checkEmpty(path);
+                return null;
+            });
+            try (KeySource source = provider().open(endpoint, credentials(), revision, tls())) {
+                printLine(
+                        out,
+                        source.description() + ": " + source.keyCount() + " keys at revision " + source.revision());
+                if (source.isProtected()) {
+                    requireConsent();
+                    printLine(out, AUTH_NOT_COPIED);
+                }
+                printLine(out, target.call(new DataImport(source, cluster(), line -> printLine(out, line))::run));
+            }
+            return 0;
+        } catch (KeySourceException e) {
+            printLine(
+                    err,
+                    ErrorLine.of(
+                            e.getMessage(), spec.commandLine().getParseResult().originalArgs()));
+            return Main.FAILED;
+        }
+    }
+
+    private void requireConsent() {
+        if (!allowsAuthDisabled) {
+            throw new KeySourceException(endpoint + " has authentication enabled, and an import cannot copy its users,"
+                    + " so the new cluster would be open to all clients; migrate a snapshot with 'stele snapshot"
+                    + " restore', which keeps them, or give --allow-auth-disabled");
+        }
+    }
+
+    private String credentials() {
+        String password = System.getenv("ETCDCTL_PASSWORD");
+        return user == null || user.contains(":") || password == null ? user : user + ':' + password;
+    }
+
+    private TlsSettings tls() {
+        if ((certFile == null) != (keyFile == null)) {
+            throw new ConfigException("--cert and --key must be given together");
+        }
+        return TlsSettings.builder()
+                .trustedCaFile(caFile)
+                .certificate(certFile, keyFile)
+                .insecureSkipVerify(skipsVerification)
+                .build();
+    }
+
+    private static KeySourceProvider provider() {
+        for (KeySourceProvider provider : ServiceLoader.load(KeySourceProvider.class)) {
+            if (provider.name().equals(SOURCE)) {
+                return provider;
+            }
+        }
+        throw new ConfigException("this build cannot read etcd: it lacks stele-gateway");
+    }
+
+    private ClusterConfig cluster() {
+        if (initialCluster == null) {
+            return ClusterConfig.alone(name, token);
+        }
+        List<InitialMember> members = InitialMember.parseList("--initial-cluster", initialCluster);
+        List<ListenUrl> own = members.get(0).peerUrls();
+        return ClusterConfig.of(token, own, members);
+    }
+
+    private static void printLine(PrintWriter writer, String line) {
+        writer.println(line);
+        writer.flush();
+    }
+}

@@ -1,0 +1,223 @@
+package io.stele.server.host;
+
+import io.stele.settings.ConfigException;
+import io.stele.settings.InitialMember;
+import io.stele.server.directory.SetAside;
+import io.stele.server.lifecycle.HostStop;
+import io.stele.server.lifecycle.Roster;
+import io.stele.server.lifecycle.StoredMember;
+import io.stele.server.lifecycle.Surveyor;
+import io.stele.server.lifecycle.rules.PodStatus;
+import io.stele.server.lifecycle.rules.RecoveryRequest;
+import io.stele.server.lifecycle.rules.RecoveryRule;
+import io.stele.server.lifecycle.rules.StartRule;
+import io.stele.server.lifecycle.rules.Survey;
+import io.stele.server.lifecycle.rules.VolumeState;
+import io.stele.transport.tls.TlsException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the chart's rules to a host. Its roster is the last known member list, and it has no way to bootstrap. */
+public final class HostLifecycle implements HostStop.Site {
+    private static final Logger LOG = LoggerFactory.getLogger(HostLifecycle.class);
+    private static final int SELF = 0;
+    private static final String NOUN = "host";
+    private static final long POLL_MS = 2_000;
+    private static final long REQUEST_AGE_MS_MAX = TimeUnit.MINUTES.toMillis(10);
+
+    /**
+     * How the member starts.
+     *
+     * @param initialCluster the members to ask while it has no list of its own
+     */
+    public record Start(String initialCluster, boolean forcesNewCluster) {}
+
+    private final Host host;
+    private final List<InitialMember> members;
+
+    public HostLifecycle(Host host) throws IOException {
+        this.host = host;
+        members = host.members();
+    }
+
+    /** For a member that was installed by hand: whether {@code stele recover} has left a request for its start. */
+    public static boolean hasRequest(Path dataDirectory) {
+        return Files.exists(new HostDirectory(dataDirectory).recoverRequest());
+    }
+
+    /** Waits while the data directory is empty and no quorum lists this host. */
+    public Start awaitStart() throws IOException, InterruptedException {
+        boolean recovers = takeRecoveryRequest();
+        String logged = "";
+        while (!host.hasData()) {
+            Survey survey = survey();
+            StartRule.Decision decision =
+                    StartRule.decide(SELF, new VolumeState(VolumeState.Data.NONE, false, null), survey);
+            if (decision.action() == StartRule.Action.JOIN) {
+                LOG.info("the data directory is empty, and the quorum lists this host; copying the data from it");
+                Path wal = host.config().walDirectory();
+                if (wal != null) { // it belongs to the data that is gone
+                    SetAside.all(host.config().dataDirectory(), wal);
+                }
+                // A member without a quorum could name an earlier member at this address.
+                List<InitialMember> asked = IntStream.range(0, members.size())
+                        .filter(i -> i == SELF || survey.pod(i).state() == PodStatus.State.QUORUM)
+                        .mapToObj(members::get)
+                        .toList();
+                return new Start(MemberLists.format(asked), false);
+            }
+            String reason = reasonToWait(decision, survey);
+            if (!reason.equals(logged)) {
+                LOG.warn(
+                        "waiting: the data directory {} is empty, and {}",
+                        host.config().dataDirectory(),
+                        reason);
+                logged = reason;
+            }
+            Thread.sleep(POLL_MS);
+        }
+        return new Start(MemberLists.format(members), recovers);
+    }
+
+    /** The last known members, with this one first. */
+    public List<InitialMember> members() {
+        return members;
+    }
+
+    /**
+     * A member that has moved does not answer at its listed address, so it is stopped and its log is read from disk. No
+     * serving member is stopped.
+     */
+    public boolean needsStopForCheck() throws IOException {
+        Survey survey = survey();
+        return survey.quorum() == null && !survey.pod(SELF).hasMember() && host.isRunning();
+    }
+
+    /** Those of these members, after the first, that serve with a quorum. None if the host's TLS files are unusable. */
+    static List<InitialMember> serving(Host host, List<InitialMember> members) {
+        try {
+            Survey survey = members.size() > 1 ? surveyor(host, members).survey() : null;
+            return IntStream.range(1, members.size())
+                    .filter(i -> survey.pod(i).state() == PodStatus.State.QUORUM)
+                    .mapToObj(members::get)
+                    .toList();
+        } catch (TlsException e) {
+            LOG.debug("cannot ask the other members: {}", e.getMessage());
+            return List.of();
+        }
+    }
+
+    /** See {@link HostStop#await}. */
+    public HostStop.Outcome awaitTurn(Duration patience, HostStop.Fallback fallback, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        return members.size() == 1
+                ? HostStop.Outcome.ALONE
+                : new HostStop(host.config().dataDirectory(), this, progress).await(patience, fallback);
+    }
+
+    /** The running member's record has its own name and address, even if the settings were edited since. */
+    @Override
+    public Surveyor surveyor() throws IOException {
+        return surveyor(host, host.isSetUp() ? host.directory().members() : members);
+    }
+
+    /** Throws unless this host may begin a new cluster now. */
+    public void check(RecoveryRequest.Kind kind, List<String> lost) {
+        if (host.isKeyless()) {
+            throw new ConfigException("this host does not have the CA's key, so the new cluster would have no root and"
+                    + " admit no host; use a voter or a standby, or first run 'stele replace-ca --offline' here, with"
+                    + " a voter's files in --ca-cert and --ca-key, or without them for a new CA");
+        }
+        Survey survey = kind == RecoveryRequest.Kind.RECOVER ? surveyWithOwnLog() : survey();
+        Set<String> others = new TreeSet<>();
+        members.forEach(member -> others.add(member.name()));
+        survey.pods().forEach(list -> list.members().forEach(member -> others.add(member.name())));
+        others.addAll(survey.unlistedNames());
+        others.removeAll(List.of("", host.config().name()));
+        for (String name : lost) {
+            if (!others.contains(name)) {
+                throw new ConfigException("--lost: '" + name + "' is none of the other members, " + others);
+            }
+        }
+        RecoveryRequest request = new RecoveryRequest(kind, lost, false, NOUN);
+        String refusal = RecoveryRule.refusal(request, SELF, host.hasData(), survey);
+        if (refusal != null) {
+            throw new IllegalStateException("refusing to begin a new cluster: " + refusal);
+        }
+    }
+
+    /** The member checks the request again at its next start, and follows it as the service's user. */
+    public void requestRecovery(List<String> lost) throws IOException {
+        host.records().owner().write(host.records().recoverRequest(), String.join("\n", lost), Owner.PRIVATE);
+    }
+
+    /** Forgets what belonged to the cluster before a restore. */
+    public void onRestored() throws IOException {
+        Owner.delete(host.records().recoverRequest());
+        Owner.delete(host.records().role());
+        if (host.directory() != null) {
+            host.directory().saveMembers(List.of(host.self()));
+        }
+    }
+
+    /** The request is gone before the member starts, so a crash can lose it but never repeat it. */
+    public boolean takeRecoveryRequest() throws IOException {
+        Path file = host.records().recoverRequest();
+        if (!Files.exists(file)) {
+            return false;
+        }
+        long ageMs = Math.abs(
+                System.currentTimeMillis() - Files.getLastModifiedTime(file).toMillis());
+        RecoveryRequest request = new RecoveryRequest(
+                RecoveryRequest.Kind.RECOVER, Files.readAllLines(file), ageMs > REQUEST_AGE_MS_MAX, NOUN);
+        VolumeState.Data data = host.hasData() ? VolumeState.Data.UNREADABLE : VolumeState.Data.NONE;
+        StartRule.Decision decision = StartRule.decide(SELF, new VolumeState(data, false, request), surveyWithOwnLog());
+        Owner.delete(file);
+        LOG.warn("stele recover: {}", decision.reason());
+        boolean recovers = decision.action() == StartRule.Action.RECOVER;
+        if (recovers) { // a replica becomes the voter
+            Owner.delete(host.records().role());
+        }
+        return recovers;
+    }
+
+    private Survey surveyWithOwnLog() {
+        return host.hasData()
+                ? StoredMember.addTo(
+                        survey(),
+                        SELF,
+                        host.config().dataDirectory(),
+                        host.config().walDirectory(),
+                        new Roster(members, members.size()))
+                : survey();
+    }
+
+    Survey survey() {
+        return surveyor(host, members).survey();
+    }
+
+    private static Surveyor surveyor(Host host, List<InitialMember> members) {
+        return new Surveyor(new Roster(members, members.size()), host.config());
+    }
+
+    /** The rule's own reasons to wait name the chart's commands. */
+    private static String reasonToWait(StartRule.Decision decision, Survey survey) {
+        if (decision.action() == StartRule.Action.REFUSE) {
+            return decision.reason();
+        }
+        return survey.quorum() != null
+                ? "this host is not a member; run 'stele join' with a new token"
+                : "no quorum answers; mount the data disk or start the other members, or else run"
+                        + " 'stele recover' on a host that has data, or 'stele restore'";
+    }
+}

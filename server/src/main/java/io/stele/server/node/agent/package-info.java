@@ -1,0 +1,2 @@
+/** What an application that embeds a member implements. */
+package io.stele.server.node.agent;
