@@ -24,8 +24,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 public final class WatchClient implements AutoCloseable {
     static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
-    private static final WatchEnd CLOSED =
-            new WatchEnd(WatchEnd.Cause.CLOSED, Status.CANCELLED, SteleClient.CLOSED, 0);
+    private static final WatchEnd CLOSED = new WatchEnd(WatchEnd.Cause.CLOSED, Status.CANCELLED, SteleClient.CLOSED, 0);
     private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(1);
     private static final System.Logger LOG = System.getLogger(WatchClient.class.getName());

@@ -153,8 +153,7 @@ final class WatchConnection implements ServerHandler {
         while (isOpen() && inFlight.size() < IN_FLIGHT_MAX && !queued.isEmpty()) {
             Request next = queued.peek();
             byte[] request = encode(next);
-            SteleException refusal =
-                    request != null && next instanceof Create ? refusal(request.length) : null;
+            SteleException refusal = request != null && next instanceof Create ? refusal(request.length) : null;
             if (refusal != null) {
                 // Later, because the caller may be iterating over the watches.
                 connection.schedule(() -> refuse((Create) next, refusal), 0);

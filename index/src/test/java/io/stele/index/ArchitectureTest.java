@@ -19,7 +19,13 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.stele.consensus..", "io.stele.storage..", "io.stele.transport..", "io.stele.protocol..", "io.stele.server..", "io.stele.node..", "io.stele.settings..")
+                        "io.stele.consensus..",
+                        "io.stele.storage..",
+                        "io.stele.transport..",
+                        "io.stele.protocol..",
+                        "io.stele.server..",
+                        "io.stele.node..",
+                        "io.stele.settings..")
                 .check(CLASSES);
     }
 

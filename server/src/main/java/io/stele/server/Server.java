@@ -8,13 +8,19 @@ import io.stele.index.AbsentKeyIndex;
 import io.stele.index.ChronicleKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
-import io.stele.settings.BackupConfig;
-import io.stele.settings.ConfigException;
+import io.stele.node.Node;
+import io.stele.node.NodeContext;
+import io.stele.node.NodeStatus;
+import io.stele.node.NodeThreads;
+import io.stele.node.agent.ParkingIdleStrategy;
+import io.stele.node.backup.BackupContext;
+import io.stele.node.diagnostics.RequestTraces;
+import io.stele.node.platform.PeerBuffers;
+import io.stele.node.platform.ThreadUsage;
+import io.stele.node.snapshot.RevisionJump;
+import io.stele.node.state.NodeIdentity;
+import io.stele.node.watch.WatchLimits;
 import io.stele.server.config.LaunchSettings;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.ServerConfig;
-import io.stele.settings.ThreadingMode;
-import io.stele.settings.TracingConfig;
 import io.stele.server.directory.DataDirectory;
 import io.stele.server.directory.EtcdRestore;
 import io.stele.server.directory.WalDirectory;
@@ -25,23 +31,17 @@ import io.stele.server.lifecycle.KnownRevision;
 import io.stele.server.network.ClientListeners;
 import io.stele.server.network.NodeSleep;
 import io.stele.server.network.PeerNetwork;
-import io.stele.node.Node;
-import io.stele.node.NodeContext;
-import io.stele.node.NodeStatus;
-import io.stele.node.NodeThreads;
 import io.stele.server.node.agent.FailStop;
-import io.stele.node.agent.ParkingIdleStrategy;
-import io.stele.node.backup.BackupContext;
-import io.stele.node.diagnostics.RequestTraces;
-import io.stele.node.platform.PeerBuffers;
-import io.stele.node.platform.ThreadUsage;
-import io.stele.node.snapshot.RevisionJump;
-import io.stele.node.state.NodeIdentity;
-import io.stele.node.watch.WatchLimits;
 import io.stele.server.tls.ServerTls;
 import io.stele.server.tracing.SpanQueue;
 import io.stele.server.warmup.ScratchMember;
 import io.stele.server.warmup.WarmUp;
+import io.stele.settings.BackupConfig;
+import io.stele.settings.ConfigException;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.ServerConfig;
+import io.stele.settings.ThreadingMode;
+import io.stele.settings.TracingConfig;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.client.ClientLinkContext;
@@ -469,7 +469,11 @@ public final class Server implements AutoCloseable {
             if ((warmUpTimeoutNs > 0 && !listeners.listensEarly()) || isScratch) {
                 link.closeClientPorts(); // opening them first has shown that they are free
             }
-            listeners.start(link, identity.clusterId(), identity.memberId(), () -> opened != null && opened.status().lacksState());
+            listeners.start(
+                    link,
+                    identity.clusterId(),
+                    identity.memberId(),
+                    () -> opened != null && opened.status().lacksState());
             return link;
         }
     }

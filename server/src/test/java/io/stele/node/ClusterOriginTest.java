@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.settings.ClusterConfig;
-import io.stele.server.directory.SnapshotSalvage;
 import io.stele.node.SimCluster.Member;
 import io.stele.node.snapshot.SnapshotRestore;
 import io.stele.node.state.SetAsideStates;
+import io.stele.protocol.snapshot.SnapshotReader;
+import io.stele.server.directory.SnapshotSalvage;
+import io.stele.settings.ClusterConfig;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.ClusterOrigin;
-import io.stele.protocol.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

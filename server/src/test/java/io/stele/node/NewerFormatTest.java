@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.FeatureLevel;
-import io.stele.server.check.DirectoryCheck;
 import io.stele.node.SimCluster.Member;
+import io.stele.server.check.DirectoryCheck;
 import io.stele.storage.file.Checksum;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.UnsupportedVersionException;

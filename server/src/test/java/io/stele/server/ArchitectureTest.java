@@ -20,11 +20,11 @@ import io.stele.machine.StateMachine;
 import io.stele.machine.Sweep;
 import io.stele.machine.auth.TokenTable;
 import io.stele.machine.cluster.AlarmTable;
-import io.stele.machine.legacy.DowngradeTarget;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.index.IndexOperations;
 import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.OperationCounts;
+import io.stele.machine.legacy.DowngradeTarget;
 import io.stele.node.Node;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.storage.page.PageStore;
@@ -39,11 +39,16 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(
-                    location -> !location.contains("-tests.jar") && !location.contains("/io/stele/node/sim/"))
+            .withImportOption(location -> !location.contains("-tests.jar") && !location.contains("/io/stele/node/sim/"))
             .withImportOption(location ->
                     !location.contains("-sim.jar") && !location.contains("/target/classes/io/stele/node/Sim"))
-            .importPackages("io.stele.server", "io.stele.node", "io.stele.settings", "io.stele.machine", "io.stele.backup", "io.stele.storage.wal");
+            .importPackages(
+                    "io.stele.server",
+                    "io.stele.node",
+                    "io.stele.settings",
+                    "io.stele.machine",
+                    "io.stele.backup",
+                    "io.stele.storage.wal");
 
     private static final Set<Class<?>> MUTABLE_STATE = Set.of(
             StateMachine.class,

@@ -52,7 +52,12 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.stele.consensus..", "io.stele.storage..", "io.stele.index..", "io.stele.server..", "io.stele.node..", "io.stele.settings..")
+                        "io.stele.consensus..",
+                        "io.stele.storage..",
+                        "io.stele.index..",
+                        "io.stele.server..",
+                        "io.stele.node..",
+                        "io.stele.settings..")
                 .check(CLASSES);
     }
 

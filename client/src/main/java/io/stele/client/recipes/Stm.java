@@ -163,7 +163,9 @@ public final class Stm {
         Map<Bytes, CompletableFuture<Boolean>> lookups = new TreeMap<>();
         for (Bytes key : written.keySet()) {
             if (!deleted.contains(key)) {
-                lookups.put(key, read.containsKey(key) ? CompletableFuture.completedFuture(read.get(key) != null) : exists(key));
+                lookups.put(
+                        key,
+                        read.containsKey(key) ? CompletableFuture.completedFuture(read.get(key) != null) : exists(key));
             }
         }
         Map<Bytes, Boolean> found = new HashMap<>();

@@ -1,11 +1,11 @@
 package io.stele.testkit;
 
 import io.stele.client.SteleClient;
-import io.stele.server.Server;
-import io.stele.settings.ServerConfig;
-import io.stele.server.config.ServerOptions;
 import io.stele.protocol.ClusterLayout;
 import io.stele.protocol.DirectoryTree;
+import io.stele.server.Server;
+import io.stele.server.config.ServerOptions;
+import io.stele.settings.ServerConfig;
 import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

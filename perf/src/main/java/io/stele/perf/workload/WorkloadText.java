@@ -1,7 +1,7 @@
 package io.stele.perf.workload;
 
-import io.stele.settings.BoundedYaml;
 import io.stele.protocol.PrintableText;
+import io.stele.settings.BoundedYaml;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;

@@ -20,7 +20,12 @@ class ArchitectureTest {
         noClasses()
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.stele.server..", "io.stele.node..", "io.stele.settings..", "io.stele.consensus..", "io.stele.storage..")
+                .resideInAnyPackage(
+                        "io.stele.server..",
+                        "io.stele.node..",
+                        "io.stele.settings..",
+                        "io.stele.consensus..",
+                        "io.stele.storage..")
                 .check(CLASSES);
     }
 

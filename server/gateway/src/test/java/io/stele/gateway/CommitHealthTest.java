@@ -6,15 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.SendResult;
+import io.stele.protocol.codec.ErrorReplyEncoder;
+import io.stele.protocol.codec.MemberProblem;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.StatusReplyEncoder;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.FrontEndSettings;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.client.PortUse;
-import io.stele.protocol.codec.ErrorReplyEncoder;
-import io.stele.protocol.codec.MemberProblem;
-import io.stele.protocol.codec.MessageHeaderEncoder;
-import io.stele.protocol.codec.StatusReplyEncoder;
 import io.stele.transport.frontend.FrontEndContext;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -55,7 +55,19 @@ final class CommitHealthTest implements ClientHandler {
 
     @BeforeEach
     void start() {
-        frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.7.0", 1 << 20, 1_000, FrontEndSettings.DEFAULT, line -> {}, List::of, List.of(), () -> false));
+        frontEnd.start(new FrontEndContext(
+                link,
+                1,
+                2,
+                "m",
+                "3.7.0",
+                1 << 20,
+                1_000,
+                FrontEndSettings.DEFAULT,
+                line -> {},
+                List::of,
+                List.of(),
+                () -> false));
     }
 
     @AfterEach

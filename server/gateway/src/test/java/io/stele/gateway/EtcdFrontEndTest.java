@@ -1,7 +1,4 @@
 package io.stele.gateway;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -24,9 +21,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -44,7 +44,19 @@ class EtcdFrontEndTest {
         EtcdFrontEnd frontEnd = new EtcdFrontEnd(loads::add);
         NettyClientLink link = new NettyClientLink(
                 new ClientLinkContext().address(anyPort, PortUse.CLIENTS, frontEnd.protocols(PortUse.CLIENTS)));
-        frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.6.0", 1 << 20, 1_000, FrontEndSettings.DEFAULT, line -> {}, List::of, List.of(), () -> false));
+        frontEnd.start(new FrontEndContext(
+                link,
+                1,
+                2,
+                "m",
+                "3.6.0",
+                1 << 20,
+                1_000,
+                FrontEndSettings.DEFAULT,
+                line -> {},
+                List::of,
+                List.of(),
+                () -> false));
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", link.ports()[0])
                 .usePlaintext()
                 .build();
@@ -73,8 +85,22 @@ class EtcdFrontEndTest {
     void shouldCloseAnHttp2ConnectionWhileTheMemberLacksItsState() throws Exception {
         AtomicBoolean lacksState = new AtomicBoolean(true);
         EtcdFrontEnd frontEnd = new EtcdFrontEnd(Runnable::run);
-        try (NettyClientLink link = new NettyClientLink(new ClientLinkContext().address(anyPort, PortUse.CLIENTS, frontEnd.protocols(PortUse.CLIENTS))); frontEnd) {
-            frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.6.0", 1 << 20, 1_000, FrontEndSettings.DEFAULT, line -> {}, List::of, List.of(), lacksState::get));
+        try (NettyClientLink link = new NettyClientLink(new ClientLinkContext()
+                        .address(anyPort, PortUse.CLIENTS, frontEnd.protocols(PortUse.CLIENTS)));
+                frontEnd) {
+            frontEnd.start(new FrontEndContext(
+                    link,
+                    1,
+                    2,
+                    "m",
+                    "3.6.0",
+                    1 << 20,
+                    1_000,
+                    FrontEndSettings.DEFAULT,
+                    line -> {},
+                    List::of,
+                    List.of(),
+                    lacksState::get));
             assertEquals(-1, answerToPreface(link.ports()[0]));
             lacksState.set(false);
             assertNotEquals(-1, answerToPreface(link.ports()[0]));

@@ -113,7 +113,9 @@ final class ForeignPageTest {
         String text = request + " HTTP/1.1\r\nHost: " + host + "\r\n" + headers.replace("; ", "\r\n")
                 + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.getOutputStream().write(text.replace("site.example:2379", "site.example:" + port).getBytes(UTF_8));
+            socket.getOutputStream()
+                    .write(text.replace("site.example:2379", "site.example:" + port)
+                            .getBytes(UTF_8));
             String line = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
             return Integer.parseInt(line.split(" ", -1)[1]);
         }

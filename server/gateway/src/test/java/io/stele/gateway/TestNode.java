@@ -68,8 +68,7 @@ final class TestNode implements AutoCloseable {
         FailStop failStop = (agent, cause) -> {
             throw new IllegalStateException(agent + " failed", cause);
         };
-        server = Server.launch(
-                options.toConfig(), failStop);
+        server = Server.launch(options.toConfig(), failStop);
     }
 
     /** A node in a directory of its own, which {@link #close} deletes. */

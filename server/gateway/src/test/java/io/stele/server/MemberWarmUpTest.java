@@ -1,5 +1,4 @@
 package io.stele.server;
-import io.stele.server.config.LaunchSettings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,13 +9,14 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.stele.settings.ConfigException;
-import io.stele.settings.ServerConfig;
+import io.stele.server.config.LaunchSettings;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.warmup.SampleLoad;
 import io.stele.server.warmup.ScratchCluster;
 import io.stele.server.warmup.WarmUp;
+import io.stele.settings.ConfigException;
+import io.stele.settings.ServerConfig;
 import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -128,13 +128,15 @@ class MemberWarmUpTest {
         try (Server first = others.get(0).join();
                 Server second = others.get(1).join()) {
             Server.launch(member(2, 3), failStop).close();
-            try (Server restarted = Server.launch(member(2, 3), failStop, new LaunchSettings().warmUpTimeoutNs(FOR_EVER_NS))) {
+            try (Server restarted =
+                    Server.launch(member(2, 3), failStop, new LaunchSettings().warmUpTimeoutNs(FOR_EVER_NS))) {
                 assertTrue(restarted.awaitWarmUp(() -> false));
                 assertEquals(List.of(), lines());
             }
             assertTrue(post(first, "put", "{\"key\":\"aw==\"}").contains("\"revision\":\"2\""));
 
-            try (Server cold = Server.launch(member(2, 3), failStop, new LaunchSettings().warmUpTimeoutNs(FOR_EVER_NS))) {
+            try (Server cold =
+                    Server.launch(member(2, 3), failStop, new LaunchSettings().warmUpTimeoutNs(FOR_EVER_NS))) {
                 assertFalse(cold.awaitWarmUp(() -> lines().stream().anyMatch(line -> line.startsWith(BEGUN))));
                 int port = URI.create(cold.clientUrls().get(0)).getPort();
                 assertThrows(ConnectException.class, () -> new Socket(InetAddress.getLoopbackAddress(), port).close());

@@ -2,13 +2,13 @@ package io.stele.machine;
 
 import io.stele.index.KeyIndex;
 import io.stele.machine.auth.PrincipalEntry;
-import io.stele.storage.page.PageStore;
-import io.stele.storage.page.cursor.LeafLookahead;
 import io.stele.protocol.codec.CompareDecoder;
 import io.stele.protocol.codec.DeleteRangeRequestDecoder;
 import io.stele.protocol.codec.PutRequestDecoder;
 import io.stele.protocol.view.BytesView;
 import io.stele.protocol.view.RequestHead;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.cursor.LeafLookahead;
 import org.agrona.DirectBuffer;
 
 /**

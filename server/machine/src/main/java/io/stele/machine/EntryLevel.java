@@ -6,7 +6,6 @@ import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
 import io.stele.machine.request.Effect;
 import io.stele.machine.request.RequestType;
-import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.protocol.MalformedMessageException;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.RequestFrame;
@@ -26,6 +25,7 @@ import io.stele.protocol.codec.SortOrder;
 import io.stele.protocol.codec.SortTarget;
 import io.stele.protocol.codec.TokenAction;
 import io.stele.protocol.codec.TokenRequestDecoder;
+import io.stele.storage.file.UnsupportedVersionException;
 import org.agrona.DirectBuffer;
 
 /**

@@ -2,8 +2,8 @@ package io.stele.machine;
 
 import io.stele.machine.auth.AuthCheck;
 import io.stele.machine.cluster.AlarmTable;
-import io.stele.machine.legacy.DowngradeTarget;
 import io.stele.machine.kv.LeaseTable;
+import io.stele.machine.legacy.DowngradeTarget;
 import io.stele.machine.record.KeyDescriptor;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.request.Validator;

@@ -1,5 +1,4 @@
 package io.stele.machine;
-import io.stele.machine.legacy.SessionEviction;
 
 import static io.stele.machine.record.SessionDescriptor.HEAD;
 import static io.stele.machine.record.SessionDescriptor.KEPT;
@@ -14,22 +13,23 @@ import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.ReplySummary;
 import io.stele.machine.kv.YieldHook;
+import io.stele.machine.legacy.SessionEviction;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.SessionDescriptor;
 import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TreeIds;
 import io.stele.machine.request.RequestType;
-import io.stele.storage.page.BTree;
-import io.stele.storage.page.PageStore;
-import io.stele.storage.page.cursor.Cursor;
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.codec.ErrorReplyDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.PutReplyDecoder;
+import io.stele.storage.page.BTree;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -310,7 +310,12 @@ final class SessionTable implements SessionsView {
                 return 0;
             }
         } else if (count() >= limits.sessionsMax()) {
-            SessionEviction.victims(visitor -> forEach(FIRST_ID, LAST_ID, visitor), this::forEachOwner, this::owner, metadata.featureLevel()).forEach(this::close);
+            SessionEviction.victims(
+                            visitor -> forEach(FIRST_ID, LAST_ID, visitor),
+                            this::forEachOwner,
+                            this::owner,
+                            metadata.featureLevel())
+                    .forEach(this::close);
         }
         long id = proposedId(nonce, logIndex);
         while (id == 0 || exists(id)) {

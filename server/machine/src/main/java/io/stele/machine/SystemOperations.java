@@ -1,8 +1,8 @@
 package io.stele.machine;
 
 import io.stele.machine.cluster.AlarmTable;
-import io.stele.machine.legacy.DowngradeTarget;
 import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.legacy.DowngradeTarget;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.AlarmAction;

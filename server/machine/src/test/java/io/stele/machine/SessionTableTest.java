@@ -1,5 +1,4 @@
 package io.stele.machine;
-import io.stele.machine.legacy.SessionEviction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,14 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.kv.SlicedRead;
+import io.stele.machine.legacy.SessionEviction;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.SessionDescriptor;
 import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TreeIds;
-import io.stele.storage.page.BTree;
 import io.stele.protocol.ApiError;
+import io.stele.storage.page.BTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -193,8 +193,7 @@ class SessionTableTest {
             small.ask(new Request.Once(ids.get(3), 100, Request.put("a", "1")));
             small.ask(new Request.OpenSession(6));
             assertEquals(
-                    40 - SessionEviction.BATCH + 1,
-                    small.machine().sessions().count());
+                    40 - SessionEviction.BATCH + 1, small.machine().sessions().count());
             for (int i = 0; i < 40; i++) {
                 boolean isOld = i != 0 && i != 3 && i < SessionEviction.BATCH + 2;
                 assertEquals(!isOld, hasSession(small, ids.get(i)), "session " + i);

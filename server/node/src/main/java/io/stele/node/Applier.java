@@ -10,9 +10,9 @@ import io.stele.node.log.ReplicatedLog;
 import io.stele.node.read.ViewPublisher;
 import io.stele.node.request.Completions;
 import io.stele.node.state.StateStore;
-import io.stele.storage.wal.EntryView;
 import io.stele.protocol.Crc32c;
 import io.stele.protocol.LongBuffer;
+import io.stele.storage.wal.EntryView;
 import java.util.Arrays;
 import org.agrona.concurrent.NanoClock;
 

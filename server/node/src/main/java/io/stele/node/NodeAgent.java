@@ -141,7 +141,8 @@ public final class NodeAgent implements Agent {
         long nowNs = time.advance();
         SnapshotSenders snapshots = new SnapshotSenders(
                 config, log, state, peers, diagnostics.counters().snapshots(), backup, nowNs);
-        sender = new RaftSender(log, views, peers, snapshots, diagnostics.counters().roundTrips());
+        sender = new RaftSender(
+                log, views, peers, snapshots, diagnostics.counters().roundTrips());
         applier = new Applier(
                 log, state, pipeline.completions(), views, time, diagnostics, backup, this::yieldBetweenLongSteps);
         provisionalPeers = new ProvisionalPeers(raft, state, peers);

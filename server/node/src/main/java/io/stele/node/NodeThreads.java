@@ -1,5 +1,4 @@
 package io.stele.node;
-import java.util.function.BiConsumer;
 
 import io.stele.node.agent.PacedIdleStrategy;
 import io.stele.node.agent.ParkingIdleStrategy;
@@ -8,6 +7,7 @@ import io.stele.node.agent.Wakeable;
 import io.stele.node.backup.BackupThread;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;

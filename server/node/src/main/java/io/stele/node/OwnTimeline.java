@@ -2,10 +2,10 @@ package io.stele.node;
 
 import io.stele.machine.MachineView;
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.ClusterConfig;
 import io.stele.node.lineage.MemberTimeline;
 import io.stele.node.member.ListedAddresses;
 import io.stele.node.metadata.MemberMetadata;
+import io.stele.settings.ClusterConfig;
 import java.util.List;
 
 /** Describes this member from its flags, its superblock and its state. */

@@ -51,12 +51,7 @@ final class RaftSender {
     /** Reported later, because Raft takes no input while its output is being handled. */
     private final LongArrayList unreachable = new LongArrayList();
 
-    RaftSender(
-            ReplicatedLog log,
-            ViewPublisher views,
-            Peers peers,
-            SnapshotSenders snapshots,
-            RoundTrips roundTrips) {
+    RaftSender(ReplicatedLog log, ViewPublisher views, Peers peers, SnapshotSenders snapshots, RoundTrips roundTrips) {
         this.log = log;
         this.views = views;
         this.peers = peers;

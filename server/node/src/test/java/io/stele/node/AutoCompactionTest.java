@@ -3,8 +3,8 @@ package io.stele.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.settings.AutoCompaction;
 import io.stele.node.SimCluster.Member;
+import io.stele.settings.AutoCompaction;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;

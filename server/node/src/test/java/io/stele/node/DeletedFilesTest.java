@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.node.SimCluster.Member;
+import io.stele.protocol.ApiError;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.SimDisk;
-import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

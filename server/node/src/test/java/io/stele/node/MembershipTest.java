@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.AuthRequests;
-import io.stele.settings.MemberRules;
 import io.stele.node.SimCluster.Member;
 import io.stele.protocol.codec.MemberOperation;
+import io.stele.settings.MemberRules;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AutoClose;

@@ -8,19 +8,16 @@ import io.stele.index.ChronicleKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
-import io.stele.settings.AutoCompaction;
+import io.stele.protocol.SendResult;
+import io.stele.protocol.codec.ErrorReplyDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.settings.ClusterConfig;
-import io.stele.settings.FrontEndConfig;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.ServerConfig;
-import io.stele.settings.ThreadingMode;
 import io.stele.storage.file.DiskFileStore;
-import io.stele.protocol.SendResult;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
-import io.stele.protocol.codec.ErrorReplyDecoder;
-import io.stele.protocol.codec.MessageHeaderDecoder;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -114,7 +111,8 @@ class NodeAllocationTest {
 
     private Node open() {
         List<ListenUrl> peer = List.of(new ListenUrl("m", 2380));
-        var config = new ServerConfig.Builder("m", directory, ClusterConfig.of("alone", peer, List.of(new InitialMember("m", peer))));
+        var config = new ServerConfig.Builder(
+                "m", directory, ClusterConfig.of("alone", peer, List.of(new InitialMember("m", peer))));
         config.maxRequestBytes = 64 * 1024;
         config.walSegmentBytes = LOG_SEGMENT_BYTES;
         return Node.open(new NodeContext()

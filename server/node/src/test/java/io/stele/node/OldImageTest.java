@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.harness.Tier;
 import io.stele.node.SimCluster.Member;
+import io.stele.protocol.codec.MemberOperation;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.Superblock;
-import io.stele.protocol.codec.MemberOperation;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.IntroductionEncoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;

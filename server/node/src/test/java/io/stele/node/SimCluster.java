@@ -12,29 +12,27 @@ import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.AutoCompaction;
-import io.stele.settings.ClusterConfig;
-import io.stele.settings.FrontEndConfig;
-import io.stele.settings.InitialMember;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.MemberRules;
-import io.stele.settings.ServerConfig;
-import io.stele.settings.ThreadingMode;
 import io.stele.node.backup.BackupContext;
 import io.stele.node.diagnostics.RequestTraces;
 import io.stele.node.lineage.LineageQuery;
-import io.stele.node.state.NodeIdentity;
 import io.stele.node.sim.SimHost;
 import io.stele.node.sim.SimThread;
 import io.stele.node.sim.Testbed;
 import io.stele.node.sim.Wiring;
-import io.stele.storage.file.sim.SimDisk;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.node.state.NodeIdentity;
 import io.stele.protocol.codec.ErrorReplyDecoder;
 import io.stele.protocol.codec.MemberOperation;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.RangeReplyDecoder;
+import io.stele.settings.AutoCompaction;
+import io.stele.settings.ClusterConfig;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.MemberRules;
+import io.stele.settings.ServerConfig;
+import io.stele.storage.file.sim.SimDisk;
+import io.stele.transport.client.Caller;
+import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.PeerLinkContext;
@@ -177,8 +175,7 @@ public final class SimCluster implements AutoCloseable {
         private NodeContext nextContext() {
             incarnation++;
             return new NodeContext()
-                    .config(config(name, peerHost, host.flags(forcesNew))
-                            .withFeatureLevelMax(featureLevelMax))
+                    .config(config(name, peerHost, host.flags(forcesNew)).withFeatureLevelMax(featureLevelMax))
                     .featureLevel(featureLevel)
                     .machine(limits)
                     .leaseCheckpointMs(leaseCheckpointMs)
@@ -471,18 +468,18 @@ public final class SimCluster implements AutoCloseable {
     private ServerConfig config(String name, String peerHost, ClusterConfig flags) {
         List<ListenUrl> peer = List.of(new ListenUrl(peerHost, 2380));
         ClusterConfig cluster = new ClusterConfig(
-                        flags.token(),
-                        peer,
-                        peer,
-                        flags.members(),
-                        flags.existing(),
-                        rules,
-                        flags.forcesNew(),
-                        PeerLinkContext.PATH_MTU_DEFAULT,
-                        false,
-                        !peerHost.equals(name),
-                        InitialMember.parseList("--moved-members", movedMembers),
-                        ClusterConfig.REVISION_BUMP_DEFAULT);
+                flags.token(),
+                peer,
+                peer,
+                flags.members(),
+                flags.existing(),
+                rules,
+                flags.forcesNew(),
+                PeerLinkContext.PATH_MTU_DEFAULT,
+                false,
+                !peerHost.equals(name),
+                InitialMember.parseList("--moved-members", movedMembers),
+                ClusterConfig.REVISION_BUMP_DEFAULT);
         var config = new ServerConfig.Builder(name, Path.of(name), cluster);
         config.heartbeatIntervalMs = electionTimeoutMs / 5;
         config.electionTimeoutMs = electionTimeoutMs;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.node.SimCluster.Member;
 import io.stele.node.watch.Received;
-import io.stele.transport.client.sim.SimClient;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.WatchCreateRequestEncoder;
+import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.ArrayList;

@@ -125,48 +125,50 @@ public final class ServerConfig {
 
         /** Throws {@link ConfigException} with one line that names the wrong flag. */
         public ServerConfig build() {
-        require(!name.isBlank(), "--name must not be empty");
-        require(!listenClientUrls.isEmpty(), "--listen-client-urls must name at least one URL");
-        cluster.checkFor(name);
-        require(heartbeatIntervalMs > 0, "--heartbeat-interval must be positive, got " + heartbeatIntervalMs);
-        require(
-                electionTimeoutMs >= 5L * heartbeatIntervalMs,
-                "--election-timeout[" + electionTimeoutMs + "ms] should be at least as 5 times as --heartbeat-interval["
-                        + heartbeatIntervalMs + "ms]");
-        require(
-                electionTimeoutMs <= ELECTION_TIMEOUT_MS_MAX,
-                "--election-timeout[" + electionTimeoutMs + "ms] is too long, and should be set less than "
-                        + ELECTION_TIMEOUT_MS_MAX + "ms");
-        require(
-                maxRequestBytes >= 1024 && maxRequestBytes <= MAX_REQUEST_BYTES_MAX,
-                "--max-request-bytes must be between 1024 and " + MAX_REQUEST_BYTES_MAX + ", got " + maxRequestBytes);
-        require(
-                maxTxnOps >= 1 && maxTxnOps <= MAX_TXN_OPS_MAX,
-                "--max-txn-ops must be between 1 and " + MAX_TXN_OPS_MAX + ", got " + maxTxnOps);
-        require(
-                walSegmentBytes >= walSegmentBytesMin(maxRequestBytes),
-                "--wal-segment-bytes must be at least " + walSegmentBytesMin(maxRequestBytes)
-                        + " for this --max-request-bytes, got " + walSegmentBytes);
-        require(
-                walSegmentBytes % WAL_SEGMENT_STEP == 0 && walSegmentBytes <= WAL_SEGMENT_BYTES_MAX,
-                "--wal-segment-bytes must be a multiple of " + WAL_SEGMENT_STEP + " and at most "
-                        + WAL_SEGMENT_BYTES_MAX + ", got " + walSegmentBytes);
-        require(
-                checkpointBytes >= 1024 * 1024,
-                "--checkpoint-bytes must be at least 1048576 (1 MiB), got " + checkpointBytes);
-        require(
-                watchProgressNotifyMs >= WATCH_PROGRESS_NOTIFY_MS_MIN,
-                "--watch-progress-notify-interval must be at least " + WATCH_PROGRESS_NOTIFY_MS_MIN + "ms, got "
-                        + watchProgressNotifyMs + "ms");
-        require(ioThreads >= 0 && ioThreads <= 64, "--io-threads must be between 0 and 64, got " + ioThreads);
-        require(leaderPriority >= 0, "--leader-priority must not be negative, got " + leaderPriority);
-        require(
-                clientBytesMax == 0 || clientBytesMax >= CLIENT_BYTES_MIN,
-                "--max-client-bytes must be 0 or at least 1048576 (1 MiB), got " + clientBytesMax);
-        require(
-                keyIndexBytes == 0 || keyIndexBytes >= IndexContext.BYTES_MIN,
-                "--key-index-bytes must be 0 or at least 1048576 (1 MiB), got " + keyIndexBytes);
-        require(featureLevelMax >= 1, "--feature-level-max must be at least 1, got " + featureLevelMax);
+            require(!name.isBlank(), "--name must not be empty");
+            require(!listenClientUrls.isEmpty(), "--listen-client-urls must name at least one URL");
+            cluster.checkFor(name);
+            require(heartbeatIntervalMs > 0, "--heartbeat-interval must be positive, got " + heartbeatIntervalMs);
+            require(
+                    electionTimeoutMs >= 5L * heartbeatIntervalMs,
+                    "--election-timeout[" + electionTimeoutMs
+                            + "ms] should be at least as 5 times as --heartbeat-interval[" + heartbeatIntervalMs
+                            + "ms]");
+            require(
+                    electionTimeoutMs <= ELECTION_TIMEOUT_MS_MAX,
+                    "--election-timeout[" + electionTimeoutMs + "ms] is too long, and should be set less than "
+                            + ELECTION_TIMEOUT_MS_MAX + "ms");
+            require(
+                    maxRequestBytes >= 1024 && maxRequestBytes <= MAX_REQUEST_BYTES_MAX,
+                    "--max-request-bytes must be between 1024 and " + MAX_REQUEST_BYTES_MAX + ", got "
+                            + maxRequestBytes);
+            require(
+                    maxTxnOps >= 1 && maxTxnOps <= MAX_TXN_OPS_MAX,
+                    "--max-txn-ops must be between 1 and " + MAX_TXN_OPS_MAX + ", got " + maxTxnOps);
+            require(
+                    walSegmentBytes >= walSegmentBytesMin(maxRequestBytes),
+                    "--wal-segment-bytes must be at least " + walSegmentBytesMin(maxRequestBytes)
+                            + " for this --max-request-bytes, got " + walSegmentBytes);
+            require(
+                    walSegmentBytes % WAL_SEGMENT_STEP == 0 && walSegmentBytes <= WAL_SEGMENT_BYTES_MAX,
+                    "--wal-segment-bytes must be a multiple of " + WAL_SEGMENT_STEP + " and at most "
+                            + WAL_SEGMENT_BYTES_MAX + ", got " + walSegmentBytes);
+            require(
+                    checkpointBytes >= 1024 * 1024,
+                    "--checkpoint-bytes must be at least 1048576 (1 MiB), got " + checkpointBytes);
+            require(
+                    watchProgressNotifyMs >= WATCH_PROGRESS_NOTIFY_MS_MIN,
+                    "--watch-progress-notify-interval must be at least " + WATCH_PROGRESS_NOTIFY_MS_MIN + "ms, got "
+                            + watchProgressNotifyMs + "ms");
+            require(ioThreads >= 0 && ioThreads <= 64, "--io-threads must be between 0 and 64, got " + ioThreads);
+            require(leaderPriority >= 0, "--leader-priority must not be negative, got " + leaderPriority);
+            require(
+                    clientBytesMax == 0 || clientBytesMax >= CLIENT_BYTES_MIN,
+                    "--max-client-bytes must be 0 or at least 1048576 (1 MiB), got " + clientBytesMax);
+            require(
+                    keyIndexBytes == 0 || keyIndexBytes >= IndexContext.BYTES_MIN,
+                    "--key-index-bytes must be 0 or at least 1048576 (1 MiB), got " + keyIndexBytes);
+            require(featureLevelMax >= 1, "--feature-level-max must be at least 1, got " + featureLevelMax);
             return new ServerConfig(copy());
         }
 

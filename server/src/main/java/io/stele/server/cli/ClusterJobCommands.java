@@ -1,11 +1,11 @@
 package io.stele.server.cli;
 
-import io.stele.settings.ConfigException;
-import io.stele.settings.ListenUrl;
 import io.stele.server.lifecycle.BootstrapJob;
 import io.stele.server.lifecycle.ResizeJob;
 import io.stele.server.lifecycle.Surveyor;
 import io.stele.server.lifecycle.rules.BootstrapPermit;
+import io.stele.settings.ConfigException;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package io.stele.server.cli;
 
-import io.stele.settings.InitialMember;
 import io.stele.server.lifecycle.KnownRevision;
 import io.stele.server.lifecycle.PodStop;
 import io.stele.server.lifecycle.Volume;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
 import io.stele.server.lifecycle.rules.Survey;
+import io.stele.settings.InitialMember;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;

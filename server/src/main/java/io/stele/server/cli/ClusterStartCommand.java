@@ -1,9 +1,9 @@
 package io.stele.server.cli;
 
-import io.stele.settings.ListenUrl;
 import io.stele.server.lifecycle.PodStart;
 import io.stele.server.lifecycle.RunningPod;
 import io.stele.server.lifecycle.Volume;
+import io.stele.settings.ListenUrl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.stele.server.cli;
 
-import io.stele.settings.ClusterConfig;
-import io.stele.settings.ConfigException;
+import io.stele.node.continuation.Continuation;
 import io.stele.server.host.FileAccess;
 import io.stele.server.host.Impersonation;
 import io.stele.server.lifecycle.ContinueRequests;
 import io.stele.server.lifecycle.Volume;
-import io.stele.node.continuation.Continuation;
+import io.stele.settings.ClusterConfig;
+import io.stele.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,17 +1,17 @@
 package io.stele.server.cli;
 
 import io.stele.machine.StateBootstrap;
-import io.stele.server.check.DirectoryCheck;
-import io.stele.settings.ClusterConfig;
-import io.stele.settings.InitialMember;
 import io.stele.node.ClusterBootstrap;
 import io.stele.node.platform.LinuxPageCache;
 import io.stele.node.platform.NativeLibraries;
+import io.stele.protocol.DirectoryTree;
+import io.stele.server.check.DirectoryCheck;
+import io.stele.settings.ClusterConfig;
+import io.stele.settings.InitialMember;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.BulkLoad;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.protocol.DirectoryTree;
 import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceException;
 import io.stele.transport.source.SourceKey;

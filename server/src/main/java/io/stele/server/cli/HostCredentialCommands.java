@@ -1,7 +1,7 @@
 package io.stele.server.cli;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.ConfigException;
+import io.stele.protocol.PrintableText;
 import io.stele.server.host.CaReplacement;
 import io.stele.server.host.ClusterCa;
 import io.stele.server.host.Contexts;
@@ -15,7 +15,7 @@ import io.stele.server.host.Logins;
 import io.stele.server.host.Owner;
 import io.stele.server.host.SystemUser;
 import io.stele.server.host.TokenStore;
-import io.stele.protocol.PrintableText;
+import io.stele.settings.ConfigException;
 import io.stele.transport.tls.CertificateFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.stele.server.cli;
 
-import io.stele.settings.ConfigException;
+import io.stele.protocol.GoDuration;
 import io.stele.server.config.ConfigText;
 import io.stele.server.config.EtcdFlags;
 import io.stele.server.config.FlagDefaults;
@@ -18,7 +18,7 @@ import io.stele.server.host.SystemUser;
 import io.stele.server.host.SystemdUnit;
 import io.stele.server.host.TokenStore;
 import io.stele.server.tls.ServerTls;
-import io.stele.protocol.GoDuration;
+import io.stele.settings.ConfigException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,9 +1,6 @@
 package io.stele.server.cli;
 
 import io.netty.util.NetUtil;
-import io.stele.settings.ConfigException;
-import io.stele.settings.InitialMember;
-import io.stele.settings.ListenUrl;
 import io.stele.server.host.Adoption;
 import io.stele.server.host.ClusterCa;
 import io.stele.server.host.ClusterSettings;
@@ -16,6 +13,9 @@ import io.stele.server.host.Owner;
 import io.stele.server.host.Preflight;
 import io.stele.server.host.SettingsChange;
 import io.stele.server.host.SystemdUnit;
+import io.stele.settings.ConfigException;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,10 +1,10 @@
 package io.stele.server.cli;
 
+import io.stele.server.host.FileAccess;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.ConfigException;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
-import io.stele.server.host.FileAccess;
 import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceException;
 import io.stele.transport.source.KeySourceProvider;

@@ -1,7 +1,7 @@
 package io.stele.server.cli;
 
+import io.stele.node.platform.NativeLibraries;
 import io.stele.server.Server;
-import io.stele.settings.ConfigException;
 import io.stele.server.config.LaunchSettings;
 import io.stele.server.directory.SetAside;
 import io.stele.server.directory.WalDirectory;
@@ -13,7 +13,7 @@ import io.stele.server.host.HostDirectory;
 import io.stele.server.host.LocalAdmin;
 import io.stele.server.host.Preflight;
 import io.stele.server.host.TrialHandshakes;
-import io.stele.node.platform.NativeLibraries;
+import io.stele.settings.ConfigException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,5 @@
 package io.stele.server.cli;
 
-import io.stele.settings.ConfigException;
 import io.stele.server.directory.SetAside;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostChange;
@@ -11,6 +10,7 @@ import io.stele.server.host.JoinToken;
 import io.stele.server.host.Preflight;
 import io.stele.server.host.SystemdUnit;
 import io.stele.server.host.TrialHandshakes;
+import io.stele.settings.ConfigException;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;

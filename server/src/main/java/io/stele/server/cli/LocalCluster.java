@@ -1,8 +1,8 @@
 package io.stele.server.cli;
 
-import io.stele.settings.ConfigException;
 import io.stele.protocol.ClusterLayout;
 import io.stele.protocol.PrivateFiles;
+import io.stele.settings.ConfigException;
 import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.io.Reader;

@@ -2,12 +2,12 @@ package io.stele.server.cli;
 
 import io.stele.backup.restore.Progress;
 import io.stele.backup.restore.Replay;
+import io.stele.protocol.DirectoryTree;
+import io.stele.protocol.Secrets;
 import io.stele.server.host.FileAccess;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.protocol.DirectoryTree;
-import io.stele.protocol.Secrets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

@@ -1,16 +1,20 @@
 package io.stele.server.cli;
 
+import io.stele.node.Node;
+import io.stele.node.member.RollbackDetectedException;
+import io.stele.node.platform.MemoryReturn;
+import io.stele.node.platform.NameCache;
+import io.stele.node.platform.NativeLibraries;
+import io.stele.node.platform.ThreadScheduling;
+import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.server.MemberRejectedException;
 import io.stele.server.Server;
 import io.stele.server.WalDamageException;
-import io.stele.settings.ConfigException;
 import io.stele.server.config.EtcdFlags;
 import io.stele.server.config.FlagDefaults;
 import io.stele.server.config.FlagValues;
 import io.stele.server.config.LaunchSettings;
-import io.stele.settings.ServerConfig;
 import io.stele.server.config.ServerOptions;
-import io.stele.settings.Version;
 import io.stele.server.host.FileAccess;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostLifecycle;
@@ -21,18 +25,14 @@ import io.stele.server.host.ServiceTrial;
 import io.stele.server.lifecycle.RunningPod;
 import io.stele.server.lifecycle.StopRequests;
 import io.stele.server.network.ClientListeners;
-import io.stele.node.Node;
 import io.stele.server.node.agent.FailStop;
-import io.stele.node.member.RollbackDetectedException;
-import io.stele.node.platform.MemoryReturn;
-import io.stele.node.platform.NameCache;
-import io.stele.node.platform.NativeLibraries;
-import io.stele.node.platform.ThreadScheduling;
+import io.stele.settings.ConfigException;
+import io.stele.settings.ServerConfig;
+import io.stele.settings.Version;
 import io.stele.storage.file.Mincore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.platform.DirectMemory;
-import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.transport.tls.CheckedCertificates;
 import io.stele.transport.tls.TlsException;
 import java.io.IOException;
@@ -329,7 +329,8 @@ public final class Main implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         readiness = new Readiness();
-        LaunchSettings settings = new LaunchSettings().warmUpTimeoutNs(options.warmUpTimeoutNs())
+        LaunchSettings settings = new LaunchSettings()
+                .warmUpTimeoutNs(options.warmUpTimeoutNs())
                 .recreatesDirectory(true)
                 .onCatchingUp(readiness::onLeader)
                 .inviting(() -> pod != null && pod.isInviting());

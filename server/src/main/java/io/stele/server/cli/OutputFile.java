@@ -1,8 +1,8 @@
 package io.stele.server.cli;
 
+import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.server.host.FileAccess;
 import io.stele.server.host.Impersonation;
-import io.stele.protocol.snapshot.SnapshotException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.BiFunction;

@@ -1,9 +1,9 @@
 package io.stele.server.cli;
 
-import io.stele.settings.ConfigException;
 import io.stele.server.host.ClusterCa;
 import io.stele.server.host.FileAccess;
 import io.stele.server.host.HostDirectory;
+import io.stele.settings.ConfigException;
 import io.stele.transport.tls.Pem;
 import java.nio.file.Path;
 import java.util.Collections;

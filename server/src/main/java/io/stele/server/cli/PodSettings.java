@@ -1,12 +1,12 @@
 package io.stele.server.cli;
 
-import io.stele.settings.ConfigException;
 import io.stele.server.config.EtcdFlags;
-import io.stele.settings.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.lifecycle.Roster;
 import io.stele.server.lifecycle.Surveyor;
 import io.stele.server.lifecycle.Volume;
+import io.stele.settings.ConfigException;
+import io.stele.settings.ServerConfig;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;

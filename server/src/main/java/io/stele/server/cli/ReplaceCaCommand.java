@@ -1,12 +1,12 @@
 package io.stele.server.cli;
 
-import io.stele.settings.ConfigException;
+import io.stele.protocol.PrintableText;
 import io.stele.server.host.CaRepair;
 import io.stele.server.host.CaReplacement;
 import io.stele.server.host.ClusterCa;
 import io.stele.server.host.Host;
 import io.stele.server.host.LocalAdmin;
-import io.stele.protocol.PrintableText;
+import io.stele.settings.ConfigException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;

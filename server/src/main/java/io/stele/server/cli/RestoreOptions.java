@@ -1,18 +1,18 @@
 package io.stele.server.cli;
 
 import io.stele.backup.snapshot.RestoreSource;
-import io.stele.settings.ClusterConfig;
-import io.stele.settings.InitialMember;
-import io.stele.settings.ListenUrl;
+import io.stele.node.lineage.Lineage;
+import io.stele.node.snapshot.RevisionJump;
+import io.stele.node.snapshot.SnapshotRestore;
 import io.stele.server.directory.FormerLineage;
 import io.stele.server.directory.SetAside;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.host.FileAccess;
 import io.stele.server.host.Owner;
 import io.stele.server.lifecycle.StoredRevision;
-import io.stele.node.lineage.Lineage;
-import io.stele.node.snapshot.RevisionJump;
-import io.stele.node.snapshot.SnapshotRestore;
+import io.stele.settings.ClusterConfig;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

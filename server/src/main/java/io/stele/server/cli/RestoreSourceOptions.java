@@ -1,10 +1,10 @@
 package io.stele.server.cli;
 
+import io.stele.server.lifecycle.KnownRevision;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.ConfigException;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
-import io.stele.server.lifecycle.KnownRevision;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.stele.server.cli;
 
-import io.stele.settings.ConfigException;
-import io.stele.settings.InitialMember;
+import io.stele.protocol.GoDuration;
 import io.stele.server.lifecycle.Roster;
 import io.stele.server.lifecycle.rules.ReplicaPods;
-import io.stele.protocol.GoDuration;
+import io.stele.settings.ConfigException;
+import io.stele.settings.InitialMember;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;

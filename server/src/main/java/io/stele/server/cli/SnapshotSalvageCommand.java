@@ -1,7 +1,7 @@
 package io.stele.server.cli;
 
-import io.stele.server.directory.SnapshotSalvage;
 import io.stele.protocol.snapshot.SnapshotHeader;
+import io.stele.server.directory.SnapshotSalvage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

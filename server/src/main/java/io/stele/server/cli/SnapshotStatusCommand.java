@@ -1,9 +1,9 @@
 package io.stele.server.cli;
 
 import io.stele.backup.etcd.EtcdSnapshot;
-import io.stele.settings.ConfigException;
-import io.stele.server.host.FileAccess;
 import io.stele.protocol.snapshot.SnapshotSummary;
+import io.stele.server.host.FileAccess;
+import io.stele.settings.ConfigException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

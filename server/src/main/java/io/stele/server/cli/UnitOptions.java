@@ -1,7 +1,7 @@
 package io.stele.server.cli;
 
-import io.stele.settings.ConfigException;
 import io.stele.server.host.SystemdUnit;
+import io.stele.settings.ConfigException;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,9 +1,9 @@
 package io.stele.server.config;
-import io.stele.settings.UserLimits;
-import io.stele.settings.ConfigException;
-import io.stele.settings.AuthConfig;
 
 import io.stele.protocol.GoDuration;
+import io.stele.settings.AuthConfig;
+import io.stele.settings.ConfigException;
+import io.stele.settings.UserLimits;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.stele.server.config;
-import io.stele.settings.ConfigException;
-import io.stele.settings.BackupConfig;
 
 import io.stele.backup.destination.BackupStores;
 import io.stele.protocol.GoDuration;
+import io.stele.settings.BackupConfig;
+import io.stele.settings.ConfigException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Option;

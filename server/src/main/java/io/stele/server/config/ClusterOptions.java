@@ -1,10 +1,10 @@
 package io.stele.server.config;
-import io.stele.settings.MemberRules;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.InitialMember;
-import io.stele.settings.ConfigException;
-import io.stele.settings.ClusterConfig;
 
+import io.stele.settings.ClusterConfig;
+import io.stele.settings.ConfigException;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.MemberRules;
 import io.stele.transport.peer.PeerLinkContext;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.stele.server.config;
-import io.stele.settings.ConfigException;
-import io.stele.settings.BoundedYaml;
 
 import io.stele.protocol.PrintableText;
+import io.stele.settings.BoundedYaml;
+import io.stele.settings.ConfigException;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;

@@ -1,6 +1,6 @@
 package io.stele.server.config;
-import io.stele.settings.ConfigException;
 
+import io.stele.settings.ConfigException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;

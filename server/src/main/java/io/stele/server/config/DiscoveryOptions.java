@@ -1,9 +1,9 @@
 package io.stele.server.config;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.InitialMember;
-import io.stele.settings.ConfigException;
 
 import io.stele.protocol.GoDuration;
+import io.stele.settings.ConfigException;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.discovery.DiscoveryStoreProvider;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsSettings;

@@ -1,9 +1,9 @@
 package io.stele.server.config;
-import io.stele.settings.PeerUrls;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.InitialMember;
-import io.stele.settings.ConfigException;
 
+import io.stele.settings.ConfigException;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.PeerUrls;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Hashtable;

@@ -1,9 +1,9 @@
 package io.stele.server.config;
-import io.stele.settings.ServerConfig;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.ConfigException;
-import io.stele.settings.ClusterConfig;
 
+import io.stele.settings.ClusterConfig;
+import io.stele.settings.ConfigException;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.ServerConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.stele.server.config;
-import io.stele.settings.ConfigException;
 
+import io.stele.settings.ConfigException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

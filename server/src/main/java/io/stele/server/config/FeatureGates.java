@@ -1,7 +1,7 @@
 package io.stele.server.config;
-import io.stele.settings.ConfigException;
 
 import io.stele.protocol.GoLiteral;
+import io.stele.settings.ConfigException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

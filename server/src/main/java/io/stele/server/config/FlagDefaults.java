@@ -1,6 +1,6 @@
 package io.stele.server.config;
-import io.stele.settings.ConfigException;
 
+import io.stele.settings.ConfigException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.stele.server.config;
-import io.stele.settings.SnapshotFormat;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.FrontEndConfig;
-import io.stele.settings.ConfigException;
 
 import io.stele.protocol.GoDuration;
+import io.stele.settings.ConfigException;
+import io.stele.settings.FrontEndConfig;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.SnapshotFormat;
 import io.stele.transport.client.FrontEndSettings;
 import io.stele.transport.client.HttpAccess;
 import java.util.Arrays;
@@ -171,8 +171,8 @@ final class FrontEndOptions {
     List<String> warnings() {
         return hasValidCost()
                 ? List.of()
-                : List.of(
-                        "--bcrypt-cost " + bcryptCost + " is out of range: using " + FrontEndSettings.DEFAULT.bcryptCost());
+                : List.of("--bcrypt-cost " + bcryptCost + " is out of range: using "
+                        + FrontEndSettings.DEFAULT.bcryptCost());
     }
 
     private boolean hasValidCost() {

@@ -1,7 +1,7 @@
 package io.stele.server.config;
-import io.stele.settings.ThreadingMode;
 
 import io.stele.index.IndexContext;
+import io.stele.settings.ThreadingMode;
 import io.stele.transport.platform.DirectMemory;
 
 /** The defaults that follow the host's cores and memory, or a container's limits. They are fixed at the start. */

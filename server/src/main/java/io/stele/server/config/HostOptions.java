@@ -1,7 +1,7 @@
 package io.stele.server.config;
-import io.stele.settings.ConfigException;
 
 import io.stele.protocol.GoDuration;
+import io.stele.settings.ConfigException;
 import java.nio.file.Path;
 import java.time.Duration;
 import picocli.CommandLine.Option;

@@ -1,8 +1,8 @@
 package io.stele.server.config;
-import io.stele.settings.ConfigException;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.stele.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

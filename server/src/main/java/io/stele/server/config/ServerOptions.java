@@ -1,13 +1,13 @@
 package io.stele.server.config;
-import io.stele.settings.ThreadingMode;
-import io.stele.settings.ServerConfig;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.ConfigException;
-import io.stele.settings.AutoCompaction;
 
 import io.stele.consensus.RaftConfig;
 import io.stele.machine.RequestLevel;
 import io.stele.protocol.GoDuration;
+import io.stele.settings.AutoCompaction;
+import io.stele.settings.ConfigException;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.ServerConfig;
+import io.stele.settings.ThreadingMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -332,7 +332,8 @@ public final class ServerOptions {
         config.clientBytesMax = frontEnds.clientBytesMax();
         config.checkpointBytes = checkpointBytes;
         config.walSegmentBytes = walSegmentBytes;
-        config.quotaBackendBytes = quotaBackendBytes == 0 ? ServerConfig.QUOTA_BACKEND_BYTES_OF_ZERO : quotaBackendBytes;
+        config.quotaBackendBytes =
+                quotaBackendBytes == 0 ? ServerConfig.QUOTA_BACKEND_BYTES_OF_ZERO : quotaBackendBytes;
         config.keyIndexBytes = keyIndexBytes == null ? HostDefaults.keyIndexBytes() : keyIndexBytes;
         config.ioThreads = ioThreads == null ? HostDefaults.ioThreads(threadingMode) : ioThreads;
         config.threadingMode = threadingMode;

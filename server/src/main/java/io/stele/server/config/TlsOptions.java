@@ -1,6 +1,6 @@
 package io.stele.server.config;
-import io.stele.settings.ConfigException;
 
+import io.stele.settings.ConfigException;
 import io.stele.transport.tls.TlsSettings;
 import io.stele.transport.tls.TlsVersion;
 import java.nio.file.Path;

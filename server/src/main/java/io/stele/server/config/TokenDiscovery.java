@@ -1,10 +1,10 @@
 package io.stele.server.config;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.InitialMember;
-import io.stele.settings.ConfigException;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.settings.ConfigException;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.discovery.DiscoveryStore;
 import io.stele.transport.discovery.DiscoveryStore.Entry;
 import io.stele.transport.discovery.DiscoveryStoreException;

@@ -1,7 +1,7 @@
 package io.stele.server.config;
-import io.stele.settings.TracingConfig;
 
 import io.stele.protocol.HostAndPort;
+import io.stele.settings.TracingConfig;
 import java.net.URI;
 import java.net.URISyntaxException;
 import picocli.CommandLine.Option;

@@ -1,13 +1,13 @@
 package io.stele.server.directory;
 
-import io.stele.server.config.EtcdData;
 import io.stele.node.platform.LinuxPageCache;
+import io.stele.protocol.PrintableText;
+import io.stele.server.config.EtcdData;
 import io.stele.server.tls.SelfSignedCertificate;
 import io.stele.storage.file.Ballast;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.wal.Superblock;
-import io.stele.protocol.PrintableText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

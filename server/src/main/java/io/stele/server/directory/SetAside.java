@@ -1,9 +1,9 @@
 package io.stele.server.directory;
 
-import io.stele.storage.file.DiskFileStore;
-import io.stele.storage.wal.Superblock;
 import io.stele.protocol.DirectoryTree;
 import io.stele.protocol.PrivateFiles;
+import io.stele.storage.file.DiskFileStore;
+import io.stele.storage.wal.Superblock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.stele.server.directory;
 
-import io.stele.server.config.EtcdData;
 import io.stele.node.platform.LinuxPageCache;
+import io.stele.server.config.EtcdData;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;

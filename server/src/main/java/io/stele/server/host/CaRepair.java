@@ -1,7 +1,7 @@
 package io.stele.server.host;
 
-import io.stele.settings.InitialMember;
 import io.stele.protocol.PrintableText;
+import io.stele.settings.InitialMember;
 import io.stele.transport.tls.TlsException;
 import java.io.IOException;
 import java.nio.file.Files;

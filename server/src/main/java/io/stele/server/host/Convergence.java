@@ -193,8 +193,7 @@ public final class Convergence {
                 Owner.PUBLIC_DIRECTORY,
                 real -> (hasFile(real, "setup") || isUnused(real, host)) && service.takeAll(real)));
         for (Path directory : host.outputDirectories()) {
-            boolean isBackup =
-                    directory.equals(host.config().backup().directory());
+            boolean isBackup = directory.equals(host.config().backup().directory());
             try {
                 writable.add(directory(
                         directory,

@@ -1,10 +1,10 @@
 package io.stele.server.host;
 
 import io.stele.machine.record.MemberRecord;
+import io.stele.server.join.AdminConnection;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.PeerUrls;
-import io.stele.server.join.AdminConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

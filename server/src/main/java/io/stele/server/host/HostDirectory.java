@@ -1,8 +1,8 @@
 package io.stele.server.host;
 
-import io.stele.settings.InitialMember;
 import io.stele.node.lineage.LineageDescriptor;
 import io.stele.protocol.DurableFiles;
+import io.stele.settings.InitialMember;
 import io.stele.transport.tls.CertificateFiles;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package io.stele.server.host;
 
-import io.stele.settings.ConfigException;
-import io.stele.settings.InitialMember;
 import io.stele.server.directory.SetAside;
 import io.stele.server.lifecycle.HostStop;
 import io.stele.server.lifecycle.Roster;
@@ -13,6 +11,8 @@ import io.stele.server.lifecycle.rules.RecoveryRule;
 import io.stele.server.lifecycle.rules.StartRule;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.lifecycle.rules.VolumeState;
+import io.stele.settings.ConfigException;
+import io.stele.settings.InitialMember;
 import io.stele.transport.tls.TlsException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.stele.server.host;
 
 import io.stele.backup.destination.BackupStorage;
-import io.stele.settings.ConfigException;
-import io.stele.server.config.FlagClass;
 import io.stele.protocol.PrintableText;
+import io.stele.server.config.FlagClass;
+import io.stele.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

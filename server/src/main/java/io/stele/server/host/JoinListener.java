@@ -1,9 +1,9 @@
 package io.stele.server.host;
 
+import io.stele.protocol.PrintableText;
+import io.stele.server.network.AcceptLoop;
 import io.stele.settings.ConfigException;
 import io.stele.settings.ListenUrl;
-import io.stele.server.network.AcceptLoop;
-import io.stele.protocol.PrintableText;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsException;
 import java.io.Closeable;

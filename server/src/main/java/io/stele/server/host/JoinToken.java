@@ -2,9 +2,9 @@ package io.stele.server.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.protocol.Crc32c;
 import io.stele.settings.ConfigException;
 import io.stele.settings.ListenUrl;
-import io.stele.protocol.Crc32c;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

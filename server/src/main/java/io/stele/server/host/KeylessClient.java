@@ -3,8 +3,8 @@ package io.stele.server.host;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.InitialMember;
 import io.stele.server.join.AdminConnection;
+import io.stele.settings.InitialMember;
 import io.stele.transport.tls.CertificateFiles;
 import io.stele.transport.tls.CertificateSigner;
 import io.stele.transport.tls.Pem;

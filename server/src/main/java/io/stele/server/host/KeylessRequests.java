@@ -3,8 +3,8 @@ package io.stele.server.host;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.ListenUrl;
 import io.stele.protocol.PrintableText;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.Pem;
 import java.io.ByteArrayInputStream;

@@ -1,12 +1,12 @@
 package io.stele.server.host;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.ListenUrl;
-import io.stele.server.join.AdminConnection;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
 import io.stele.protocol.codec.AuthChange;
 import io.stele.protocol.codec.ErrorCode;
+import io.stele.server.join.AdminConnection;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.CertificateFiles;

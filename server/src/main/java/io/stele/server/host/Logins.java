@@ -1,9 +1,9 @@
 package io.stele.server.host;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.ListenUrl;
-import io.stele.server.join.AdminConnection;
 import io.stele.protocol.PrintableText;
+import io.stele.server.join.AdminConnection;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.CertificateFiles;

@@ -1,13 +1,13 @@
 package io.stele.server.host;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.InitialMember;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.PeerUrls;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.StoredMember;
 import io.stele.server.lifecycle.Surveyor;
 import io.stele.server.network.PeerNetwork;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.PeerUrls;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;

@@ -3,8 +3,8 @@ package io.stele.server.host;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.backup.agent.BackupProgress;
-import io.stele.server.config.ConfigText;
 import io.stele.node.Node;
+import io.stele.server.config.ConfigText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

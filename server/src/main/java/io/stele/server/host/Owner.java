@@ -3,9 +3,9 @@ package io.stele.server.host;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.storage.file.DiskFileStore;
 import io.stele.protocol.DurableFiles;
 import io.stele.protocol.PrivateFiles;
+import io.stele.storage.file.DiskFileStore;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;

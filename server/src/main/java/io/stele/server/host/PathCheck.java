@@ -1,9 +1,9 @@
 package io.stele.server.host;
 
 import io.netty.util.NetUtil;
+import io.stele.server.network.PeerNetwork;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.ListenUrl;
-import io.stele.server.network.PeerNetwork;
 import io.stele.transport.peer.PathCheckPacket;
 import io.stele.transport.peer.PeerDialer;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.stele.server.host;
 
 import io.netty.util.NetUtil;
-import io.stele.settings.InitialMember;
-import io.stele.settings.ListenUrl;
+import io.stele.protocol.PrintableText;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.HostStop;
-import io.stele.protocol.PrintableText;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.tls.TlsException;
 import java.io.Closeable;
 import java.io.IOException;

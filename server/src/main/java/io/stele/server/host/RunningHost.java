@@ -1,10 +1,10 @@
 package io.stele.server.host;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.stele.settings.ConfigException;
-import io.stele.server.directory.FormerLineage;
 import io.stele.node.Node;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.server.directory.FormerLineage;
+import io.stele.settings.ConfigException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

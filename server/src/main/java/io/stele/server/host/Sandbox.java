@@ -1,7 +1,7 @@
 package io.stele.server.host;
 
-import io.stele.settings.ConfigException;
 import io.stele.protocol.PrintableText;
+import io.stele.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.stele.server.host;
 
 import io.stele.backup.destination.BackupStores;
-import io.stele.settings.BackupConfig;
-import io.stele.settings.ConfigException;
 import io.stele.protocol.DirectoryTree;
 import io.stele.protocol.PrivateFiles;
+import io.stele.settings.BackupConfig;
+import io.stele.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

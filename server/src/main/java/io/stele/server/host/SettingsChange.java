@@ -1,7 +1,7 @@
 package io.stele.server.host;
 
-import io.stele.settings.ConfigException;
 import io.stele.server.config.ConfigText;
+import io.stele.settings.ConfigException;
 import io.stele.transport.tls.TlsException;
 import java.io.IOException;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.stele.server.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.settings.ConfigException;
 import io.stele.server.config.ConfigText;
+import io.stele.settings.ConfigException;
 import io.stele.settings.ListenUrl;
 import java.io.IOException;
 import java.nio.file.Files;

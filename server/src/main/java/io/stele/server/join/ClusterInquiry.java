@@ -1,13 +1,13 @@
 package io.stele.server.join;
 
 import io.stele.machine.record.MemberRecord;
+import io.stele.node.Joining;
+import io.stele.node.state.NodeIdentity;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.ConfigException;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.PeerUrls;
-import io.stele.node.Joining;
-import io.stele.node.state.NodeIdentity;
 import io.stele.transport.peer.PeerDialer;
 import java.io.IOException;
 import java.util.ArrayList;

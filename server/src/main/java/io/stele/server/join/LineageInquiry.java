@@ -1,10 +1,10 @@
 package io.stele.server.join;
 
-import io.stele.settings.ConfigException;
-import io.stele.settings.ListenUrl;
 import io.stele.node.lineage.LineageQuery;
 import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.settings.ConfigException;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.PeerDialer;
 import java.io.IOException;
 import java.util.List;

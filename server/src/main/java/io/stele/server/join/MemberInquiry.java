@@ -1,8 +1,8 @@
 package io.stele.server.join;
 
-import io.stele.settings.ListenUrl;
 import io.stele.server.join.AdminConnection.MemberList;
 import io.stele.server.network.PeerNetwork;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.stele.server.lifecycle;
 
-import io.stele.settings.ListenUrl;
 import io.stele.server.lifecycle.rules.BootstrapPermit;
 import io.stele.server.lifecycle.rules.ListedMember;
+import io.stele.settings.ListenUrl;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;

@@ -5,14 +5,14 @@ import io.stele.backup.CheckedStore;
 import io.stele.backup.RetryPolicy;
 import io.stele.backup.destination.BackupStores;
 import io.stele.machine.record.MemberRecord;
+import io.stele.node.snapshot.RevisionJump;
+import io.stele.protocol.PrintableText;
+import io.stele.server.join.AdminConnection;
+import io.stele.server.network.PeerNetwork;
 import io.stele.settings.BackupConfig;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.ServerConfig;
-import io.stele.server.join.AdminConnection;
-import io.stele.server.network.PeerNetwork;
-import io.stele.node.snapshot.RevisionJump;
-import io.stele.protocol.PrintableText;
 import io.stele.transport.peer.PeerDialer;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,8 +61,7 @@ public final class KnownRevision {
         return ask(
                 config.dataDirectory().toString(),
                 Level.WARN,
-                () -> StoredRevision.of(
-                        config.dataDirectory(), config.walDirectory()));
+                () -> StoredRevision.of(config.dataDirectory(), config.walDirectory()));
     }
 
     /** Adds the member's continuous backup, if it has one. {@code open} gives its destination. */

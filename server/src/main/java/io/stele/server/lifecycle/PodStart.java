@@ -1,7 +1,8 @@
 package io.stele.server.lifecycle;
 
-import io.stele.settings.ListenUrl;
-import io.stele.settings.ServerConfig;
+import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.metadata.MemberMetadata;
+import io.stele.protocol.PrintableText;
 import io.stele.server.directory.FormerLineage;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.rules.PodStatus;
@@ -13,11 +14,10 @@ import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.lifecycle.rules.VolumeReport;
 import io.stele.server.lifecycle.rules.VolumeState;
 import io.stele.server.lifecycle.rules.VolumeState.Data;
-import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.metadata.MemberMetadata;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.ServerConfig;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
-import io.stele.protocol.PrintableText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -106,8 +106,7 @@ public final class PodStart {
     /** Opening the data can change the times of its files, so this must follow their comparison. */
     private Survey withOwnLog(Survey survey, RecoveryRequest request) {
         return request != null && request.kind() != RecoveryRequest.Kind.MOVE && data.exists()
-                ? StoredMember.addTo(
-                        survey, self, volume.data(), config.walDirectory(), roster)
+                ? StoredMember.addTo(survey, self, volume.data(), config.walDirectory(), roster)
                 : survey;
     }
 

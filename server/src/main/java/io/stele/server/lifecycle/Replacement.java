@@ -1,10 +1,10 @@
 package io.stele.server.lifecycle;
 
-import io.stele.server.lifecycle.rules.PodStatus;
-import io.stele.server.lifecycle.rules.Survey;
 import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.LineageRule;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.server.lifecycle.rules.PodStatus;
+import io.stele.server.lifecycle.rules.Survey;
 import java.io.IOException;
 import java.util.function.LongUnaryOperator;
 

@@ -1,6 +1,9 @@
 package io.stele.server.lifecycle;
 
-import io.stele.settings.ListenUrl;
+import io.stele.protocol.ApiError;
+import io.stele.protocol.ErrorTexts;
+import io.stele.protocol.PrintableText;
+import io.stele.protocol.codec.ErrorCode;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.PodStatus;
@@ -8,10 +11,7 @@ import io.stele.server.lifecycle.rules.ResizeRule;
 import io.stele.server.lifecycle.rules.ResizeRule.Action;
 import io.stele.server.lifecycle.rules.ResizeRule.Step;
 import io.stele.server.lifecycle.rules.Survey;
-import io.stele.protocol.ApiError;
-import io.stele.protocol.ErrorTexts;
-import io.stele.protocol.PrintableText;
-import io.stele.protocol.codec.ErrorCode;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.stele.server.lifecycle;
 
+import io.stele.server.lifecycle.rules.ListedMember;
+import io.stele.server.lifecycle.rules.ReplicaPods;
 import io.stele.settings.ConfigException;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
-import io.stele.server.lifecycle.rules.ListedMember;
-import io.stele.server.lifecycle.rules.ReplicaPods;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

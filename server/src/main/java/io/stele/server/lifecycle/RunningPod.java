@@ -1,12 +1,12 @@
 package io.stele.server.lifecycle;
 
+import io.stele.node.Node;
 import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
 import io.stele.server.lifecycle.rules.StartRule;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.lifecycle.rules.VolumeState;
-import io.stele.node.Node;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.stele.server.lifecycle;
 
 import io.stele.machine.cluster.StopQueue.Entry;
-import io.stele.server.lifecycle.rules.StopPlace;
 import io.stele.node.Node;
 import io.stele.node.maintenance.StopQueueKeeper;
 import io.stele.protocol.PrivateFiles;
+import io.stele.server.lifecycle.rules.StopPlace;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

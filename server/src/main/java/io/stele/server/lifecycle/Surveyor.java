@@ -1,8 +1,10 @@
 package io.stele.server.lifecycle;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.ServerConfig;
+import io.stele.node.lineage.LineageReport;
+import io.stele.node.lineage.MemberFacts;
+import io.stele.node.lineage.MemberTimeline;
+import io.stele.protocol.PrintableText;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.join.AdminConnection.MemberList;
 import io.stele.server.lifecycle.rules.ListedMember;
@@ -12,11 +14,9 @@ import io.stele.server.lifecycle.rules.PodStatus.State;
 import io.stele.server.lifecycle.rules.StopRule;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.network.PeerNetwork;
-import io.stele.node.lineage.LineageReport;
-import io.stele.node.lineage.MemberFacts;
-import io.stele.node.lineage.MemberTimeline;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.ServerConfig;
 import io.stele.storage.wal.ClusterOrigin;
-import io.stele.protocol.PrintableText;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.TlsContext;

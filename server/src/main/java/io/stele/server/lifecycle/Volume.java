@@ -4,13 +4,13 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.stele.settings.ConfigException;
-import io.stele.server.directory.SetAside;
-import io.stele.server.lifecycle.rules.RecoveryRequest;
-import io.stele.storage.wal.Superblock;
 import io.stele.protocol.DirectoryTree;
 import io.stele.protocol.DurableFiles;
 import io.stele.protocol.PrivateFiles;
+import io.stele.server.directory.SetAside;
+import io.stele.server.lifecycle.rules.RecoveryRequest;
+import io.stele.settings.ConfigException;
+import io.stele.storage.wal.Superblock;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

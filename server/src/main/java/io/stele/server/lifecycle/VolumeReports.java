@@ -1,10 +1,10 @@
 package io.stele.server.lifecycle;
 
-import io.stele.settings.ListenUrl;
+import io.stele.protocol.PrintableText;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.VolumeReport;
-import io.stele.protocol.PrintableText;
+import io.stele.settings.ListenUrl;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -1,12 +1,10 @@
 package io.stele.server.network;
-import java.util.function.BooleanSupplier;
 
-import io.stele.server.config.LaunchSettings;
+import io.stele.node.platform.DescriptorBudget;
+import io.stele.server.tls.ServerTls;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.ServerConfig;
 import io.stele.settings.Version;
-import io.stele.node.platform.DescriptorBudget;
-import io.stele.server.tls.ServerTls;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
@@ -23,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemNanoClock;
 import org.slf4j.Logger;

@@ -1,12 +1,12 @@
 package io.stele.server.network;
 
-import io.stele.settings.ClusterConfig;
+import io.stele.node.platform.LinuxMemory;
+import io.stele.node.platform.PeerBuffers;
 import io.stele.server.config.HostDefaults;
+import io.stele.settings.ClusterConfig;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.ServerConfig;
 import io.stele.settings.ThreadingMode;
-import io.stele.node.platform.LinuxMemory;
-import io.stele.node.platform.PeerBuffers;
 import io.stele.transport.peer.AeronPeerLink;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;

@@ -1,9 +1,9 @@
 package io.stele.server.tls;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stele.protocol.PrintableText;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.ServerConfig;
-import io.stele.protocol.PrintableText;
 import io.stele.transport.tls.CertificateExpiry;
 import io.stele.transport.tls.ReloadListener;
 import io.stele.transport.tls.TlsContext;

@@ -1,11 +1,11 @@
 package io.stele.server.tracing;
 
-import io.stele.settings.ConfigException;
-import io.stele.settings.TracingConfig;
-import io.stele.settings.Version;
 import io.stele.node.diagnostics.SpanSink;
 import io.stele.protocol.HostAndPort;
 import io.stele.protocol.Secrets;
+import io.stele.settings.ConfigException;
+import io.stele.settings.TracingConfig;
+import io.stele.settings.Version;
 import io.stele.transport.tracing.RequestSpan;
 import io.stele.transport.tracing.TraceExporter;
 import io.stele.transport.tracing.TraceExporterProvider;

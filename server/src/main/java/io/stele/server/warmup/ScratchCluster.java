@@ -1,14 +1,12 @@
 package io.stele.server.warmup;
 
-import io.stele.settings.AutoCompaction;
+import io.stele.protocol.DirectoryTree;
+import io.stele.server.node.agent.FailStop;
 import io.stele.settings.ClusterConfig;
-import io.stele.settings.FrontEndConfig;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.ServerConfig;
 import io.stele.settings.ThreadingMode;
-import io.stele.server.node.agent.FailStop;
-import io.stele.protocol.DirectoryTree;
 import io.stele.transport.platform.FreePorts;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.TlsContext;
@@ -88,7 +86,8 @@ public final class ScratchCluster implements AutoCloseable {
     }
 
     private ServerConfig config(InitialMember member, List<InitialMember> initial, String token) {
-        var config = new ServerConfig.Builder(member.name(), directory.resolve(member.name()), ClusterConfig.of(token, member.peerUrls(), initial));
+        var config = new ServerConfig.Builder(
+                member.name(), directory.resolve(member.name()), ClusterConfig.of(token, member.peerUrls(), initial));
         config.listenClientUrls = List.of(url(0, hasClientTls));
         config.advertiseClientUrls = config.listenClientUrls;
         config.heartbeatIntervalMs = HEARTBEAT_MS;

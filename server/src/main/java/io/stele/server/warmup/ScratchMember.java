@@ -1,8 +1,8 @@
 package io.stele.server.warmup;
 
-import io.stele.settings.ServerConfig;
 import io.stele.node.Node;
 import io.stele.server.node.agent.FailStop;
+import io.stele.settings.ServerConfig;
 import io.stele.transport.client.NettyClientLink;
 
 /**

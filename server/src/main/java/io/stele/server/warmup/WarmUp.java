@@ -2,12 +2,12 @@ package io.stele.server.warmup;
 
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.ServerConfig;
 import io.stele.node.Node;
 import io.stele.node.leadership.WarmUpPolicy.ClusterUse;
 import io.stele.node.platform.MemoryReturn;
 import io.stele.node.platform.ThreadScheduling;
 import io.stele.protocol.DirectoryTree;
+import io.stele.settings.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

@@ -73,8 +73,7 @@ record Fingerprint(World world, boolean mayFail) {
 
     /** Otherwise the handshake, with which each step begins, succeeds whatever the numbers are. */
     private boolean incarnationMatters(Host host) {
-        boolean matters =
-                mayLoseDisk() || host.forgot != 0 || host.disk.floorIndex == WalSalvage.UNKNOWN;
+        boolean matters = mayLoseDisk() || host.forgot != 0 || host.disk.floorIndex == WalSalvage.UNKNOWN;
         for (Host peer : world.hosts) {
             boolean isOfThisProcess = (peer.disk.rememberedProcesses & 1 << host.id) != 0;
             matters |= host.incarnation().compare(peer.disk.remembered[host.id], isOfThisProcess)

@@ -211,8 +211,7 @@ final class Handshakes {
     private long recalled(Host witness, Host about) {
         boolean isOfBootstrap = flaw != Flaw.PROVISIONAL_NUMBER_ALWAYS_COUNTS
                 && (witness.disk.rememberedProvisional & ~witness.disk.rememberedProcesses & 1 << about.id) != 0;
-        return isOfBootstrap
-                        && !Incarnation.isComparableWithProvisional(about.report(), lostTerm(about))
+        return isOfBootstrap && !Incarnation.isComparableWithProvisional(about.report(), lostTerm(about))
                 ? 0
                 : witness.disk.remembered[about.id];
     }

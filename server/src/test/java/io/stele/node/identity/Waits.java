@@ -1,15 +1,15 @@
 package io.stele.node.identity;
 
+import io.stele.node.survivor.ContinueRule;
+import io.stele.node.survivor.LogEnd;
+import io.stele.node.survivor.Remedy;
+import io.stele.node.survivor.Survivor;
 import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.LostWrites;
 import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
 import io.stele.server.lifecycle.rules.Survey;
-import io.stele.node.survivor.ContinueRule;
-import io.stele.node.survivor.LogEnd;
-import io.stele.node.survivor.Remedy;
-import io.stele.node.survivor.Survivor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

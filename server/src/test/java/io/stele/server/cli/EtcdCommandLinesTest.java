@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.settings.ConfigException;
 import io.stele.server.config.EtcdFlags;
+import io.stele.server.config.ServerOptions;
+import io.stele.settings.ConfigException;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.ServerConfig;
-import io.stele.server.config.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.etcd.NewerEtcdSnapshotTest;
-import io.stele.settings.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.directory.EtcdRestore;
+import io.stele.settings.ServerConfig;
 import io.stele.storage.file.StorageException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.stele.settings.InitialMember;
 import io.stele.server.host.ClusterCa;
 import io.stele.server.host.HostDirectory;
 import io.stele.server.host.HostPorts;
 import io.stele.server.host.HostSettings;
 import io.stele.server.host.Owner;
+import io.stele.settings.InitialMember;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.record.MemberRecord;
+import io.stele.protocol.codec.AuthChange;
 import io.stele.server.host.ClusterCa;
 import io.stele.server.host.HostDirectory;
 import io.stele.server.host.HostPorts;
 import io.stele.server.host.LocalAdmin;
 import io.stele.server.join.AdminConnection;
-import io.stele.protocol.codec.AuthChange;
 import io.stele.transport.tls.CertificateSigner;
 import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.Pem;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.host.HostPorts;
 import io.stele.protocol.DirectoryTree;
+import io.stele.server.host.HostPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package io.stele.server.config;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.ConfigException;
-import io.stele.settings.ClusterConfig;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.settings.ClusterConfig;
+import io.stele.settings.ConfigException;
+import io.stele.settings.ListenUrl;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;

@@ -1,5 +1,4 @@
 package io.stele.server.config;
-import io.stele.settings.ConfigException;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.harness.ParserFuzz;
 import io.stele.harness.Tier;
 import io.stele.protocol.GoDuration;
+import io.stele.settings.ConfigException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,13 +1,13 @@
 package io.stele.server.config;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.InitialMember;
-import io.stele.settings.ConfigException;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.settings.ConfigException;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

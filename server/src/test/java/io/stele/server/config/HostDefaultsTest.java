@@ -1,8 +1,8 @@
 package io.stele.server.config;
-import io.stele.settings.ThreadingMode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stele.settings.ThreadingMode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

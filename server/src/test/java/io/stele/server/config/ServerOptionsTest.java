@@ -1,16 +1,16 @@
 package io.stele.server.config;
-import io.stele.settings.ServerConfig;
-import io.stele.settings.MemberRules;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.FrontEndConfig;
-import io.stele.settings.ConfigException;
-import io.stele.settings.AutoCompaction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.settings.AutoCompaction;
+import io.stele.settings.ConfigException;
+import io.stele.settings.FrontEndConfig;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.MemberRules;
+import io.stele.settings.ServerConfig;
 import io.stele.transport.tls.TlsSettings;
 import io.stele.transport.tls.TlsVersion;
 import java.io.IOException;

@@ -1,14 +1,14 @@
 package io.stele.server.config;
-import io.stele.settings.ServerConfig;
-import io.stele.settings.ListenUrl;
-import io.stele.settings.InitialMember;
-import io.stele.settings.ConfigException;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.settings.ConfigException;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
+import io.stele.settings.ServerConfig;
 import io.stele.transport.discovery.DiscoveryStore;
 import io.stele.transport.discovery.DiscoveryStoreException;
 import java.io.IOException;

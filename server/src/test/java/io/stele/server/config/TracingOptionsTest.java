@@ -1,10 +1,10 @@
 package io.stele.server.config;
-import io.stele.settings.TracingConfig;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.stele.protocol.HostAndPort;
+import io.stele.settings.TracingConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.harness.Tier;
+import io.stele.server.config.ServerOptions;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
-import io.stele.server.config.ServerOptions;
 import io.stele.transport.tls.CertificateSigner;
 import io.stele.transport.tls.Pem;
 import java.io.IOException;

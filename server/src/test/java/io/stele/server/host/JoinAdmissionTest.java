@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.harness.Tier;
 import io.stele.machine.record.MemberRecord;
+import io.stele.protocol.Secrets;
 import io.stele.settings.ConfigException;
 import io.stele.settings.ListenUrl;
-import io.stele.protocol.Secrets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.settings.InitialMember;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
 import io.stele.server.lifecycle.rules.VolumeState;
+import io.stele.settings.InitialMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.settings.ServerConfig;
 import io.stele.server.config.ServerOptions;
+import io.stele.settings.ServerConfig;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateExpiry;
 import io.stele.transport.tls.CertificateFiles;

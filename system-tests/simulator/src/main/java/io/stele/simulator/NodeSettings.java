@@ -1,12 +1,10 @@
 package io.stele.simulator;
 
-import io.stele.settings.AutoCompaction;
+import io.stele.node.NodeContext;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.FrontEndConfig;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.ServerConfig;
-import io.stele.settings.ThreadingMode;
-import io.stele.node.NodeContext;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.transport.client.FrontEndSettings;
 import io.stele.transport.client.HttpAccess;

@@ -1,7 +1,4 @@
 package io.stele.systemtests.endtoend;
-import io.stele.client.recipes.Stm;
-import io.stele.client.ClientContext;
-import io.stele.client.Bytes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -11,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stele.client.AuthClient;
 import io.stele.client.AuthResult;
+import io.stele.client.Bytes;
+import io.stele.client.ClientContext;
 import io.stele.client.Permission;
 import io.stele.client.SteleClient;
+import io.stele.client.recipes.Stm;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
@@ -73,7 +73,8 @@ class UsersAndRolesTest {
                 auth.addRole(name).join();
                 auth.grantRole(name, name).join();
             }
-            auth.grantPermission("writer", new Permission(Permission.Type.WRITE, "k".getBytes(UTF_8), "l".getBytes(UTF_8)))
+            auth.grantPermission(
+                            "writer", new Permission(Permission.Type.WRITE, "k".getBytes(UTF_8), "l".getBytes(UTF_8)))
                     .join();
             auth.enable().join();
             ClientContext context = new ClientContext().endpoints(server.endpoints());

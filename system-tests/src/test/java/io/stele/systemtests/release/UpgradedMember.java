@@ -98,12 +98,14 @@ final class UpgradedMember {
 
     List<String> loggedErrors() throws IOException {
         return Files.readAllLines(log).stream()
-                .filter(line -> line.contains(" ERROR ") && expectedErrors.stream().noneMatch(line::contains))
+                .filter(line ->
+                        line.contains(" ERROR ") && expectedErrors.stream().noneMatch(line::contains))
                 .toList();
     }
 
     void awaitError(String text) throws Exception {
-        UpgradeCheck.await(name + " to log '" + text + "'", () -> Files.readString(log).contains(text));
+        UpgradeCheck.await(
+                name + " to log '" + text + "'", () -> Files.readString(log).contains(text));
         expectedErrors.add(text);
     }
 

@@ -1,5 +1,4 @@
 package io.stele.systemtests.responses;
-import java.net.URI;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -28,6 +27,7 @@ import io.stele.server.config.ServerOptions;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.systemtests.responses.Client.Protocol;
 import io.stele.transport.platform.FreePorts;
+import java.net.URI;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;

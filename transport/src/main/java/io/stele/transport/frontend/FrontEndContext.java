@@ -1,10 +1,10 @@
 package io.stele.transport.frontend;
-import java.util.function.BooleanSupplier;
 
 import io.stele.transport.client.FrontEndSettings;
 import io.stele.transport.client.LocalLink;
 import io.stele.transport.tls.CertificateExpiry;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 

@@ -69,9 +69,8 @@ final class DatagramWriter implements AutoCloseable {
     @SuppressWarnings("ReferenceEquality") // compares identity, not contents
     boolean send(ByteBuffer payload, int at, int length, DatagramKeys keys) {
         int overhead = keys == null ? 0 : OVERHEAD;
-        boolean joins = batch != null
-                && hasCapacity()
-                && (keys == null ? batch == payload && end == at : batch == encrypted);
+        boolean joins =
+                batch != null && hasCapacity() && (keys == null ? batch == payload && end == at : batch == encrypted);
         if (!joins) {
             if (!flush()) {
                 return false;

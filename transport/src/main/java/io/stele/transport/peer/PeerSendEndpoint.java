@@ -226,7 +226,8 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
             if (keys.equals(used) && keys.peer().bootId() == replierBootId) {
                 break; // older keys belong to the peer's earlier processes, and it would reject them as forged
             }
-            if (!keys.equals(used) && keys.equals(peer.keys().newestOf(keys.peer().bootId()))) {
+            if (!keys.equals(used)
+                    && keys.equals(peer.keys().newestOf(keys.peer().bootId()))) {
                 writer.send(buffer, at, length, keys.datagrams());
             }
         }

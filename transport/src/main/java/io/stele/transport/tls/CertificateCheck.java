@@ -30,9 +30,7 @@ final class CertificateCheck extends X509ExtendedTrustManager implements Resumab
     private final Supplier<List<X509CRL>> revocations;
 
     CertificateCheck(
-            TlsSettings settings,
-            Supplier<TrustedAuthorities> authorities,
-            Supplier<List<X509CRL>> revocations) {
+            TlsSettings settings, Supplier<TrustedAuthorities> authorities, Supplier<List<X509CRL>> revocations) {
         this.settings = settings;
         this.authorities = authorities;
         this.revocations = revocations;
@@ -46,7 +44,8 @@ final class CertificateCheck extends X509ExtendedTrustManager implements Resumab
         }
         // A client need not send a revoked intermediate CA that is in the bundle.
         Predicate<X509Certificate> isListed = each -> lists.stream().anyMatch(list -> list.isRevoked(each));
-        Stream<X509Certificate> issuers = authorities.get().certificates().stream().filter(isListed);
+        Stream<X509Certificate> issuers =
+                authorities.get().certificates().stream().filter(isListed);
         return chain.stream().anyMatch(isListed)
                 || issuers.anyMatch(ca -> chain.stream().anyMatch(each -> Certificates.isSignedBy(each, ca)));
     }

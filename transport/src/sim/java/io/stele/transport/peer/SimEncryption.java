@@ -85,8 +85,7 @@ public final class SimEncryption {
         this.gate = gate;
         this.dialer = dialer;
         exchange = new KeyExchange(identity, clock, chain -> false);
-        pieces =
-                new PieceFilter(gate, id -> peers.containsKey(id) ? peers.get(id).keys : null, id -> true);
+        pieces = new PieceFilter(gate, id -> peers.containsKey(id) ? peers.get(id).keys : null, id -> true);
     }
 
     public void addPeer(long memberId) {

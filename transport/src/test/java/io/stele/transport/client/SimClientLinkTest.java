@@ -1,8 +1,8 @@
 package io.stele.transport.client;
 
+import io.stele.protocol.codec.GoodbyeReason;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.client.sim.SimClientLink;
-import io.stele.protocol.codec.GoodbyeReason;
 import org.agrona.DirectBuffer;
 
 class SimClientLinkTest extends ClientLinkContract {

@@ -41,8 +41,7 @@ class PieceFilterTest {
             });
     private final PeerKeys keys = new PeerKeys(true, () -> gate.acceptedBootId(2));
     private long streamOwner = 2;
-    private final PieceFilter filter =
-            new PieceFilter(gate, id -> id == 2 ? keys : null, id -> id == streamOwner);
+    private final PieceFilter filter = new PieceFilter(gate, id -> id == 2 ? keys : null, id -> id == streamOwner);
     private long nowNs;
     private final KeyExchange exchange = new KeyExchange(ONE, () -> nowNs, chain -> false);
 

@@ -1,7 +1,7 @@
 package io.stele.perf.dev.jmh;
 
-import io.stele.storage.file.DiskFileStore;
 import io.stele.protocol.DirectoryTree;
+import io.stele.storage.file.DiskFileStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -5,10 +5,10 @@ import io.stele.backup.BackupFile;
 import io.stele.backup.SegmentDescriptor;
 import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
-import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.protocol.snapshot.SnapshotHeader;
 import io.stele.protocol.snapshot.SnapshotReader;
+import io.stele.storage.file.UnsupportedVersionException;
 import java.io.IOException;
 import java.io.InputStream;
 

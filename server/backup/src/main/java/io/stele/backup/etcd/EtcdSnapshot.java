@@ -1,9 +1,9 @@
 package io.stele.backup.etcd;
 
 import io.stele.backup.snapshot.RestoreSource;
-import io.stele.storage.page.PageStore;
 import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.protocol.snapshot.SnapshotSummary;
+import io.stele.storage.page.PageStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.stele.backup.etcd;
 
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.LongBuffer;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Pages that a {@link BoltWriter} has written and its caller has not yet taken. */

@@ -1,10 +1,10 @@
 package io.stele.backup.etcd;
 
+import io.stele.protocol.DurableFiles;
+import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.protocol.DurableFiles;
-import io.stele.protocol.snapshot.SnapshotException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;

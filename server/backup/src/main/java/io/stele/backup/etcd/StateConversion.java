@@ -16,8 +16,8 @@ import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.StateDigest;
-import io.stele.storage.page.PageStore;
 import io.stele.protocol.snapshot.SnapshotException;
+import io.stele.storage.page.PageStore;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -4,8 +4,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.backup.BackupException;
-import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.protocol.Crc32c;
+import io.stele.storage.file.UnsupportedVersionException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

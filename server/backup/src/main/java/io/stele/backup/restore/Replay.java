@@ -13,9 +13,9 @@ import io.stele.machine.StateMachine;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.request.RequestType;
-import io.stele.storage.page.PageStore;
 import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.protocol.snapshot.SnapshotReader;
+import io.stele.storage.page.PageStore;
 import java.io.IOException;
 import java.io.InputStream;
 

@@ -3,12 +3,12 @@ package io.stele.backup.snapshot;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.machine.ReceivedState;
+import io.stele.protocol.LongBuffer;
+import io.stele.protocol.MalformedMessageException;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
-import io.stele.protocol.LongBuffer;
-import io.stele.protocol.MalformedMessageException;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

@@ -2,12 +2,12 @@ package io.stele.backup.snapshot;
 
 import io.stele.machine.MachineRestore;
 import io.stele.machine.ReceivedState;
-import io.stele.storage.page.PageStore;
-import io.stele.storage.page.PageStoreContext;
 import io.stele.protocol.snapshot.SnapshotDescriptor;
 import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.protocol.snapshot.SnapshotHeader;
 import io.stele.protocol.snapshot.SnapshotReader;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.PageStoreContext;
 import java.util.function.LongConsumer;
 
 /** Restores a snapshot in Stele's own format, and checks the state against the digest in the file. */

@@ -7,9 +7,9 @@ import io.stele.protocol.CutFrameDescriptor;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.ReplyLengths;
 import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.codec.SnapshotReplyDecoder;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ReplyPace;
-import io.stele.protocol.codec.SnapshotReplyDecoder;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 

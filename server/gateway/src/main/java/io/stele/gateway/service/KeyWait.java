@@ -11,13 +11,13 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.Statuses;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.MessageSequence;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientBudget;
-import io.stele.transport.client.LocalHandler;
 import io.stele.protocol.codec.WatchCanceledReplyDecoder;
 import io.stele.protocol.codec.WatchCreatedReplyDecoder;
 import io.stele.protocol.codec.WatchEventDecoder;
 import io.stele.protocol.codec.WatchEventsDecoder;
+import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientBudget;
+import io.stele.transport.client.LocalHandler;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 

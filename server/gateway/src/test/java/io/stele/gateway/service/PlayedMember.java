@@ -1,5 +1,4 @@
 package io.stele.gateway.service;
-import java.util.List;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -14,6 +13,7 @@ import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.frontend.FrontEndContext;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 
@@ -27,7 +27,19 @@ public abstract class PlayedMember implements ClientHandler {
     protected PlayedMember(ClientLinkContext context, int divisor) {
         link = new NettyClientLink(context.address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
         calls = new NodeCalls(
-                new FrontEndContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FrontEndSettings.DEFAULT, line -> {}, List::of, List.of(), () -> false),
+                new FrontEndContext(
+                        link,
+                        1,
+                        1,
+                        "m",
+                        "3.7.0",
+                        1 << 20,
+                        1_000,
+                        FrontEndSettings.DEFAULT,
+                        line -> {},
+                        List::of,
+                        List.of(),
+                        () -> false),
                 thread,
                 new RevisionBudget(Budgets.account(), (128 << 20) / divisor),
                 Budgets.unlogged());

@@ -27,10 +27,7 @@ public final class DatagramFuzzTarget implements FuzzTarget {
         keys.onUrls(isSecure, isSecure, 0);
         if (isSecure) {
             SessionKeys session = new SessionKeys(
-                    KeyOffer.generate(OWN, PEER.memberId()),
-                    KeyOffer.generate(PEER, OWN.memberId()),
-                    () -> false,
-                    0);
+                    KeyOffer.generate(OWN, PEER.memberId()), KeyOffer.generate(PEER, OWN.memberId()), () -> false, 0);
             session.confirm();
             keys.add(session);
             keys.update(0);

@@ -2,7 +2,6 @@ package io.stele.machine.auth;
 
 import io.stele.machine.auth.GrantCache.Grants;
 import io.stele.machine.kv.LeaseTable;
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.CompareDecoder;
 import io.stele.protocol.codec.DeleteRangeRequestDecoder;
@@ -13,6 +12,7 @@ import io.stele.protocol.codec.TxnRequestDecoder;
 import io.stele.protocol.view.BytesView;
 import io.stele.protocol.view.KeyRangeView;
 import io.stele.protocol.view.PutView;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

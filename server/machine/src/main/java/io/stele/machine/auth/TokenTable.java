@@ -1,20 +1,20 @@
 package io.stele.machine.auth;
-import io.stele.machine.legacy.TokenOwners;
-import io.stele.machine.legacy.SessionEviction;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.YieldHook;
+import io.stele.machine.legacy.SessionEviction;
+import io.stele.machine.legacy.TokenOwners;
 import io.stele.machine.record.AuthDescriptor;
 import io.stele.machine.record.AuthRecord;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.TokenRequestDecoder;
+import io.stele.storage.page.layout.Slice;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;

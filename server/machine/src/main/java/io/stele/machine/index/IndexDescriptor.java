@@ -6,8 +6,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.stele.machine.label.LabelSource;
 import io.stele.machine.record.StateDigest;
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.codec.LabelFormat;
+import io.stele.storage.page.layout.Slice;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.DirectBuffer;

@@ -4,10 +4,10 @@ import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.record.MachineLimits;
-import io.stele.storage.page.io.Fetch;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.SelectRequestDecoder;
+import io.stele.storage.page.io.Fetch;
 import java.util.ArrayList;
 import java.util.List;
 

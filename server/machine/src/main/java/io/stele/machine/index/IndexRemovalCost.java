@@ -2,12 +2,12 @@ package io.stele.machine.index;
 
 import io.stele.machine.kv.KeyRange;
 import io.stele.machine.kv.LeaseTable;
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.DeleteRangeRequestDecoder;
 import io.stele.protocol.codec.LeaseExpireRequestDecoder;
 import io.stele.protocol.codec.LeaseRevokeRequestDecoder;
 import io.stele.protocol.view.DeleteRangeView;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 
 /**

@@ -6,10 +6,10 @@ import io.stele.machine.kv.LeaseTable;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.StateDigest;
-import io.stele.storage.page.PageStore;
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.view.SelectorView;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.layout.Slice;
 import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 

@@ -2,8 +2,8 @@ package io.stele.machine.index;
 
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
-import io.stele.storage.page.io.Fetch;
 import io.stele.protocol.codec.SelectRequestDecoder;
+import io.stele.storage.page.io.Fetch;
 import java.util.Arrays;
 
 /** One label query and its progress. It delays the sweep of its revision until it is closed. */

@@ -6,11 +6,11 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.TombstoneDescriptor;
+import io.stele.protocol.ApiError;
 import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.io.Fetch;
 import io.stele.storage.page.layout.Slice;
-import io.stele.protocol.ApiError;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

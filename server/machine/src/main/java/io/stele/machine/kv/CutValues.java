@@ -1,14 +1,14 @@
 package io.stele.machine.kv;
 
 import io.stele.machine.record.RevisionView;
-import io.stele.storage.page.io.Fetch;
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.CutFrameDescriptor;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.codec.KeyValueDecoder;
 import io.stele.protocol.codec.KeyValueEncoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.storage.page.io.Fetch;
+import io.stele.storage.page.layout.Slice;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;

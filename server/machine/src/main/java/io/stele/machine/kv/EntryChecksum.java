@@ -1,9 +1,9 @@
 package io.stele.machine.kv;
 
-import io.stele.storage.page.layout.Slice;
-import io.stele.storage.page.layout.SplitValue;
 import io.stele.protocol.Crc32c;
 import io.stele.protocol.Crc32cAlgebra;
+import io.stele.storage.page.layout.Slice;
+import io.stele.storage.page.layout.SplitValue;
 import org.agrona.DirectBuffer;
 
 /**

@@ -1,10 +1,10 @@
 package io.stele.machine.kv;
 
-import io.stele.storage.page.io.Fetch;
 import io.stele.protocol.LongBuffer;
 import io.stele.protocol.ReplyLengths;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.codec.ContinuationDecoder;
+import io.stele.storage.page.io.Fetch;
 import org.agrona.DirectBuffer;
 
 /**

@@ -4,14 +4,14 @@ import io.stele.machine.record.KeyBatch;
 import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
-import io.stele.storage.page.access.DryRun;
-import io.stele.storage.page.cursor.Cursor;
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.PutFlagsDecoder;
 import io.stele.protocol.view.DeleteRangeView;
 import io.stele.protocol.view.PutView;
+import io.stele.storage.page.access.DryRun;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 
 /** Executes puts and deletions, alone or in a transaction. */

@@ -1,6 +1,5 @@
 package io.stele.machine.kv;
 
-import io.stele.storage.page.io.Fetch;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.ReplyLengths;
 import io.stele.protocol.ReplySplitter;
@@ -12,6 +11,7 @@ import io.stele.protocol.codec.PutReplyDecoder;
 import io.stele.protocol.codec.RangeReplyDecoder;
 import io.stele.protocol.codec.RangeReplyEncoder;
 import io.stele.protocol.codec.RangeRequestDecoder;
+import io.stele.storage.page.io.Fetch;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -2,8 +2,8 @@ package io.stele.machine.kv;
 
 import io.stele.machine.record.Bytes;
 import io.stele.machine.record.KeyRecord;
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.codec.SortTarget;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 
 /** The lookups of a range's next slice, for a dry run. */

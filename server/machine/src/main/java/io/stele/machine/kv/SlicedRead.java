@@ -1,7 +1,7 @@
 package io.stele.machine.kv;
 
-import io.stele.storage.page.io.Fetch;
 import io.stele.protocol.ReplyLengths;
+import io.stele.storage.page.io.Fetch;
 
 /** A read whose reply is built in slices, while the state machine keeps applying between them. */
 public interface SlicedRead extends AutoCloseable {

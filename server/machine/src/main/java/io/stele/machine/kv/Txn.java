@@ -4,8 +4,6 @@ import io.stele.machine.record.Bytes;
 import io.stele.machine.record.KeyDescriptor;
 import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.RevisionView;
-import io.stele.storage.page.cursor.Cursor;
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.CompareDecoder;
@@ -17,6 +15,8 @@ import io.stele.protocol.codec.RangeRequestDecoder;
 import io.stele.protocol.codec.TxnRequestDecoder;
 import io.stele.protocol.view.CompareView;
 import io.stele.protocol.view.PutView;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 

@@ -5,12 +5,12 @@ import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.record.Bytes;
 import io.stele.machine.record.LeaseDescriptor;
 import io.stele.machine.record.TreeIds;
-import io.stele.storage.page.ReadView;
-import io.stele.storage.page.cursor.Cursor;
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.codec.LeaseTimeToLiveReplyDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.storage.page.ReadView;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

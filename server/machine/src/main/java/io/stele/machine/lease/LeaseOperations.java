@@ -1,5 +1,4 @@
 package io.stele.machine.lease;
-import io.stele.machine.legacy.LeaseIds;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -11,10 +10,10 @@ import io.stele.machine.kv.Prefetcher;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.kv.SortBudget;
+import io.stele.machine.legacy.LeaseIds;
 import io.stele.machine.record.KeyBatch;
 import io.stele.machine.record.LeaseRecord;
 import io.stele.machine.record.MachineLimits;
-import io.stele.storage.page.PageStore;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.LeaseCheckpointRequestDecoder;
@@ -27,6 +26,7 @@ import io.stele.protocol.codec.LeaseTimeToLiveReplyEncoder;
 import io.stele.protocol.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.view.BytesView;
+import io.stele.storage.page.PageStore;
 import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,14 +1,14 @@
 package io.stele.machine.legacy;
-import org.agrona.collections.LongLongConsumer;
-import java.util.function.LongFunction;
-import java.util.function.Consumer;
-import java.util.List;
 
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.agrona.collections.LongLongConsumer;
 
 /**
  * Makes room in a full table of sessions below feature level 6, exactly as the releases of those levels do. It evicts
@@ -32,7 +32,10 @@ public final class SessionEviction {
      * @param owners reports the owner of each session that has one
      */
     public static List<Long> victims(
-            Consumer<LongLongConsumer> sessions, Consumer<Consumer<String>> owners, LongFunction<String> ownerOf, int featureLevel) {
+            Consumer<LongLongConsumer> sessions,
+            Consumer<Consumer<String>> owners,
+            LongFunction<String> ownerOf,
+            int featureLevel) {
         String largest = featureLevel < FAIR_LEVEL ? null : largestOwner(owners);
         // An entry uses one session, so no two have the same index.
         var newestFirst =
@@ -49,7 +52,10 @@ public final class SessionEviction {
                 }
             }
         });
-        return newestFirst.stream().sorted(newestFirst.comparator()).map(Victim::id).toList();
+        return newestFirst.stream()
+                .sorted(newestFirst.comparator())
+                .map(Victim::id)
+                .toList();
     }
 
     /** The first by name in a tie; empty if no session has an owner. */

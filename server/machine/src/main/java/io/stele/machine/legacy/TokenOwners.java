@@ -1,6 +1,5 @@
 package io.stele.machine.legacy;
 
-import io.stele.machine.record.AuthRecord;
 import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -1,5 +1,4 @@
 package io.stele.node.agent;
-import java.util.function.BiConsumer;
 
 import io.stele.storage.page.io.PageCachePolicy;
 import java.util.ArrayDeque;
@@ -8,6 +7,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,8 +4,8 @@ import io.stele.backup.BackupStore;
 import io.stele.backup.agent.AgentContext;
 import io.stele.backup.agent.BackupLimits;
 import io.stele.backup.agent.Bookmark;
-import io.stele.settings.BackupConfig;
 import io.stele.node.state.NodeIdentity;
+import io.stele.settings.BackupConfig;
 import org.agrona.concurrent.EpochClock;
 
 /** The environment of a member's continuous backup. The wall clock only labels what is backed up. */

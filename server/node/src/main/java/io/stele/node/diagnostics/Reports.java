@@ -2,7 +2,6 @@ package io.stele.node.diagnostics;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.cluster.AlarmTable;
-import io.stele.settings.Version;
 import io.stele.node.envelope.Envelope;
 import io.stele.node.envelope.Origin;
 import io.stele.node.envelope.Responder;
@@ -19,6 +18,7 @@ import io.stele.protocol.codec.MemberProblem;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.MetricsReplyEncoder;
 import io.stele.protocol.codec.StatusReplyEncoder;
+import io.stele.settings.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;

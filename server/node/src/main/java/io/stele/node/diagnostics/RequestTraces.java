@@ -1,13 +1,13 @@
 package io.stele.node.diagnostics;
 
 import io.stele.machine.request.RequestType;
-import io.stele.settings.TracingConfig;
 import io.stele.node.envelope.Envelope;
 import io.stele.node.envelope.Origin;
 import io.stele.node.envelope.Stage;
 import io.stele.protocol.TraceParent;
-import io.stele.transport.client.Caller;
 import io.stele.protocol.codec.ErrorCode;
+import io.stele.settings.TracingConfig;
+import io.stele.transport.client.Caller;
 import io.stele.transport.tracing.RequestSpan;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.stele.node.diagnostics;
 
 import com.google.gson.stream.JsonWriter;
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.Version;
 import io.stele.node.backup.BackupStatus;
 import io.stele.node.counters.SnapshotTransfers;
 import io.stele.node.envelope.Stage;
@@ -11,6 +10,7 @@ import io.stele.node.member.PeerVersion;
 import io.stele.node.member.Peers;
 import io.stele.node.state.StateView;
 import io.stele.node.usage.Accounts;
+import io.stele.settings.Version;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;

@@ -1,7 +1,5 @@
 package io.stele.node.lineage;
 
-import io.stele.storage.wal.ClusterOrigin;
-
 /**
  * A member's answer to a {@link LineageQuery}.
  *

@@ -4,11 +4,11 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.storage.wal.ClusterOrigin;
 import io.stele.protocol.codec.LineageRequestDecoder;
 import io.stele.protocol.codec.LineageRequestEncoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.storage.wal.ClusterOrigin;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

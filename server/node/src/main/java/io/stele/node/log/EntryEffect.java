@@ -4,10 +4,10 @@ import io.stele.machine.StateMachine;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.request.RequestType;
-import io.stele.storage.wal.EntryView;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.TokenAction;
 import io.stele.protocol.codec.TokenRequestDecoder;
+import io.stele.storage.wal.EntryView;
 
 /** What a log entry changes, as far as a restarted member must know it before it has a leader. */
 enum EntryEffect {

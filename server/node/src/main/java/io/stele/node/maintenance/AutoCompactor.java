@@ -1,11 +1,11 @@
 package io.stele.node.maintenance;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.settings.AutoCompaction;
 import io.stele.node.envelope.InternalRequests;
 import io.stele.node.state.StateView;
 import io.stele.protocol.codec.CompactRequestEncoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.settings.AutoCompaction;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;

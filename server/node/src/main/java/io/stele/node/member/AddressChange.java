@@ -2,12 +2,12 @@ package io.stele.node.member;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
-import io.stele.settings.InitialMember;
-import io.stele.settings.ListenUrl;
 import io.stele.node.identity.JoinRule;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateView;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;

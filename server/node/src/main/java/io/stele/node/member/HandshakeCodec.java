@@ -1,8 +1,8 @@
 package io.stele.node.member;
 
 import io.stele.node.identity.PeerOrigin;
-import io.stele.storage.wal.ClusterOrigin;
 import io.stele.protocol.MalformedMessageException;
+import io.stele.storage.wal.ClusterOrigin;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.IntroductionEncoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;

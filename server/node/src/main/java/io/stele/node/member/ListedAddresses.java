@@ -1,11 +1,11 @@
 package io.stele.node.member;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.ClusterConfig;
-import io.stele.settings.ListenUrl;
 import io.stele.node.identity.JoinRule;
 import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateView;
+import io.stele.settings.ClusterConfig;
+import io.stele.settings.ListenUrl;
 import java.util.Collections;
 import java.util.List;
 import org.slf4j.Logger;

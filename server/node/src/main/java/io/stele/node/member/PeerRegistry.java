@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.ConfigException;
-import io.stele.settings.ListenUrl;
 import io.stele.node.identity.Relation;
 import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateView;
 import io.stele.protocol.MalformedMessageException;
 import io.stele.protocol.SendResult;
+import io.stele.settings.ConfigException;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.PeerHandler;

@@ -2,10 +2,10 @@ package io.stele.node.member;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.record.MemberRecord;
-import io.stele.settings.ConfigException;
 import io.stele.node.state.StateView;
 import io.stele.protocol.MalformedMessageException;
 import io.stele.protocol.PrintableText;
+import io.stele.settings.ConfigException;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;

@@ -6,8 +6,8 @@ import io.stele.machine.kv.ReplyEncoder;
 import io.stele.node.counters.NodeCounters;
 import io.stele.node.envelope.Envelope;
 import io.stele.node.envelope.Responder;
-import io.stele.storage.wal.EntryView;
 import io.stele.protocol.ApiError;
+import io.stele.storage.wal.EntryView;
 
 /** Completes proposed requests when the log has decided their outcome, or when it can no longer be learned. */
 public final class Completions {

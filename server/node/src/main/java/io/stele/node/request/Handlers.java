@@ -10,9 +10,9 @@ import io.stele.node.envelope.Stage;
 import io.stele.node.request.WaitingReads.Need;
 import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateView;
-import io.stele.storage.file.StorageException;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.ErrorCode;
+import io.stele.storage.file.StorageException;
 import org.agrona.DirectBuffer;
 
 /** Executes the requests that do not go through the log. The state machine executes the others when it applies them. */

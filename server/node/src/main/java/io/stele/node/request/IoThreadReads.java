@@ -1,7 +1,6 @@
 package io.stele.node.request;
 
 import io.stele.machine.auth.ReadableKeys;
-import io.stele.settings.UserLimits;
 import io.stele.node.agent.CycleTime;
 import io.stele.node.diagnostics.Diagnostics;
 import io.stele.node.diagnostics.HitStats;
@@ -16,6 +15,7 @@ import io.stele.node.read.ViewPublisher;
 import io.stele.node.state.StateView;
 import io.stele.node.usage.Account;
 import io.stele.node.usage.PrefixTable;
+import io.stele.settings.UserLimits;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.IoReader;
 import java.util.List;

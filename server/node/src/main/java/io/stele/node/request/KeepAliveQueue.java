@@ -4,9 +4,9 @@ import io.stele.consensus.Proposer;
 import io.stele.node.envelope.Envelope;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.state.StateView;
-import io.stele.transport.client.MemoryAccount;
 import io.stele.protocol.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.transport.client.MemoryAccount;
 import java.util.function.LongPredicate;
 
 /**

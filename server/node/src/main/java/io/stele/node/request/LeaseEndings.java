@@ -3,9 +3,9 @@ package io.stele.node.request;
 import io.stele.consensus.log.Entry;
 import io.stele.machine.request.RequestType;
 import io.stele.node.log.ReplicatedLog;
-import io.stele.storage.wal.EntryView;
 import io.stele.protocol.codec.LeaseRevokeRequestDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.storage.wal.EntryView;
 import org.agrona.collections.Long2LongHashMap;
 
 /**

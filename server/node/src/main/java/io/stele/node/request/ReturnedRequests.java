@@ -5,8 +5,8 @@ import io.stele.node.envelope.PeerConnections;
 import io.stele.node.envelope.Responder;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.SendResult;
-import io.stele.transport.client.MemoryAccount;
 import io.stele.protocol.codec.ErrorCode;
+import io.stele.transport.client.MemoryAccount;
 
 /**
  * Forwarded requests that had no effect here because this member is no longer the leader, or is transferring

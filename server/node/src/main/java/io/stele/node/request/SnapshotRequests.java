@@ -2,13 +2,13 @@ package io.stele.node.request;
 
 import io.stele.backup.etcd.EtcdExport;
 import io.stele.backup.snapshot.SnapshotContent;
-import io.stele.settings.SnapshotFormat;
 import io.stele.node.envelope.Envelope;
 import io.stele.node.envelope.Responder;
 import io.stele.node.settings.NodeConfig;
 import io.stele.node.snapshot.ClientSnapshot;
 import io.stele.node.state.NodeIdentity;
 import io.stele.node.state.StateView;
+import io.stele.settings.SnapshotFormat;
 import org.agrona.collections.MutableInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,11 +5,11 @@ import io.stele.backup.snapshot.SnapshotEntries;
 import io.stele.machine.MachineView;
 import io.stele.node.state.NodeIdentity;
 import io.stele.node.state.StateView;
+import io.stele.protocol.snapshot.SnapshotDescriptor;
+import io.stele.protocol.snapshot.SnapshotHeader;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.ReadView;
 import io.stele.storage.page.cursor.Cursor;
-import io.stele.protocol.snapshot.SnapshotDescriptor;
-import io.stele.protocol.snapshot.SnapshotHeader;
 import org.agrona.MutableDirectBuffer;
 
 /** Pins the current state and reads it as the chunks of a snapshot file. Used by the node's thread. */

@@ -1,7 +1,7 @@
 package io.stele.node.snapshot;
 
-import io.stele.settings.ClusterConfig;
 import io.stele.protocol.snapshot.SnapshotException;
+import io.stele.settings.ClusterConfig;
 
 /**
  * The one rule by which every restore and recovery raises the revision: <b>the jump counts from the highest revision

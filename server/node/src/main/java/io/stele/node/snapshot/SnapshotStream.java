@@ -4,8 +4,8 @@ import io.stele.backup.snapshot.SnapshotChunk;
 import io.stele.backup.snapshot.SnapshotContent;
 import io.stele.node.state.NodeIdentity;
 import io.stele.node.state.StateView;
-import io.stele.storage.page.layout.Slice;
 import io.stele.protocol.snapshot.SnapshotWriter;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 

@@ -1,12 +1,12 @@
 package io.stele.node.watch;
 
 import io.stele.protocol.LongBuffer;
-import io.stele.transport.client.SharedBytes;
-import io.stele.transport.client.SharedPool;
 import io.stele.protocol.codec.EventFlagsEncoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.ReplyFlagsEncoder;
 import io.stele.protocol.codec.WatchEventsEncoder;
+import io.stele.transport.client.SharedBytes;
+import io.stele.transport.client.SharedPool;
 import java.nio.ByteOrder;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;

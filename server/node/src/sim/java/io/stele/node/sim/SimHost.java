@@ -1,9 +1,6 @@
 package io.stele.node.sim;
 
 import io.stele.index.sim.HeapKeyIndex;
-import io.stele.settings.ClusterConfig;
-import io.stele.settings.InitialMember;
-import io.stele.settings.MemberRules;
 import io.stele.node.Joining;
 import io.stele.node.Node;
 import io.stele.node.NodeContext;
@@ -12,6 +9,8 @@ import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.LineageRequestDescriptor;
 import io.stele.node.lineage.MemberTimeline;
 import io.stele.node.state.NodeIdentity;
+import io.stele.settings.ClusterConfig;
+import io.stele.settings.InitialMember;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.ClusterOrigin;

@@ -1,10 +1,10 @@
 package io.stele.node.sim;
 
-import io.stele.settings.InitialMember;
-import io.stele.settings.ListenUrl;
 import io.stele.node.Joining;
 import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.util.ArrayList;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.storage.wal.ClusterOrigin;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.LineageRequestEncoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.storage.wal.ClusterOrigin;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;

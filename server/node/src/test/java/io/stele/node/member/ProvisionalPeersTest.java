@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.settings.MemberRules;
 import io.stele.node.SimCluster;
 import io.stele.node.SimCluster.Member;
 import io.stele.protocol.codec.MemberOperation;
+import io.stele.settings.MemberRules;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;

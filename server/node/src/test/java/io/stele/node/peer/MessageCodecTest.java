@@ -184,7 +184,8 @@ final class MessageCodecTest {
         Log log = new Log(4);
         log.payloads.add(new byte[30]);
         log.payloads.add(new byte[300]);
-        Message append = new Message().reset(MessageType.APPEND, 5, 6, 9).log(0, 0).entryCount(2);
+        Message append =
+                new Message().reset(MessageType.APPEND, 5, 6, 9).log(0, 0).entryCount(2);
         writer.writeAppend(new PendingAppend().set(append), log);
         int whole = writer.length();
         int refused = 0;

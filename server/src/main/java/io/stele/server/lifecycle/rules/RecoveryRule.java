@@ -1,7 +1,7 @@
 package io.stele.server.lifecycle.rules;
 
-import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
 import io.stele.node.survivor.LogEnd;
+import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
 import io.stele.storage.wal.ClusterOrigin;
 import java.util.ArrayList;
 import java.util.Comparator;

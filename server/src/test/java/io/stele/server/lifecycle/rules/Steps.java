@@ -2,14 +2,14 @@ package io.stele.server.lifecycle.rules;
 
 import static io.stele.server.lifecycle.rules.Event.require;
 
+import io.stele.node.survivor.LogEnd;
+import io.stele.node.survivor.Survivor;
 import io.stele.server.lifecycle.rules.StartRule.Action;
 import io.stele.server.lifecycle.rules.World.Cluster;
 import io.stele.server.lifecycle.rules.World.Job;
 import io.stele.server.lifecycle.rules.World.Pod;
 import io.stele.server.lifecycle.rules.World.Revision;
 import io.stele.server.lifecycle.rules.World.Stop;
-import io.stele.node.survivor.LogEnd;
-import io.stele.node.survivor.Survivor;
 import io.stele.storage.wal.ClusterOrigin;
 import java.util.ArrayList;
 import java.util.Arrays;

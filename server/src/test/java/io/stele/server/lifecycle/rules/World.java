@@ -1,9 +1,9 @@
 package io.stele.server.lifecycle.rules;
 
-import io.stele.server.lifecycle.rules.PodStatus.State;
-import io.stele.server.lifecycle.rules.VolumeState.Data;
 import io.stele.node.survivor.LogEnd;
 import io.stele.node.survivor.Survivor;
+import io.stele.server.lifecycle.rules.PodStatus.State;
+import io.stele.server.lifecycle.rules.VolumeState.Data;
 import io.stele.storage.wal.ClusterOrigin;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.stele.simulator.cluster;
 
+import io.stele.protocol.codec.AuthChange;
 import io.stele.simulator.Decision;
 import io.stele.simulator.model.AuthModel;
 import io.stele.simulator.workload.AuthRequests;
 import io.stele.simulator.workload.Identity;
-import io.stele.protocol.codec.AuthChange;
 import java.util.SplittableRandom;
 
 /** Enables authentication and keeps changing users, passwords, roles and permissions, as root. */

@@ -2,6 +2,11 @@ package io.stele.simulator.cluster;
 
 import static io.stele.simulator.message.Messages.decode;
 
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.AuthenticateRequestDecoder;
+import io.stele.protocol.codec.WatchCanceledReplyDecoder;
+import io.stele.protocol.codec.WatchCreatedReplyDecoder;
+import io.stele.protocol.codec.WatchEventsDecoder;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.message.CanonicalReply;
@@ -14,12 +19,7 @@ import io.stele.simulator.workload.WatchSpec;
 import io.stele.simulator.workload.Workload;
 import io.stele.simulator.workload.WorkloadOptions;
 import io.stele.simulator.workload.WorkloadOptions.Kind;
-import io.stele.protocol.ApiError;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.protocol.codec.AuthenticateRequestDecoder;
-import io.stele.protocol.codec.WatchCanceledReplyDecoder;
-import io.stele.protocol.codec.WatchCreatedReplyDecoder;
-import io.stele.protocol.codec.WatchEventsDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,9 +1,9 @@
 package io.stele.simulator.cluster;
 
 import io.stele.node.Node;
+import io.stele.protocol.ReadConfirmation;
 import io.stele.simulator.Ports;
 import io.stele.storage.file.sim.SimDisk;
-import io.stele.protocol.ReadConfirmation;
 import io.stele.transport.peer.PeerLink;
 import org.agrona.concurrent.NanoClock;
 

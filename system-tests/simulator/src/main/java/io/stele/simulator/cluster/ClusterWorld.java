@@ -2,11 +2,11 @@ package io.stele.simulator.cluster;
 
 import static io.stele.simulator.SimTime.MS_NS;
 
-import io.stele.settings.ClusterConfig;
-import io.stele.settings.ServerConfig;
 import io.stele.node.Joining;
 import io.stele.node.sim.SimHost;
 import io.stele.node.sim.Testbed;
+import io.stele.settings.ClusterConfig;
+import io.stele.settings.ServerConfig;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.Prng;
@@ -216,8 +216,7 @@ final class ClusterWorld {
     ServerConfig config(SimMember member, boolean forcesNew) {
         ClusterConfig cluster = member.host.flags(forcesNew);
         return NodeSettings.config(member.name, cluster, options.heartbeatMs, ports.electionMs(options.electionMs))
-                .withFeatureLevelMax(
-                        ports.featureLevelMax(member.build().reportedLevel()));
+                .withFeatureLevelMax(ports.featureLevelMax(member.build().reportedLevel()));
     }
 
     // Events from members

@@ -1,5 +1,7 @@
 package io.stele.simulator.cluster;
 
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.OpenSessionRequestDecoder;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
@@ -7,8 +9,6 @@ import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.ExactlyOnceOptions;
 import io.stele.simulator.workload.RequestWriter;
-import io.stele.protocol.ApiError;
-import io.stele.protocol.codec.OpenSessionRequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

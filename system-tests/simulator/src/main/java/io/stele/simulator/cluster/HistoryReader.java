@@ -1,5 +1,8 @@
 package io.stele.simulator.cluster;
 
+import io.stele.protocol.ApiError;
+import io.stele.protocol.codec.WatchCreatedReplyDecoder;
+import io.stele.protocol.codec.WatchEventsDecoder;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.cluster.check.EventHistory;
@@ -9,10 +12,7 @@ import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.message.Messages;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.WatchSpec;
-import io.stele.protocol.ApiError;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.protocol.codec.WatchCreatedReplyDecoder;
-import io.stele.protocol.codec.WatchEventsDecoder;
 
 /**
  * Reads a member's whole history with one watch from the oldest revision, and checks the events. Starts again if the

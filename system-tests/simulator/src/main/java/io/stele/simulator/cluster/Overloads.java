@@ -3,12 +3,12 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.SimTime.SECOND_NS;
 
+import io.stele.protocol.ApiError;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
-import io.stele.protocol.ApiError;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 

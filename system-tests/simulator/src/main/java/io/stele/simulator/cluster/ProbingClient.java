@@ -3,6 +3,8 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.message.Messages.decode;
 
+import io.stele.protocol.ReadConfirmation;
+import io.stele.protocol.codec.ProbeReplyDecoder;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
@@ -11,9 +13,7 @@ import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Workload;
-import io.stele.protocol.ReadConfirmation;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.protocol.codec.ProbeReplyDecoder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.stele.simulator.cluster;
 
+import io.stele.protocol.ApiError;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.cluster.check.SingleWriterKey;
@@ -7,7 +8,6 @@ import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.ExactlyOnceWrite;
 import io.stele.simulator.workload.RequestWriter;
-import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,6 +2,13 @@ package io.stele.simulator.cluster;
 
 import static io.stele.simulator.message.Messages.decode;
 
+import io.stele.protocol.ApiError;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.ErrorReplyDecoder;
+import io.stele.protocol.codec.WatchCanceledReplyDecoder;
+import io.stele.protocol.codec.WatchCreatedReplyDecoder;
+import io.stele.protocol.codec.WatchEventsDecoder;
+import io.stele.protocol.codec.WatchProgressReplyDecoder;
 import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
@@ -14,14 +21,7 @@ import io.stele.simulator.message.Messages;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.WatchOptions;
 import io.stele.simulator.workload.WatchSpec;
-import io.stele.protocol.ApiError;
-import io.stele.protocol.MessageSequence;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.protocol.codec.ErrorReplyDecoder;
-import io.stele.protocol.codec.WatchCanceledReplyDecoder;
-import io.stele.protocol.codec.WatchCreatedReplyDecoder;
-import io.stele.protocol.codec.WatchEventsDecoder;
-import io.stele.protocol.codec.WatchProgressReplyDecoder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

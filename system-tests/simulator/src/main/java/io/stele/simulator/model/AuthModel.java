@@ -3,11 +3,11 @@ package io.stele.simulator.model;
 import static io.stele.simulator.message.Messages.bytes;
 import static io.stele.simulator.message.Messages.decode;
 
-import io.stele.simulator.message.CanonicalReply;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.AuthChange;
 import io.stele.protocol.codec.AuthChangeRequestDecoder;
 import io.stele.protocol.codec.PermissionType;
+import io.stele.simulator.message.CanonicalReply;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

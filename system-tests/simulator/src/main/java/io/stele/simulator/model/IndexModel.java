@@ -2,8 +2,8 @@ package io.stele.simulator.model;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.stele.simulator.message.SimLabels;
 import io.stele.protocol.ApiError;
+import io.stele.simulator.message.SimLabels;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,10 +1,10 @@
 package io.stele.simulator.model;
 
 import io.stele.machine.RequestSize;
+import io.stele.protocol.ApiError;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.message.Change;
-import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

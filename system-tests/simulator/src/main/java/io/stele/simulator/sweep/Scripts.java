@@ -3,10 +3,10 @@ package io.stele.simulator.sweep;
 import static io.stele.simulator.sweep.Actor.bytes;
 import static io.stele.simulator.sweep.Actor.times;
 
-import io.stele.simulator.NodeSettings;
-import io.stele.simulator.workload.RequestWriter;
 import io.stele.protocol.codec.CompareResult;
 import io.stele.protocol.codec.CompareTarget;
+import io.stele.simulator.NodeSettings;
+import io.stele.simulator.workload.RequestWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

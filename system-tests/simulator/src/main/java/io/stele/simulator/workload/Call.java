@@ -1,7 +1,5 @@
 package io.stele.simulator.workload;
 
-import io.stele.simulator.message.CanonicalReply;
-import io.stele.simulator.message.Messages;
 import io.stele.protocol.codec.CloseSessionRequestDecoder;
 import io.stele.protocol.codec.CompactRequestDecoder;
 import io.stele.protocol.codec.DeleteRangeRequestDecoder;
@@ -12,6 +10,8 @@ import io.stele.protocol.codec.LeaseRevokeRequestDecoder;
 import io.stele.protocol.codec.OpenSessionRequestDecoder;
 import io.stele.protocol.codec.PutRequestDecoder;
 import io.stele.protocol.codec.TxnRequestDecoder;
+import io.stele.simulator.message.CanonicalReply;
+import io.stele.simulator.message.Messages;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,10 +2,10 @@ package io.stele.simulator.workload;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.stele.simulator.message.SimLabels;
 import io.stele.protocol.codec.LabelFormat;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.SelectRequestEncoder;
+import io.stele.simulator.message.SimLabels;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;

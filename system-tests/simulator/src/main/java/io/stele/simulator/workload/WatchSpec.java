@@ -2,9 +2,9 @@ package io.stele.simulator.workload;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.stele.protocol.codec.EventFlagsEncoder;
 import io.stele.simulator.message.Change;
 import io.stele.simulator.message.SimLabels;
-import io.stele.protocol.codec.EventFlagsEncoder;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 

@@ -1,11 +1,11 @@
 package io.stele.simulator.workload;
 
-import io.stele.simulator.message.SimLabels;
-import io.stele.simulator.workload.WorkloadOptions.Kind;
 import io.stele.protocol.codec.CompareResult;
 import io.stele.protocol.codec.CompareTarget;
 import io.stele.protocol.codec.SortOrder;
 import io.stele.protocol.codec.SortTarget;
+import io.stele.simulator.message.SimLabels;
+import io.stele.simulator.workload.WorkloadOptions.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;

@@ -5,8 +5,8 @@ import static io.stele.simulator.SimTime.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stele.harness.Tier;
-import io.stele.simulator.workload.RequestWriter;
 import io.stele.protocol.codec.MemberOperation;
+import io.stele.simulator.workload.RequestWriter;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

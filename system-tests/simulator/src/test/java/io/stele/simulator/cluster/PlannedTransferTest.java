@@ -9,12 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.protocol.codec.MemberOperation;
 import io.stele.simulator.Decision;
 import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.protocol.codec.MemberOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

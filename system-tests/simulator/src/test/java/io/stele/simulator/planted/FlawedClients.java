@@ -2,16 +2,16 @@ package io.stele.simulator.planted;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.simulator.ForwardingClientLink;
-import io.stele.simulator.Ports;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.SendResult;
-import io.stele.transport.client.ClientHandler;
-import io.stele.transport.client.ClientLink;
 import io.stele.protocol.codec.CompactRequestDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.PutReplyDecoder;
 import io.stele.protocol.codec.WatchCreateRequestDecoder;
+import io.stele.simulator.ForwardingClientLink;
+import io.stele.simulator.Ports;
+import io.stele.transport.client.ClientHandler;
+import io.stele.transport.client.ClientLink;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

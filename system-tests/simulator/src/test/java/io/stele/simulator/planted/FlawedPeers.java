@@ -1,7 +1,7 @@
 package io.stele.simulator.planted;
 
-import io.stele.simulator.cluster.ClusterPorts;
 import io.stele.protocol.SendResult;
+import io.stele.simulator.cluster.ClusterPorts;
 import io.stele.transport.peer.PeerHandler;
 import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.StreamKind;

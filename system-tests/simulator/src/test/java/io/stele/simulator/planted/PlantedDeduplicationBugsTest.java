@@ -6,14 +6,14 @@ import static io.stele.simulator.planted.FlawedClients.is;
 import static io.stele.simulator.planted.Search.search;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.simulator.Ports;
-import io.stele.simulator.cluster.ClusterPorts;
-import io.stele.simulator.cluster.Profile;
-import io.stele.simulator.planted.FlawedClients.Flaw;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.codec.OpenSessionReplyDecoder;
 import io.stele.protocol.codec.PutReplyDecoder;
 import io.stele.protocol.codec.PutRequestDecoder;
+import io.stele.simulator.Ports;
+import io.stele.simulator.cluster.ClusterPorts;
+import io.stele.simulator.cluster.Profile;
+import io.stele.simulator.planted.FlawedClients.Flaw;
 import java.util.HashSet;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -5,14 +5,14 @@ import static io.stele.simulator.planted.FlawedClients.is;
 
 import io.stele.index.KeyIndex;
 import io.stele.index.sim.HeapKeyIndex;
-import io.stele.simulator.Ports;
-import io.stele.simulator.planted.FlawedClients.Flaw;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.codec.CompactRequestDecoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.PutReplyEncoder;
 import io.stele.protocol.codec.PutRequestDecoder;
 import io.stele.protocol.codec.RangeReplyDecoder;
+import io.stele.simulator.Ports;
+import io.stele.simulator.planted.FlawedClients.Flaw;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;

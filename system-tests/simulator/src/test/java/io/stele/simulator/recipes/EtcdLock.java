@@ -10,9 +10,9 @@ import io.stele.client.Op;
 import io.stele.client.PutOptions;
 import io.stele.client.SteleException;
 import io.stele.client.recipes.LeaseSession;
-import io.stele.simulator.recipes.Holders.Holder;
 import io.stele.protocol.codec.CompareResult;
 import io.stele.protocol.codec.ErrorCode;
+import io.stele.simulator.recipes.Holders.Holder;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,8 +1,8 @@
 package io.stele.transport.client.sim;
 
+import io.stele.protocol.codec.GoodbyeReason;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.OverloadGate;
-import io.stele.protocol.codec.GoodbyeReason;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 

@@ -1,5 +1,12 @@
 package io.stele.simulator.cluster.check;
 
+import io.stele.protocol.ApiError;
+import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.codec.AuthenticateRequestDecoder;
+import io.stele.protocol.codec.LeaseKeepAliveRequestDecoder;
+import io.stele.protocol.codec.LeaseTimeToLiveRequestDecoder;
+import io.stele.protocol.codec.OpenSessionRequestDecoder;
+import io.stele.protocol.codec.SelectRequestDecoder;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Sometimes;
@@ -10,13 +17,6 @@ import io.stele.simulator.message.Messages;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.simulator.model.ReferenceModel.Moment;
 import io.stele.simulator.workload.Call;
-import io.stele.protocol.ApiError;
-import io.stele.protocol.ReplySplitter;
-import io.stele.protocol.codec.AuthenticateRequestDecoder;
-import io.stele.protocol.codec.LeaseKeepAliveRequestDecoder;
-import io.stele.protocol.codec.LeaseTimeToLiveRequestDecoder;
-import io.stele.protocol.codec.OpenSessionRequestDecoder;
-import io.stele.protocol.codec.SelectRequestDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;

@@ -2,12 +2,12 @@ package io.stele.simulator.cluster.check;
 
 import static io.stele.simulator.message.Messages.decode;
 
+import io.stele.protocol.codec.DeleteRangeReplyDecoder;
 import io.stele.simulator.Violation;
 import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.message.Change;
 import io.stele.simulator.message.Messages;
 import io.stele.simulator.workload.ExactlyOnceWrite;
-import io.stele.protocol.codec.DeleteRangeReplyDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

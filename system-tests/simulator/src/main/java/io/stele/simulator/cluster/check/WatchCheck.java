@@ -1,12 +1,12 @@
 package io.stele.simulator.cluster.check;
 
+import io.stele.protocol.codec.EventFlagsDecoder;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.message.Change;
 import io.stele.simulator.workload.WatchSpec;
 import io.stele.simulator.workload.Workload;
-import io.stele.protocol.codec.EventFlagsDecoder;
 
 /**
  * Checks one watch across reconnects. It must deliver exactly the matching changes of the committed log, from its start

@@ -3,14 +3,14 @@ package io.stele.simulator.cluster.check;
 import static io.stele.simulator.message.Messages.bytes;
 import static io.stele.simulator.message.Messages.decode;
 
-import io.stele.simulator.Violation;
-import io.stele.simulator.message.Change;
-import io.stele.simulator.message.Messages;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.EventFlagsEncoder;
 import io.stele.protocol.codec.KeyValueDecoder;
 import io.stele.protocol.codec.WatchEventDecoder;
 import io.stele.protocol.codec.WatchEventsDecoder;
+import io.stele.simulator.Violation;
+import io.stele.simulator.message.Change;
+import io.stele.simulator.message.Messages;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
