@@ -168,7 +168,7 @@ public final class Certificates {
         }
     }
 
-    /** Pairs of type and value. None if the JDK cannot parse one of them; such a certificate is not trusted. */
+    /** Pairs of type and value. If one is malformed, Java 17 gives none, and the certificate is not trusted. */
     static Collection<List<?>> alternativeNames(X509Certificate certificate) {
         try {
             return Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());

@@ -92,7 +92,7 @@ class CertificateCheckTest {
         ". > permit=dns:ok.test > subject=CN=root, name constraints .* do not permit .* its CN counts",
         ". > signature=SHA1withECDSA, insecure or unsupported",
         "key=rsa768 > ., unsupported key",
-        ". > san=uri:no-scheme, malformed subject alternative name"
+        ". > san=uri:no-scheme, (a URI without a scheme|URI name must include scheme)" // Java 17 and 25
     })
     void shouldNameTheCause(String row, String cause) throws Exception {
         TestChain chain = TestChain.generate(directory, "a chain", row);
