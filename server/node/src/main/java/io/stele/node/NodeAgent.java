@@ -276,6 +276,7 @@ public final class NodeAgent implements Agent {
     private int supervise(long nowNs) {
         disk.onCycle(applier.waitingFor(), time.nanoTime(), time.awakeNs());
         return alarms.doWork(nowNs)
+                + upgrade.doWork()
                 + indexBuilder.doWork(nowNs)
                 + peers.doWork(nowNs)
                 + corruptionCheck.doWork(nowNs)

@@ -1,6 +1,7 @@
 package io.stele.node.maintenance;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.machine.FeatureLevel;
 import io.stele.node.envelope.InternalRequests;
 import io.stele.node.member.FirstLevel;
 import io.stele.node.member.PeerVersion;
@@ -53,6 +54,12 @@ public final class FeatureLevelUpgrade {
         loggedLevel = state.machine().featureLevel();
     }
 
+    /** Proposes a new cluster's level. Writes wait for it, so it does not wait for a tick. */
+    public int doWork() {
+        int first = raft.isLeader() ? FirstLevel.of(raft, level, state, peers) : FeatureLevel.BASE;
+        return first > FeatureLevel.BASE && isSettled() && level.request("the cluster", first) ? propose(first) : 0;
+    }
+
     public int onTick(long nowNs) {
         int current = state.machine().featureLevel();
         if (current > loggedLevel) {
@@ -82,10 +89,6 @@ public final class FeatureLevelUpgrade {
     }
 
     private int raise(int current, long nowNs) {
-        int first = FirstLevel.of(raft, level, state, peers);
-        if (first > current) {
-            return level.request("the cluster", first) ? propose(first) : 0;
-        }
         int target = level.offered();
         int onAllDisks = target;
         for (long memberId : raft.membership().memberIds()) {
