@@ -69,9 +69,10 @@ final class BrowserCertificateTest {
     void shouldIgnoreTheCertificateForOtherSitesAndForWrites() throws Exception {
         HttpClient browser = client(Use.BROWSER, "root");
         assertContains("revision", post(browser, OWN_PAGE, "kv/range"));
-        for (String site : List.of("cross-site", "same-site", "none", "")) {
-            assertContains(IGNORED, post(browser, site, "kv/range"));
+        for (String site : List.of("cross-site", "same-site", "")) {
+            assertContains("the page of another site", post(browser, site, "kv/range"));
         }
+        assertContains(IGNORED, post(browser, "none", "kv/range"));
         for (String route : List.of("kv/put", "kv/deleterange", "kv/txn", "auth/disable", "maintenance/snapshot")) {
             assertContains(IGNORED, post(browser, OWN_PAGE, route));
         }

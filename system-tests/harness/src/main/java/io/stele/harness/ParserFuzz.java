@@ -31,7 +31,8 @@ public final class ParserFuzz {
             ("0|1|9|.0|e999999999|e-999999999|-|_|a|A|1s| |\t|\n|\r\n|#|,|:|/|../|%41|%|&|=|\"|'|\\|\\u0031|\\U99999999"
                             + "|[|]|{|}|(|null|{\"a\":|[],|\"k$\":1,|k$: 1\n|k$=1&|k$,"
                             + "|- |? |&a |*a |*a,|<<: *a\n|---\n"
-                            + "|!!int |!!float |!!binary |!!set |!!omap |0x|:0|\0|\377|\177\377\377\377|\377\377\377\177"
+                            + "|!!int |!!float |!!binary |!!set |!!omap |0x|:0|\0|\377"
+                            + "|\177\377\377\377|\377\377\377\177"
                             + "|0\200|0\204\177\377\377\377|\360\237\230\200")
                     .split("\\|", -1));
 
@@ -62,8 +63,7 @@ public final class ParserFuzz {
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < Tier.count(500, 10_000); i++) {
             byte[] input = mutate(valid.get(i % valid.size()), random);
-            // A first run may load classes.
-            if (allocated(input) > SHORT_INPUT_BYTES_MAX && allocated(input) > SHORT_INPUT_BYTES_MAX) {
+            if (exceeds(input, SHORT_INPUT_BYTES_MAX)) {
                 throw failure("allocates over " + SHORT_INPUT_BYTES_MAX + " bytes", input, null);
             }
         }
@@ -76,7 +76,7 @@ public final class ParserFuzz {
     public void checkGrowth(IntFunction<byte[]> inputs, int length) {
         long bytesMax = 2 * GROWTH * allocated(inputs.apply(length / GROWTH)) + (long) SLACK_BYTES * length;
         byte[] input = inputs.apply(length);
-        if (allocated(input) > bytesMax && allocated(input) > bytesMax) {
+        if (exceeds(input, bytesMax)) {
             throw failure("allocates " + allocated(input) + " bytes, and not at most " + bytesMax + ",", input, null);
         }
     }
@@ -130,6 +130,12 @@ public final class ParserFuzz {
 
     private static String part(String text, int from, SplittableRandom random) {
         return text.substring(from, Math.min(text.length(), from + 1 + random.nextInt(1 << random.nextInt(7))));
+    }
+
+    /** The first run may load classes, so a second one decides. */
+    private boolean exceeds(byte[] input, long bytesMax) {
+        long firstBytes = allocated(input);
+        return firstBytes > bytesMax && allocated(input) > bytesMax;
     }
 
     private long allocated(byte[] input) {
