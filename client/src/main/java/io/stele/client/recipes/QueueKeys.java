@@ -131,7 +131,8 @@ final class QueueKeys {
                             .toList();
                     GetResult items = (GetResult) result.results().get(2);
                     result.get(3).findFirst().ifPresent(oldest -> dropIfOrphaned(oldest.key(), items));
-                    busyCount = reserved.size() + line.size() + foreignCount(items);
+                    int passed = reserved.size() + line.size() + foreignCount(items);
+                    busyCount = passed;
                     List<KeyValue> free = without(reserved, items);
                     if (items.more() && free.size() < line.size() + count) {
                         return read(count, wantsValue);
@@ -146,7 +147,7 @@ final class QueueKeys {
                     }
                     return oldestLike(free.get(0), first)
                             .thenApply(found -> {
-                                busyCount += foreignCount(found);
+                                busyCount = passed + foreignCount(found);
                                 return without(reserved, found);
                             })
                             .thenCompose(oldest -> oldest.isEmpty() ? read(count, wantsValue) : head.apply(oldest));

@@ -103,7 +103,7 @@ final class RepeatedWritesTest {
                 }
                 other.applyUnheard(done.write);
                 recent.add(done);
-                long oldest = sequence - SessionDescriptor.SLOT_COUNT / 2;
+                long oldest = sequence - SessionDescriptor.SLOT_COUNT / 2L;
                 recent.removeIf(earlier -> ((Request.Once) earlier.write).sequence() < oldest);
                 first.settle();
                 other.settle();

@@ -101,10 +101,6 @@ final class World {
                 && elections.contains(new Election(timeline(follower.origin()), follower.term(), leader.id));
     }
 
-    private boolean wasLed(int timeline) {
-        return elections.stream().anyMatch(election -> (election.timeline() & timeline) != 0);
-    }
-
     private long leaderCount(int timeline, long term) {
         return elections.stream()
                 .filter(each -> (each.timeline() & timeline) != 0 && each.term() == term)

@@ -171,7 +171,7 @@ class RootLinksTest {
         "restore HOST --allow-auth-disabled --snapshot ~/private/snap",
         "restore HOST --allow-auth-disabled --snapshot ~/s/snap",
         "restore HOST --allow-auth-disabled -- --backup-dir=~/private/backup --backup-key-file=~/private/key",
-        "backup restore BACKUP --set-aside --data-dir=~/s/data --wal-dir=~/vault/wal"
+        "backup restore BACKUP --allow-auth-disabled --set-aside --data-dir=~/s/data --wal-dir=~/vault/wal"
     })
     void shouldRestoreForTheServiceWhatOnlyRootCanRead(String command) throws IOException {
         for (String input : List.of("snap", "backup", "key")) {

@@ -81,7 +81,7 @@ final class BrowserRules {
                 || configuredHosts.contains(host);
     }
 
-    /** A script can change the languages that its browser accepts, and in some browsers the user agent, but remove neither. */
+    /** A script can change its browser's languages, and sometimes the user agent, but can remove neither header. */
     private static boolean mayBeBrowser(HttpRequest request, String path) {
         HttpHeaders headers = request.headers();
         if (headers.contains(HttpHeaderNames.ORIGIN)) {

@@ -205,7 +205,9 @@ final class JsonFields {
                     in.endArray();
                     depth--;
                 }
-                case NAME -> in.nextName();
+                case NAME -> {
+                    var unused = in.nextName();
+                }
                 default -> {
                     countValue();
                     in.skipValue();

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The downgrade target that release 0.1.0 let an operator announce. It has no effect on how data is stored. In the {@code system}
- * tree:
+ * The downgrade target that release 0.1.0 let an operator announce. It has no effect on how data is stored.
+ * In the {@code system} tree:
  *
  * <pre>
  *   'd'      major (1) minor (1)
