@@ -13,7 +13,7 @@ class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("-tests.jar")) // the protocol module's tests
-            .withImportOption(location -> !location.contains("/transport/shaded/")) // the relocated bcrypt library
+            .withImportOption(location -> !location.contains("/protocol/shaded/")) // the relocated bcrypt library
             .withImportOption(location -> !location.contains("/codec/")) // generated code
             .importPackages("io.stele");
 

@@ -1,4 +1,5 @@
 package io.stele.node.auth;
+import io.stele.transport.peer.sim.SimPeerFaults;
 
 import static io.stele.machine.AuthRequests.blank;
 import static io.stele.machine.AuthRequests.change;
@@ -54,10 +55,10 @@ class AuthClusterTest {
     private static final DirectBuffer GET = AuthRequests.of(Request.get("k"));
 
     @AutoClose
-    private final SimCluster cluster = new SimCluster(3);
+    private SimCluster cluster = new SimCluster(3);
 
-    private final Member leader = cluster.leader();
-    private final Member follower = cluster.follower();
+    private Member leader = cluster.leader();
+    private Member follower = cluster.follower();
 
     @BeforeEach
     void enableAuth() {
@@ -104,6 +105,19 @@ class AuthClusterTest {
 
     @Test
     void shouldKeepThePrincipalWhileMembersReplayFromLevelOne() {
+        cluster.close();
+        cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.featureLevelMax = FeatureLevel.BASE);
+        assertEquals("ok", cluster.leader().putNow("old", "data"));
+        cluster.rounds(100);
+        cluster.members.forEach(Member::stop);
+        for (Member member : cluster.members) {
+            member.featureLevelMax = FeatureLevel.CURRENT;
+            member.start();
+        }
+        leader = cluster.leader();
+        follower = cluster.follower();
+        enableAuth();
+
         cluster.members.forEach(Member::kill);
         cluster.members.forEach(Member::start);
         assertEquals(FeatureLevel.BASE, follower.machine().featureLevel());

@@ -49,6 +49,7 @@ final class LeaderHealthTest {
     @Tag("slow")
     void shouldKeepLeadershipUnlessAQuorumIsMuchFaster(long ownMs, long secondMs, long thirdMs) {
         Member leader = cluster.leader();
+        assertEquals("ok", leader.putNow("a", "after the cluster's first feature level"));
         long term = leader.node.raft().term();
         leader.fsyncNs = TimeUnit.MILLISECONDS.toNanos(ownMs);
         cluster.others(leader).get(0).fsyncNs = TimeUnit.MILLISECONDS.toNanos(secondMs);
