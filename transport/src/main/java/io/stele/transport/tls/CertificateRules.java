@@ -157,7 +157,10 @@ final class CertificateRules {
         boolean isDns = type == Certificates.DNS_NAME;
         X509CertSelector selector = new X509CertSelector();
         try {
-            selector.addPathToName(type, isDns ? name.replaceFirst("^\\*", "x") : name); // it parses no wildcard
+            // It parses no wildcard. Only a constraint on the whole domain permits two of its hosts.
+            for (String label : List.of("x", "y")) {
+                selector.addPathToName(type, isDns ? name.replaceFirst("^\\*", label) : name);
+            }
             return selector.match(ca) && !(isDns && excluded.stream().anyMatch(domain -> overlaps(name, domain)));
         } catch (IOException | RuntimeException e) {
             return false; // the JDK cannot compare this name with the constraints
