@@ -31,8 +31,7 @@ function codeBlock(file) {
 const wanted = new Set(files.filter((file) => /^(docs\/.+|[^/]+)\.md$/.test(file)));
 const listed = ['README.md', ...contents().flatMap((part) => part.pages).map((page) => page.file)];
 for (const page of wanted) {
-  // A file without a heading only forwards the readers of a path that an earlier release names.
-  if (!listed.includes(page) && parse(page).some((token) => token.type === 'heading_open')) {
+  if (!listed.includes(page)) {
     fail(`${page} is missing from the table under "Manual" in README.md`);
   }
 }

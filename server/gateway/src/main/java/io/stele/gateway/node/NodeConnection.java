@@ -103,8 +103,8 @@ public final class NodeConnection implements LocalHandler {
         final ReplyPace pace;
 
         /**
-         * The frames so far of a reply that was built in one piece: a list of users or members, the reply of a leader
-         * before 0.5.0, or that of one of the gateway's own short transactions.
+         * The frames so far of a reply that was built in one piece: a list of users or members, or the reply to
+         * one of the gateway's own short transactions.
          */
         MutableDirectBuffer parts;
 

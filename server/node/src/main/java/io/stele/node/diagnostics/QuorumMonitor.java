@@ -76,7 +76,7 @@ final class QuorumMonitor {
         isLeaderStuck = cannotCommit;
     }
 
-    /** The only sign under a leader of the first release, and of forwarded writes that are lost on the way. */
+    /** The only sign of forwarded writes that are lost on the way. */
     void onWriteTimedOut(long nowNs) {
         if (nowNs - committedNs >= timeoutNs) {
             hasTimedOut = true;
