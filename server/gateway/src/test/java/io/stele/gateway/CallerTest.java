@@ -116,7 +116,7 @@ final class CallerTest {
         for (String path : List.of("/v2/keys", "/ui/data")) {
             assertEquals(200, withCertificate(https(path)).statusCode());
             assertEquals(
-                    401,
+                    403,
                     withCertificate(https(path).header("Origin", "https://other.invalid"))
                             .statusCode());
         }
