@@ -1,7 +1,6 @@
 package io.stele.server.cli;
-import static org.junit.jupiter.api.Assertions.assertAll;
-import java.lang.reflect.Field;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +12,7 @@ import io.stele.settings.ConfigException;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.ServerConfig;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,7 +64,8 @@ class EtcdCommandLinesTest {
 
     private static void assertSameSettings(ServerConfig expected, ServerConfig actual) {
         for (Field setting : ServerConfig.Builder.class.getFields()) {
-            assertAll(() -> assertEquals(setting.get(expected.toBuilder()), setting.get(actual.toBuilder()), setting.getName()));
+            assertAll(() -> assertEquals(
+                    setting.get(expected.toBuilder()), setting.get(actual.toBuilder()), setting.getName()));
         }
     }
 

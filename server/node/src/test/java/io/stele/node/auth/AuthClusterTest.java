@@ -1,5 +1,4 @@
 package io.stele.node.auth;
-import io.stele.transport.peer.sim.SimPeerFaults;
 
 import static io.stele.machine.AuthRequests.blank;
 import static io.stele.machine.AuthRequests.change;
@@ -38,6 +37,7 @@ import io.stele.protocol.codec.WatchCreatedReplyDecoder;
 import io.stele.protocol.codec.WatchEventsDecoder;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
