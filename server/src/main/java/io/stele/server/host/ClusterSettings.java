@@ -51,6 +51,12 @@ public final class ClusterSettings {
     private static final String FLAGS = "settings";
     private static final String PREFIX = "setting.";
     private static final String DIGEST_PREFIX = "digest.";
+    private static final String HAS_SAFE_DEFAULTS = "has-safe-defaults";
+
+    /** Release 0.9.0 reports these defaults as it does an operator's values, and no host should keep them. */
+    private static final Map<String, String> UNSAFE_DEFAULTS =
+            Map.of("cors", "*", "host-whitelist", "*", "backup-retention-count", "14");
+
     private static final int SHOWN_DIGEST_LENGTH = 16;
 
     private ClusterSettings() {}
@@ -138,7 +144,7 @@ public final class ClusterSettings {
                 .toList();
         flags.forEach(flag -> reply.with(PREFIX + flag, values.get(flag)));
         files(host, receiver).forEach(file -> reply.with(DIGEST_PREFIX + file.name(), file.digest()));
-        return reply.with(IS_CURRENT, true).with(FLAGS, String.join(",", flags));
+        return reply.with(IS_CURRENT, true).with(HAS_SAFE_DEFAULTS, true).with(FLAGS, String.join(",", flags));
     }
 
     /** A plain replica's host can neither read, change or delete the backup, nor sign a JWT. */
@@ -166,7 +172,9 @@ public final class ClusterSettings {
     }
 
     static List<String> reportedIn(Fields report) {
-        return Host.items(report.text(FLAGS));
+        return Host.items(report.text(FLAGS)).stream()
+                .filter(flag -> report.flag(HAS_SAFE_DEFAULTS) || !valueIn(report, flag).equals(UNSAFE_DEFAULTS.get(flag)))
+                .toList();
     }
 
     static String valueIn(Fields report, String flag) {
