@@ -173,7 +173,8 @@ public final class ClusterSettings {
 
     static List<String> reportedIn(Fields report) {
         return Host.items(report.text(FLAGS)).stream()
-                .filter(flag -> report.flag(HAS_SAFE_DEFAULTS) || !valueIn(report, flag).equals(UNSAFE_DEFAULTS.get(flag)))
+                .filter(flag ->
+                        report.flag(HAS_SAFE_DEFAULTS) || !valueIn(report, flag).equals(UNSAFE_DEFAULTS.get(flag)))
                 .toList();
     }
 

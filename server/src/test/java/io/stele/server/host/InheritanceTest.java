@@ -95,7 +95,10 @@ class InheritanceTest {
                 .with("setting.backup-retention-count", "14");
 
         assertEquals(List.of("host-whitelist"), ClusterSettings.reportedIn(report));
-        assertEquals(3, ClusterSettings.reportedIn(report.with("has-safe-defaults", true)).size());
+        assertEquals(
+                3,
+                ClusterSettings.reportedIn(report.with("has-safe-defaults", true))
+                        .size());
     }
 
     @Test
