@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -67,10 +68,12 @@ final class DataDirectoryTest {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);
+        logger.setLevel(Level.INFO); // an earlier test may have run a command with another level
         try {
             DataDirectory.open(parent).close();
         } finally {
             logger.detachAppender(log);
+            logger.setLevel(null);
         }
         assertEquals(
                 List.of("ignoring 1 unrelated files in " + parent + ", such as 'todo'"),
