@@ -131,6 +131,11 @@ public final class AuthClient {
                 .permissionChange(AuthChange.ROLE_GRANT, role, type, permission.key(), permission.rangeEnd()));
     }
 
+    /** Like {@link #revokePermission(String, byte[], byte[])}, for UTF-8 keys. */
+    public CompletableFuture<AuthResult> revokePermission(String role, String key, String rangeEnd) {
+        return revokePermission(role, Bytes.of(key).array(), Bytes.of(rangeEnd).array());
+    }
+
     /** Revokes the permission that was granted for exactly this range. */
     public CompletableFuture<AuthResult> revokePermission(String role, byte[] key, byte[] rangeEnd) {
         return change(

@@ -76,9 +76,24 @@ public final class BlockingClient {
         return await(kv().put(key, value));
     }
 
+    /** Like {@link #put(Bytes, Bytes)}, for a UTF-8 key. */
+    public PutResult put(String key, Bytes value) {
+        return put(Bytes.of(key), value);
+    }
+
     /** Stores the value without a lease, and waits until the write is durable. */
     public PutResult put(Bytes key, Bytes value) {
         return await(kv().put(key, value));
+    }
+
+    /** Like {@link #put(Bytes, Bytes, PutOptions)}, for a UTF-8 key and value. */
+    public PutResult put(String key, String value, PutOptions options) {
+        return put(Bytes.of(key), Bytes.of(value), options);
+    }
+
+    /** Like {@link #put(Bytes, Bytes, PutOptions)}, for a UTF-8 key. */
+    public PutResult put(String key, Bytes value, PutOptions options) {
+        return put(Bytes.of(key), value, options);
     }
 
     /** Stores the value, for example with a lease, and waits until the write is durable. */
@@ -94,6 +109,11 @@ public final class BlockingClient {
     /** Waits for a linearizable read of one key. The result has no pair if the key does not exist. */
     public GetResult get(Bytes key) {
         return await(kv().get(key));
+    }
+
+    /** Like {@link #get(Bytes, GetOptions)}, for a UTF-8 key. */
+    public GetResult get(String key, GetOptions options) {
+        return get(Bytes.of(key), options);
     }
 
     /** Waits for the key or the range that the options select. For a large range, use {@link #pages}. */
@@ -116,7 +136,16 @@ public final class BlockingClient {
         return await(kv().getAll(keys, options, true));
     }
 
-    /** Reads the first page now, and each further one when an iteration reaches it. See {@link KvClient#page}. */
+    /** Like {@link #pages(Bytes, GetOptions)}, for a UTF-8 key. */
+    public Iterable<Page> pages(String key, GetOptions options) {
+        return pages(Bytes.of(key), options);
+    }
+
+    /**
+     * Reads the first page now, and each further one when an iteration reaches it. See {@link KvClient#page}. If the
+     * revision of the pages is compacted meanwhile, the iteration throws with {@link SteleException.Reason#COMPACTED}.
+     * Then start again, or go on with {@link Page#nextAtLatestRevision} of the last page.
+     */
     public Iterable<Page> pages(Bytes key, GetOptions options) {
         Page first = await(kv().page(key, options));
         return () -> Stream.iterate(first, Objects::nonNull, page -> page.hasNext() ? await(page.next()) : null)
@@ -131,6 +160,11 @@ public final class BlockingClient {
     /** Deletes one key, and waits for the result. A key that does not exist is no error. */
     public DeleteResult delete(Bytes key) {
         return await(kv().delete(key));
+    }
+
+    /** Like {@link #delete(Bytes, DeleteOptions)}, for a UTF-8 key. */
+    public DeleteResult delete(String key, DeleteOptions options) {
+        return delete(Bytes.of(key), options);
     }
 
     /** Deletes the key or the range that the options select at one revision, and waits for the result. */

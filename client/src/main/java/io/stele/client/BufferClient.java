@@ -168,6 +168,11 @@ public final class BufferClient {
         }
     }
 
+    /** Like {@link #watch(Bytes, WatchOptions)}, for a UTF-8 key. */
+    public BufferWatch watch(String key, WatchOptions options) {
+        return watch(Bytes.of(key), options);
+    }
+
     /** Starts a watch whose events this thread polls. See {@link WatchClient#watch}. */
     public BufferWatch watch(Bytes key, WatchOptions options) {
         int prefixLength = namespace.prefix().length();

@@ -10,8 +10,18 @@ public interface ClientView {
     /** Returns the calls that grant, renew and revoke leases, which all views of a client share. */
     LeaseClient lease();
 
+    /** Like {@link #watch(Bytes, WatchOptions, WatchListener)}, for a UTF-8 key. */
+    default Watch watch(String key, WatchOptions options, WatchListener listener) {
+        return watch(Bytes.of(key), options, listener);
+    }
+
     /** Starts a watch and returns at once. Wait for {@link Watch#created} before writes that it must see. */
     Watch watch(Bytes key, WatchOptions options, WatchListener listener);
+
+    /** Like {@link #namespace(Bytes)}, for a UTF-8 prefix. */
+    default ClientView namespace(String prefix) {
+        return namespace(Bytes.of(prefix));
+    }
 
     /** Returns a view that adds the prefix to keys in requests and strips it from results. Leases are shared. */
     default ClientView namespace(Bytes prefix) {

@@ -3,6 +3,7 @@ package io.stele.client;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 
 /**
  * Converts values of one type to and from the bytes that are stored. It must be thread-safe. If it throws or returns
@@ -36,6 +37,29 @@ public interface Codec<T> {
      * Returns the value that stored bytes stand for. The client's caller sees a failure as a {@link CodecException}.
      */
     T decode(byte[] bytes) throws IOException;
+
+    /** Like {@link #encode}, for the calls that take {@link Bytes}. A failure is a {@link CodecException}. */
+    default Bytes toBytes(T value) {
+        try {
+            return Bytes.of(encode(Objects.requireNonNull(value, "the value is null")));
+        } catch (IOException | RuntimeException e) {
+            throw new CodecException("cannot encode a value", e);
+        }
+    }
+
+    /** Like {@link #decode}, for the calls that return {@link Bytes}. A failure is a {@link CodecException}. */
+    default T fromBytes(Bytes bytes) {
+        try {
+            return Objects.requireNonNull(decode(bytes.toArray()), "the codec returned null");
+        } catch (IOException | RuntimeException e) {
+            throw new CodecException("cannot decode a value of " + bytes.length() + " bytes", e);
+        }
+    }
+
+    /** For a value that is stored as UTF-8 text, such as {@code Codec.ofText(UUID::toString, UUID::fromString)}. */
+    static <T> Codec<T> ofText(Conversion<T, String> formatter, Conversion<String, T> parser) {
+        return of(value -> STRING.encode(formatter.apply(value)), bytes -> parser.apply(STRING.decode(bytes)));
+    }
 
     /** For example {@code Codec.of(mapper::writeValueAsBytes, bytes -> mapper.readValue(bytes, Order.class))}. */
     static <T> Codec<T> of(Conversion<T, byte[]> encoder, Conversion<byte[], T> decoder) {

@@ -1,6 +1,6 @@
 package io.stele.client;
 
-/** A {@link Codec} could not convert a value, and nothing was written. The message names the key. */
+/** A {@link Codec} could not convert a value, and nothing was written. The message names the key if it is known. */
 public final class CodecException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

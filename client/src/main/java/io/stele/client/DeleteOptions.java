@@ -24,6 +24,11 @@ public final class DeleteOptions {
         return new DeleteOptions(KeyRange.FROM, Bytes.EMPTY, previous);
     }
 
+    /** Like {@link #withRange(Bytes)}, for a UTF-8 key. */
+    public DeleteOptions withRange(String rangeEnd) {
+        return withRange(Bytes.of(rangeEnd));
+    }
+
     /** Selects the keys from the given key up to, but excluding, {@code rangeEnd}. */
     public DeleteOptions withRange(Bytes rangeEnd) {
         return new DeleteOptions(KeyRange.UNTIL, rangeEnd, previous);

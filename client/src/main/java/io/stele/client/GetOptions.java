@@ -62,6 +62,11 @@ public final class GetOptions {
         return withRange(KeyRange.FROM, Bytes.EMPTY);
     }
 
+    /** Like {@link #withRange(Bytes)}, for a UTF-8 key. */
+    public GetOptions withRange(String rangeEnd) {
+        return withRange(Bytes.of(rangeEnd));
+    }
+
     /** Selects the keys from the given key up to, but excluding, {@code rangeEnd}. */
     public GetOptions withRange(Bytes rangeEnd) {
         return withRange(KeyRange.UNTIL, rangeEnd);

@@ -101,9 +101,24 @@ public sealed class KvClient permits NamespacedKv {
         return put(Bytes.of(key), Bytes.of(value), PutOptions.DEFAULT);
     }
 
+    /** Like {@link #put(Bytes, Bytes)}, for a UTF-8 key. */
+    public CompletableFuture<PutResult> put(String key, Bytes value) {
+        return put(Bytes.of(key), value);
+    }
+
     /** Stores the value without a lease. The future completes when the write is durable. */
     public CompletableFuture<PutResult> put(Bytes key, Bytes value) {
         return put(key, value, PutOptions.DEFAULT);
+    }
+
+    /** Like {@link #put(Bytes, Bytes, PutOptions)}, for a UTF-8 key and value. */
+    public CompletableFuture<PutResult> put(String key, String value, PutOptions options) {
+        return put(Bytes.of(key), Bytes.of(value), options);
+    }
+
+    /** Like {@link #put(Bytes, Bytes, PutOptions)}, for a UTF-8 key. */
+    public CompletableFuture<PutResult> put(String key, Bytes value, PutOptions options) {
+        return put(Bytes.of(key), value, options);
     }
 
     /** Stores the value, for example with a lease. The future completes when the write is durable. */
@@ -140,9 +155,19 @@ public sealed class KvClient permits NamespacedKv {
         return get(key, GetOptions.DEFAULT);
     }
 
+    /** Like {@link #get(Bytes, GetOptions)}, for a UTF-8 key. */
+    public CompletableFuture<GetResult> get(String key, GetOptions options) {
+        return get(Bytes.of(key), options);
+    }
+
     /** Reads a key or a range into memory. For large ranges, see {@link #stream}. */
     public CompletableFuture<GetResult> get(Bytes key, GetOptions options) {
         return get(key, options, UnaryOperator.identity());
+    }
+
+    /** Like {@link #page(Bytes, GetOptions)}, for a UTF-8 key. */
+    public CompletableFuture<Page> page(String key, GetOptions options) {
+        return page(Bytes.of(key), options);
     }
 
     /**
@@ -206,6 +231,11 @@ public sealed class KvClient permits NamespacedKv {
         return new GetAll(client, this, client.resolve(callOptions), List.copyOf(keys), options, isBlocking).start();
     }
 
+    /** Like {@link #stream(Bytes, GetOptions, KeyValueHandler)}, for a UTF-8 key. */
+    public CompletableFuture<StreamResult> stream(String key, GetOptions options, KeyValueHandler handler) {
+        return stream(Bytes.of(key), options, handler);
+    }
+
     /**
      * Passes the pairs of a range to the handler as they arrive, all at one revision. The request is not retried after
      * the first pair. It uses a separate connection, so wait for writes that it should see.
@@ -244,6 +274,11 @@ public sealed class KvClient permits NamespacedKv {
     /** Deletes one key. A key that does not exist is no error. */
     public CompletableFuture<DeleteResult> delete(Bytes key) {
         return delete(key, DeleteOptions.DEFAULT);
+    }
+
+    /** Like {@link #delete(Bytes, DeleteOptions)}, for a UTF-8 key. */
+    public CompletableFuture<DeleteResult> delete(String key, DeleteOptions options) {
+        return delete(Bytes.of(key), options);
     }
 
     /** Deletes the key or the range that the options select, at one revision. */

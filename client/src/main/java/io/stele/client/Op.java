@@ -28,9 +28,24 @@ public sealed interface Op {
         return put(Bytes.of(key), Bytes.of(value));
     }
 
+    /** Like {@link #put(Bytes, Bytes)}, for a UTF-8 key. */
+    static Op put(String key, Bytes value) {
+        return put(Bytes.of(key), value);
+    }
+
     /** An operation that stores the value without a lease. */
     static Op put(Bytes key, Bytes value) {
         return new Put(key, value, PutOptions.DEFAULT);
+    }
+
+    /** Like {@link #put(Bytes, Bytes, PutOptions)}, for a UTF-8 key and value. */
+    static Op put(String key, String value, PutOptions options) {
+        return put(Bytes.of(key), Bytes.of(value), options);
+    }
+
+    /** Like {@link #put(Bytes, Bytes, PutOptions)}, for a UTF-8 key. */
+    static Op put(String key, Bytes value, PutOptions options) {
+        return put(Bytes.of(key), value, options);
     }
 
     /** An operation that stores the value, for example with a lease. */
@@ -48,6 +63,11 @@ public sealed interface Op {
         return new Get(key, GetOptions.DEFAULT);
     }
 
+    /** Like {@link #get(Bytes, GetOptions)}, for a UTF-8 key. */
+    static Op get(String key, GetOptions options) {
+        return get(Bytes.of(key), options);
+    }
+
     /** An operation that reads the key or the range that the options select. They must not have a selector. */
     static Op get(Bytes key, GetOptions options) {
         return new Get(key, options);
@@ -61,6 +81,11 @@ public sealed interface Op {
     /** An operation that deletes one key, if it exists. */
     static Op delete(Bytes key) {
         return new Delete(key, DeleteOptions.DEFAULT);
+    }
+
+    /** Like {@link #delete(Bytes, DeleteOptions)}, for a UTF-8 key. */
+    static Op delete(String key, DeleteOptions options) {
+        return delete(Bytes.of(key), options);
     }
 
     /** An operation that deletes the key or the range that the options select. */

@@ -41,12 +41,27 @@ public final class Page {
         return result.more();
     }
 
-    /** Reads the following page. Fails with {@code OUT_OF_RANGE} if the revision has been compacted meanwhile. */
+    /**
+     * Reads the following page. Fails with {@code OUT_OF_RANGE} if the revision has been compacted meanwhile. Then
+     * start again, or go on with {@link #nextAtLatestRevision}.
+     */
     public CompletableFuture<Page> next() {
+        return next(options);
+    }
+
+    /**
+     * Reads the following page at the latest revision, which the pages after it keep. No key is repeated, and none that
+     * has existed all the time is left out. The pages no longer show one moment.
+     */
+    public CompletableFuture<Page> nextAtLatestRevision() {
+        return next(options.withRevision(0));
+    }
+
+    private CompletableFuture<Page> next(GetOptions wanted) {
         if (!hasNext()) {
             throw new NoSuchElementException("this is the last page");
         }
         Bytes after = pairs().get(pairs().size() - 1).key().plus(Bytes.ZERO);
-        return kv.get(after, options, next -> new Page(kv, options, next));
+        return kv.get(after, wanted, next -> new Page(kv, wanted, next));
     }
 }

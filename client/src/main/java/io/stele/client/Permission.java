@@ -14,4 +14,9 @@ public record Permission(Type type, byte[] key, byte[] rangeEnd) {
         WRITE,
         READWRITE
     }
+
+    /** Access to a range of UTF-8 keys. */
+    public Permission(Type type, String key, String rangeEnd) {
+        this(type, Bytes.of(key).array(), Bytes.of(rangeEnd).array());
+    }
 }

@@ -57,6 +57,11 @@ public final class TypedKv<T> {
         return put(Bytes.of(key), value, PutOptions.DEFAULT);
     }
 
+    /** Like {@link #put(Bytes, Object, PutOptions)}, for a UTF-8 key. */
+    public CompletableFuture<PutResult> put(String key, T value, PutOptions options) {
+        return put(Bytes.of(key), value, options);
+    }
+
     /** Encodes and stores the value. If the codec fails, the future fails with a {@link CodecException}. */
     public CompletableFuture<PutResult> put(Bytes key, T value, PutOptions options) {
         try {

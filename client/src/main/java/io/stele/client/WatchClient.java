@@ -105,6 +105,11 @@ public final class WatchClient implements AutoCloseable {
         return watch(Bytes.of(key), WatchOptions.DEFAULT, listener);
     }
 
+    /** Like {@link #watch(Bytes, WatchOptions, WatchListener)}, for a UTF-8 key. */
+    public Watch watch(String key, WatchOptions options, WatchListener listener) {
+        return watch(Bytes.of(key), options, listener);
+    }
+
     /** Starts a watch and returns at once. Wait for {@link Watch#created} before writes that it must see. */
     public Watch watch(Bytes key, WatchOptions options, WatchListener listener) {
         Kind wanted = options.nonBlocking() ? Kind.NON_BLOCKING : Kind.LISTENED;

@@ -51,6 +51,11 @@ public final class WatchOptions {
         return withRange(KeyRange.FROM, Bytes.EMPTY);
     }
 
+    /** Like {@link #withRange(Bytes)}, for a UTF-8 key. */
+    public WatchOptions withRange(String rangeEnd) {
+        return withRange(Bytes.of(rangeEnd));
+    }
+
     /** Selects the keys from the given key up to, but excluding, {@code rangeEnd}. */
     public WatchOptions withRange(Bytes rangeEnd) {
         return withRange(KeyRange.UNTIL, rangeEnd);

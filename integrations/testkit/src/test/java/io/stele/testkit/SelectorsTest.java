@@ -156,6 +156,10 @@ final class SelectorsTest {
         assertRefused(
                 ApiError.COMPACTED,
                 () -> selected.forEach(page -> assertFalse(page.pairs().isEmpty())));
+
+        Page resumed = all.iterator().next().nextAtLatestRevision().join();
+        assertEquals(List.of("pages/4", "pages/5"), keys(resumed.pairs()));
+        assertEquals(revision + 3, resumed.revision());
     }
 
     @Test

@@ -73,6 +73,17 @@ final class TypedValuesTest {
     }
 
     @Test
+    void shouldConvertTextAndBytesWithoutACheckedException() {
+        Codec<Duration> codec = Codec.ofText(Duration::toString, Duration::parse);
+
+        assertEquals(Bytes.of("PT1M"), codec.toBytes(Duration.ofMinutes(1)));
+        assertEquals(Optional.of(Duration.ofMinutes(1)), Optional.of(Bytes.of("PT1M")).map(codec::fromBytes));
+        assertThrows(CodecException.class, () -> codec.fromBytes(Bytes.of("soon")));
+        assertThrows(CodecException.class, () -> Codec.STRING.fromBytes(Bytes.of(new byte[] {-1})));
+        assertThrows(CodecException.class, () -> codec.toBytes(null));
+    }
+
+    @Test
     void shouldRunOneClientsUpdatesInOrderAndLetCallbacksWait(SteleClient client) {
         Counter counter = client.kv().withTimeout(Duration.ofHours(1)).counter("n");
         List<CompletableFuture<Long>> calls =
