@@ -54,6 +54,8 @@ final class QueueKeys {
     final Bytes prefix;
     final Bytes tickets;
 
+    private final Bytes itemsStart;
+    private final Bytes itemsEnd;
     private final Bytes reservations;
     private final Bytes unseen;
 
@@ -63,6 +65,8 @@ final class QueueKeys {
     QueueKeys(ClientView client, Bytes prefix) {
         this.client = client;
         this.prefix = prefix;
+        itemsStart = prefix.plus("0");
+        itemsEnd = prefix.plus("9").prefixEnd();
         reservations = prefix.plus("~reserved/");
         unseen = prefix.plus("~unseen/");
         tickets = prefix.plus("~waiting/");
@@ -98,6 +102,12 @@ final class QueueKeys {
         return List.of(Compare.unchanged(item), Compare.absent(reservation(item)));
     }
 
+    CompletableFuture<Long> count() {
+        return client.kv()
+                .get(itemsStart, GetOptions.DEFAULT.withRange(itemsEnd).withCountOnly())
+                .thenApply(GetResult::count);
+    }
+
     /** Reads the key of a free item for each ticket and of this many more, as far as there are any. */
     CompletableFuture<Head> read(int count) {
         return read(count, false);
@@ -117,9 +127,7 @@ final class QueueKeys {
                 .then(
                         Op.get(reservations, KEYS.withPrefix()),
                         Op.get(tickets, KEYS.withPrefix()),
-                        Op.get(
-                                prefix.plus("0"),
-                                first.withRange(prefix.plus("9").prefixEnd())),
+                        Op.get(itemsStart, first.withRange(itemsEnd)),
                         Op.get(unseen, KEYS.withPrefix().withLimit(1)))
                 .commit()
                 .thenCompose(result -> {

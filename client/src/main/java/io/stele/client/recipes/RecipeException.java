@@ -20,7 +20,9 @@ public final class RecipeException extends RuntimeException {
         /** Every attempt of an {@link Stm} transaction conflicted with other writes. */
         CONFLICT("stm: too many conflicts"),
         /** The session left the lock or barrier, by another call, while this one was waiting. */
-        WITHDRAWN("withdrawn by another call of the session");
+        WITHDRAWN("withdrawn by another call of the session"),
+        /** A condition of {@link Stm#require} does not hold, as after the loss of a lock. Nothing was written. */
+        NOT_HELD("stm: a required condition does not hold");
 
         private final String text;
 

@@ -40,6 +40,9 @@ final class ReservedItem {
     private final ClientView client;
     private volatile boolean isCounted;
 
+    /** Whether a transaction is known to have acknowledged the item. Pending during its commit. */
+    private volatile CompletableFuture<Boolean> committed = CompletableFuture.completedFuture(false);
+
     ReservedItem(QueueKeys keys, KeyValue item, long unseenCount, Share share) {
         this.keys = keys;
         this.item = item;
@@ -103,7 +106,29 @@ final class ReservedItem {
     }
 
     CompletableFuture<Boolean> acknowledge() {
-        return remove(null);
+        return committed.thenCompose(isDone -> isDone ? CompletableFuture.completedFuture(true) : remove(null));
+    }
+
+    void acknowledge(Stm stm) {
+        stm.requireView(client);
+        stm.require(isStillReserved());
+        removal().forEach(stm::add);
+        stm.onCommit(outcome -> {
+            synchronized (this) {
+                committed = committed.thenCombine(outcome, Boolean::logicalOr);
+            }
+            var unused = outcome.thenAccept(isDone -> {
+                if (isDone) {
+                    var unusedLoss = share.claim.onKeyGone();
+                }
+            });
+        });
+    }
+
+    /** The claim takes a transaction's deletion of its key for a loss, and may see it before the reply arrives. */
+    CompletableFuture<String> lost() {
+        return share.lost.thenCompose(why -> committed.thenCompose(
+                isDone -> isDone ? new CompletableFuture<String>() : CompletableFuture.completedFuture(why)));
     }
 
     CompletableFuture<Boolean> deadLetter() {
@@ -111,8 +136,11 @@ final class ReservedItem {
     }
 
     private CompletableFuture<Boolean> remove(Op.Put copy) {
-        List<Op> ops = List.of(Op.delete(share.claim.key()), Op.delete(item.key()), Op.delete(keys.unseen(item)));
-        return share.release(true, new Settlement(ops, Compare.absent(item.key()), copy));
+        return share.release(true, new Settlement(removal(), Compare.absent(item.key()), copy));
+    }
+
+    private List<Op> removal() {
+        return List.of(Op.delete(share.claim.key()), Op.delete(item.key()), Op.delete(keys.unseen(item)));
     }
 
     /** Gets an item without further attempts out of the way, even if the cluster refuses it as a dead letter. */

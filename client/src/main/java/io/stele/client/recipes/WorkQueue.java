@@ -7,6 +7,7 @@ import io.stele.client.GetResult;
 import io.stele.client.Op;
 import io.stele.client.TxnResult;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -73,7 +74,7 @@ public final class WorkQueue {
 
         /** Completes with the reason if the reservation is lost before it is acknowledged or released. */
         public CompletableFuture<String> lost() {
-            return reserved.share.lost.copy();
+            return reserved.lost();
         }
 
         /**
@@ -85,7 +86,15 @@ public final class WorkQueue {
         }
 
         /**
-         * Like {@link #acknowledge}, but moves the item to {@link WorkQueue#deadLetters} in the same step. An item that
+         * Removes the item when the transaction commits, and {@linkplain Stm#require requires} the reservation. So the
+         * transaction's writes are applied at most once for an item, however often it is delivered.
+         */
+        public void acknowledge(Stm stm) {
+            reserved.acknowledge(stm);
+        }
+
+        /**
+         * Like {@link #acknowledge()}, but moves the item to {@link WorkQueue#deadLetters} in the same step. An item that
          * nearly fills a request is copied first, so a failure can leave it in both queues.
          */
         public CompletableFuture<Boolean> deadLetter() {
@@ -174,12 +183,7 @@ public final class WorkQueue {
 
     /** Adds an item with a priority from 0 (first) to 99,999. */
     public CompletableFuture<Void> put(Bytes item, int priority) {
-        if (priority < 0 || priority > PRIORITY_MAX) {
-            throw new IllegalArgumentException("priority " + priority + " is not between 0 and " + PRIORITY_MAX);
-        }
-        if (keys.prefix.length() > NAME_LENGTH_MAX) {
-            throw new IllegalArgumentException("a queue's name must be shorter than " + NAME_LENGTH_MAX + " bytes");
-        }
+        checkPut(priority);
         // The revision is at least that of every put that has returned, and so above the one in its key. Concurrent
         // reads can be served in any order, so it is also raised to that of the previous call.
         CompletableFuture<Long> earlier = putRevision;
@@ -198,6 +202,38 @@ public final class WorkQueue {
         return read.thenCombine(revision, (now, highest) -> keys.newItem(priority, highest, count))
                 .thenCompose(key -> create(key, item))
                 .thenCompose(isNew -> isNew ? CompletableFuture.completedFuture(null) : put(item, priority));
+    }
+
+    /** Adds an item with the priority 0 when the transaction commits. */
+    public void put(Stm stm, Bytes item) {
+        put(stm, item, 0);
+    }
+
+    /** Adds an item when the transaction commits. It follows the items whose puts had returned before that began. */
+    public void put(Stm stm, Bytes item, int priority) {
+        checkPut(priority);
+        stm.requireView(client);
+        long revision = stm.revision(keys.prefix);
+        synchronized (this) {
+            stm.add(Op.put(keys.newItem(priority, revision, ++putCount), Objects.requireNonNull(item, "item")));
+        }
+    }
+
+    private void checkPut(int priority) {
+        if (priority < 0 || priority > PRIORITY_MAX) {
+            throw new IllegalArgumentException("priority " + priority + " is not between 0 and " + PRIORITY_MAX);
+        }
+        if (keys.prefix.length() > NAME_LENGTH_MAX) {
+            throw new IllegalArgumentException("a queue's name must be shorter than " + NAME_LENGTH_MAX + " bytes");
+        }
+    }
+
+    /**
+     * Counts the items without reading them: those that wait, are reserved or are delayed, but not the dead letters.
+     * Any other key that begins with the queue's name, a slash and a digit is counted too.
+     */
+    public CompletableFuture<Long> size() {
+        return keys.count();
     }
 
     /** After a lost reply it only looks for the key: a consumer may have had the item, and would get it again. */
