@@ -1,0 +1,88 @@
+package io.stele.client.recipes;
+
+import io.stele.client.Bytes;
+import io.stele.client.ClientView;
+import io.stele.client.Codec;
+import io.stele.client.CodecException;
+import io.stele.client.TypedKv;
+import io.stele.client.WatchEvent;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The decoded value of one key, which follows the store. If a malformed value is stored, the setting keeps its last
+ * good one, logs a warning and reports a {@link #failure}. It also keeps its value during an outage.
+ */
+public final class Setting<T> implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Setting.class.getName());
+
+    /** The value is null until there has been a good one. The failure is null while the stored value is good. */
+    private record State<T>(T value, CodecException failure) {}
+
+    private final Bytes key;
+    private final TypedKv<T> values;
+    private final T fallback;
+    private final CacheFollower cache;
+    private volatile State<T> state = new State<>(null, null);
+
+    private Setting(ClientView client, String key, Codec<T> codec, T fallback) {
+        this.key = Bytes.of(key);
+        this.fallback = Objects.requireNonNull(fallback, "fallback");
+        values = client.kv().typed(codec);
+        cache = new CacheFollower(client, key, this::onEvent, null);
+    }
+
+    /**
+     * Completes when the key has been read. If its value is malformed, there is no good one to keep, so this fails with
+     * a {@link CodecException}. The user must be allowed to read the key as a prefix.
+     *
+     * @param fallback the value while the key does not exist
+     */
+    public static <T> CompletableFuture<Setting<T>> open(ClientView client, String key, Codec<T> codec, T fallback) {
+        Setting<T> setting = new Setting<>(client, key, codec, fallback);
+        CompletableFuture<Setting<T>> opened = new CompletableFuture<>();
+        var unused = setting.cache.open().whenComplete((done, unread) -> {
+            State<T> first = setting.state;
+            Throwable failure = unread == null && first.value == null ? first.failure : unread;
+            if (failure != null || !opened.complete(setting)) {
+                setting.close();
+                Failures.settle(opened, setting, failure);
+            }
+        });
+        return opened;
+    }
+
+    /** Returns the last good value without waiting. It lags behind the store, also after this client's own write. */
+    public T get() {
+        return Objects.requireNonNullElse(state.value, fallback);
+    }
+
+    /** Returns why the stored value cannot be decoded, for as long as that is so. */
+    public Optional<CodecException> failure() {
+        return Optional.ofNullable(state.failure);
+    }
+
+    /** See {@link PrefixCache#isStale}. */
+    public boolean isStale() {
+        return cache.isStale();
+    }
+
+    /** Stops following the store. The last value stays. */
+    @Override
+    public void close() {
+        cache.close();
+    }
+
+    private void onEvent(WatchEvent event) {
+        if (!event.pair().key().equals(key)) {
+            return;
+        }
+        try {
+            state = new State<>(event.isDelete() ? fallback : values.decode(event.pair()), null);
+        } catch (CodecException e) {
+            state = new State<>(state.value, e);
+            LOG.log(System.Logger.Level.WARNING, "{0}, so the setting ignores it: {1}", e.getMessage(), e.getCause());
+        }
+    }
+}
