@@ -84,6 +84,10 @@ final class ClaimLoop {
 
     /** Waits briefly, even if interrupted, so that the key is gone when the recipe's {@code close} returns. */
     void awaitFinished() {
+        awaitFinished(scheduler, finished, subject);
+    }
+
+    static void awaitFinished(Scheduler scheduler, CompletableFuture<Void> finished, String subject) {
         CompletableFuture<Void> signal = finished.copy();
         scheduler.unlessDone(signal, STOP_WAIT_NS, () -> signal.complete(null));
         scheduler.awaitUninterruptibly(signal);

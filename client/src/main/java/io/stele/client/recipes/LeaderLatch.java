@@ -22,6 +22,14 @@ import java.util.concurrent.CompletableFuture;
  * other systems.
  */
 public final class LeaderLatch implements AutoCloseable {
+    static final Listener NO_LISTENER = new Listener() {
+        @Override
+        public void onGranted(Term term) {}
+
+        @Override
+        public void onRevoked(Term term, String why) {}
+    };
+
     private static final int MARGINS_PER_TTL = 5;
     private static final String NOT_RENEWED = "lease not renewed in time";
 
@@ -97,13 +105,14 @@ public final class LeaderLatch implements AutoCloseable {
     private final Listener listener;
     private final Notifications notifications;
     private final ClaimLoop loop;
-    private volatile long restoreCount;
-    private volatile long restoredNs;
+    private final RestoreWait restoreWait;
     private volatile Term term;
     private volatile boolean isClosed;
 
-    private LeaderLatch(ClientView client, String name, String id, Duration ttl, Listener listener) {
+    private LeaderLatch(
+            ClientView client, String name, String id, Duration ttl, Listener listener, RestoreWait restoreWait) {
         this.client = client;
+        this.restoreWait = restoreWait;
         this.listener = Objects.requireNonNull(listener);
         queue = new WaitQueue(client, Bytes.of(name + "/"));
         ClaimRequest request = ClaimRequest.inQueue(client, LeaseSession.seconds(ttl), queue.prefix(), Bytes.of(id));
@@ -111,8 +120,6 @@ public final class LeaderLatch implements AutoCloseable {
         loop = new ClaimLoop(
                 client, "the leader latch " + name, () -> request, ClaimLoop.Handover.RELEASE, this::campaign);
         ttlNs = ttl.toNanos();
-        restoreCount = client.restoreCount();
-        restoredNs = Internals.scheduler(client).nanoTime() - ttlNs;
     }
 
     /**
@@ -122,20 +129,19 @@ public final class LeaderLatch implements AutoCloseable {
      * @param ttl whole seconds; a dead leader is replaced after this time
      */
     public static LeaderLatch start(ClientView client, String name, String id, Duration ttl, Listener listener) {
-        LeaderLatch latch = new LeaderLatch(client, name, id, ttl, listener);
+        return start(client, name, id, ttl, listener, new RestoreWait(client, ttl));
+    }
+
+    static LeaderLatch start(
+            ClientView client, String name, String id, Duration ttl, Listener listener, RestoreWait restoreWait) {
+        LeaderLatch latch = new LeaderLatch(client, name, id, ttl, listener, restoreWait);
         latch.loop.start();
         return latch;
     }
 
     /** Like {@link #start(ClientView, String, String, Duration, Listener)}, for callers that poll {@link #term}. */
     public static LeaderLatch start(ClientView client, String name, String id, Duration ttl) {
-        return start(client, name, id, ttl, new Listener() {
-            @Override
-            public void onGranted(Term term) {}
-
-            @Override
-            public void onRevoked(Term term, String why) {}
-        });
+        return start(client, name, id, ttl, NO_LISTENER);
     }
 
     /** Returns the current term if it is valid now. */
@@ -170,37 +176,41 @@ public final class LeaderLatch implements AutoCloseable {
     /** Steps down and leaves the election. Waits up to three seconds for that, unless the listener calls it. */
     @Override
     public void close() {
+        stop();
+        if (!inListener()) {
+            loop.awaitFinished();
+        }
+    }
+
+    /** Like {@link #close}, without waiting. */
+    void stop() {
         isClosed = true;
         loop.stop();
         Term current = term;
         if (current != null) {
             current.isOver = true;
         }
-        if (!notifications.inListener()) {
-            loop.awaitFinished();
-        }
+    }
+
+    boolean inListener() {
+        return notifications.inListener();
+    }
+
+    /** Completes when the listener has had its last call, and the latch has tried to delete its key. */
+    CompletableFuture<Void> finished() {
+        return loop.finished();
     }
 
     private CompletableFuture<?> campaign(Share share, CompletableFuture<String> end) {
         Attempt attempt = new Attempt();
         CompletableFuture<Void> won = attempt.await(
-                        () -> Internals.scheduler(client).delay(quietNs()))
+                        () -> Internals.scheduler(client).delay(restoreWait.remainingNs()))
                 .thenCompose(passed -> queue.awaitTurn(attempt, share.claim));
         var unused = end.thenRun(() -> {
             attempt.stopWaiting();
             won.cancel(false);
         });
         return won.thenCompose(turn -> lead(new Term(share.claim, end, ttlNs / MARGINS_PER_TTL)));
-    }
-
-    /** The restored cluster may lack the key of a leader that has not noticed the restore. Its term ends in one TTL. */
-    private long quietNs() {
-        long count = client.restoreCount();
-        if (count != restoreCount) {
-            restoreCount = count;
-            restoredNs = Internals.scheduler(client).nanoTime();
-        }
-        return Math.max(0, restoredNs + ttlNs - Internals.scheduler(client).nanoTime());
     }
 
     private CompletableFuture<?> lead(Term granted) {

@@ -95,6 +95,12 @@ public final class Registration implements AutoCloseable {
         loop.awaitFinished();
     }
 
+    /** Like {@link #close}, without waiting. The result completes when it has tried to remove the key. */
+    CompletableFuture<Void> stop() {
+        loop.stop();
+        return loop.finished();
+    }
+
     private synchronized void failPending() {
         Internals.scheduler(client)
                 .fail(

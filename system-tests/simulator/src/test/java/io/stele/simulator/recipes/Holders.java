@@ -2,7 +2,6 @@ package io.stele.simulator.recipes;
 
 import static io.stele.simulator.recipes.Events.SECOND;
 
-import io.stele.client.Bytes;
 import io.stele.client.Compare;
 import io.stele.client.Op;
 import io.stele.client.recipes.Mutex;
@@ -36,6 +35,8 @@ final class Holders implements Store.Observer {
         ONE_OF_TWO,
         READER,
         WRITER,
+        /** Exclusive, in the queue of one shard. */
+        SHARD,
         /** A key that is in no queue. */
         UNORDERED
     }
@@ -53,6 +54,10 @@ final class Holders implements Store.Observer {
                     process, kind, held.key().utf8(), held.revision(), held.isStillHeld(), held::isValid, held.lost());
         }
 
+        String queue() {
+            return kind == Kind.SHARD ? key.substring(0, key.lastIndexOf('/') + 1) : NAME + "/";
+        }
+
         String id() {
             return key + "@" + revision;
         }
@@ -66,7 +71,9 @@ final class Holders implements Store.Observer {
     /** When the operator or a restore took each key. */
     private final Map<String, Long> takenNs = new HashMap<>();
 
-    private long token;
+    /** By queue, that of the last exclusive writer. */
+    private final Map<String, Long> tokens = new HashMap<>();
+
     int grantCount;
 
     Holders(Events events, Store store) {
@@ -100,15 +107,20 @@ final class Holders implements Store.Observer {
         if (holder.process.isDead) {
             return new CompletableFuture<>();
         }
-        writers.add(holder);
         return holder.process
                 .client
                 .kv()
                 .txn()
                 .when(holder.guard)
-                .then(Op.put(Bytes.of(DATA), Bytes.of(Integer.toString(writers.size() - 1))))
+                .then(writeOf(holder))
                 .commit()
                 .handle((result, failure) -> result);
+    }
+
+    /** A write that may be applied only while the holder holds. */
+    Op writeOf(Holder holder) {
+        writers.add(holder);
+        return Op.put(DATA, Integer.toString(writers.size() - 1));
     }
 
     private CompletableFuture<Void> awaitNotice(Holder holder) {
@@ -136,10 +148,10 @@ final class Holders implements Store.Observer {
 
     private void checkOrder(Holder holder) {
         String session = holder.key.substring(holder.key.lastIndexOf('/'));
-        List<Pair> ahead = store.under(NAME + "/").stream()
+        List<Pair> ahead = store.under(holder.queue()).stream()
                 .filter(pair -> pair.createRevision() < holder.revision)
                 .filter(pair -> switch (holder.kind) {
-                    case EXCLUSIVE, ONE_OF_TWO -> true;
+                    case EXCLUSIVE, SHARD, ONE_OF_TWO -> true;
                     case READER -> !pair.key().endsWith(session) && pair.key().contains("/write/");
                     case WRITER -> !pair.key().endsWith(session);
                     case UNORDERED -> false;
@@ -158,9 +170,14 @@ final class Holders implements Store.Observer {
         }
         Holder writer = writers.get(Integer.parseInt(pair.value()));
         checkOrder(writer);
-        if ((writer.kind == Kind.EXCLUSIVE || writer.kind == Kind.WRITER) && !wasTaken(writer)) {
+        events.check(
+                wasTaken(writer) || store.has(writer.key, writer.revision),
+                "order",
+                () -> writer.id() + " wrote without its key");
+        if (List.of(Kind.EXCLUSIVE, Kind.WRITER, Kind.SHARD).contains(writer.kind) && !wasTaken(writer)) {
+            long token = tokens.getOrDefault(writer.queue(), 0L);
             events.check(writer.revision >= token, "tokens", () -> writer.id() + " wrote after token " + token);
-            token = writer.revision;
+            tokens.put(writer.queue(), writer.revision);
         }
     }
 
@@ -180,7 +197,7 @@ final class Holders implements Store.Observer {
     public void onRestore(List<Pair> before) {
         before.forEach(this::take);
         store.keys.values().forEach(this::take);
-        token = 0;
+        tokens.clear();
     }
 
     private void take(Pair pair) {

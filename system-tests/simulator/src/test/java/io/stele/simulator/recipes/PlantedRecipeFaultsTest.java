@@ -154,6 +154,25 @@ final class PlantedRecipeFaultsTest {
                         "ReadRouter.java",
                         "return leader.confirmer().send(get);",
                         "return (connections.open().length == 0 ? leader : connections.open()[0]).send(get);"),
+                new Fault(
+                        "a transaction commits after its guard is lost",
+                        12,
+                        "recipes/Stm.java",
+                        "compares.addAll(guards);",
+                        ""),
+                new Fault(
+                        "a transaction acknowledges an item that is not reserved",
+                        12,
+                        "recipes/ReservedItem.java",
+                        "stm.require(isStillReserved());",
+                        ""),
+                new Fault(
+                        "a shard has its next owner before the last has left",
+                        12,
+                        "recipes/LeaderLatch.java",
+                        "queue.awaitTurn(attempt, share.claim)",
+                        "CompletableFuture.<Void>completedFuture(null)"),
+                new Fault("an instance keeps too many shards", 12, "recipes/Shards.java", "!isWanted &&", "false &&"),
                 new Fault("a restore goes unnoticed", 0, "Timeline.java", "onRestore.run();", ""));
     }
 

@@ -89,7 +89,10 @@ public final class RecipeSimulation implements LongUnaryOperator {
                 case 7 -> new Barriers(events, store);
                 case 8 -> new Values(events, store, order);
                 case 9 -> new Queues(events, store, holders);
-                default -> new Locks(events, store, holders, order, Locks.Use.MIXED);
+                default ->
+                    seed % 20 == 12
+                            ? new ShardOwners(events, store, holders)
+                            : new Locks(events, store, holders, order, Locks.Use.MIXED);
             };
             faultPeriod = new int[] {0, 15, 40, 100}[events.random.nextInt(4)];
         }

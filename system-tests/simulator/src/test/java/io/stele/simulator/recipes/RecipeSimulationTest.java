@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@code -Drecipe.seeds=1..20000} selects other seeds, and {@code -Dtrace=true} adds each event to a failure. */
+/**
+ * {@code -Drecipe.seeds=1..20000} selects other seeds, and {@code -Dtrace=true} adds each event to a failure. {@code
+ * -Drecipe.step=20} runs only every twentieth, which keeps to the first seed's workload.
+ */
 final class RecipeSimulationTest {
     private static final int FAILURES_MAX = 10;
 
@@ -20,10 +23,11 @@ final class RecipeSimulationTest {
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void shouldKeepThePromisesOfTheRecipes(Contract contract) {
         String[] range =
-                System.getProperty("recipe.seeds", "1.." + Tier.count(10, 100)).split("\\.\\.", 2);
+                System.getProperty("recipe.seeds", "1.." + Tier.count(12, 100)).split("\\.\\.", 2);
         long last = Long.parseLong(range[range.length - 1]);
+        long step = Long.getLong("recipe.step", 1);
         List<String> failures = new ArrayList<>();
-        for (long seed = Long.parseLong(range[0]); seed <= last && failures.size() < FAILURES_MAX; seed++) {
+        for (long seed = Long.parseLong(range[0]); seed <= last && failures.size() < FAILURES_MAX; seed += step) {
             try {
                 var unused = new RecipeSimulation(contract.name()).applyAsLong(seed);
             } catch (AssertionError | RuntimeException e) {
