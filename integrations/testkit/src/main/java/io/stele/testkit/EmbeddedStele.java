@@ -1,5 +1,7 @@
 package io.stele.testkit;
 
+import io.stele.client.GetOptions;
+import io.stele.client.KeyValue;
 import io.stele.client.SteleClient;
 import io.stele.protocol.ClusterLayout;
 import io.stele.protocol.DirectoryTree;
@@ -13,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -123,6 +126,22 @@ public final class EmbeddedStele implements AutoCloseable {
         Server server = servers[member];
         servers[member] = null;
         CloseHelper.close(server);
+    }
+
+    /**
+     * Ends a lease as if it had expired: that of the oldest leased key with this prefix. For {@code "NAME/"}, that is
+     * the holder of the lock or the leader of the latch with this name.
+     *
+     * @throws IllegalStateException if no such key has a lease
+     */
+    public void endLease(String prefix) {
+        try (SteleClient client = connect()) {
+            KeyValue oldest = client.blocking().get(prefix, GetOptions.DEFAULT.withPrefix()).pairs().stream()
+                    .filter(pair -> pair.lease() != 0)
+                    .min(Comparator.comparingLong(KeyValue::createRevision))
+                    .orElseThrow(() -> new IllegalStateException("no key with the prefix " + prefix + " has a lease"));
+            client.blocking().revoke(oldest.lease());
+        }
     }
 
     /** Starts all stopped members, with their data and ports, and waits for a leader. */

@@ -1,5 +1,7 @@
 package io.stele.testkit.process;
 
+import io.stele.client.GetOptions;
+import io.stele.client.KeyValue;
 import io.stele.client.SteleClient;
 import io.stele.protocol.ClusterLayout;
 import io.stele.transport.platform.FreePorts;
@@ -12,6 +14,7 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -37,6 +40,7 @@ public final class ProcessStele implements AutoCloseable {
     /** Null for a stopped member. */
     private final Process[] processes;
 
+    private final boolean[] isPaused;
     private boolean isClosed;
 
     private ProcessStele(int members, List<String> flags) throws IOException {
@@ -44,6 +48,7 @@ public final class ProcessStele implements AutoCloseable {
         int[] ports = FreePorts.find(3 * members);
         metricsPorts = Arrays.copyOfRange(ports, 2 * members, ports.length);
         processes = new Process[members];
+        isPaused = new boolean[members];
         installation = new Installation();
         layout = ClusterLayout.loopback(installation.directory(), Arrays.copyOf(ports, 2 * members), flags);
     }
@@ -122,11 +127,45 @@ public final class ProcessStele implements AutoCloseable {
         end(member, true);
     }
 
-    /** Starts all stopped members, with their data and ports, and waits until every member serves requests. */
+    /** Freezes a member with SIGSTOP, as a long pause would. Its connections stay open, and it answers nothing. */
+    public synchronized void pause(int member) {
+        signal(member, "STOP");
+        isPaused[member] = true;
+    }
+
+    /** Lets a paused member go on. Does nothing to any other. */
+    public synchronized void resume(int member) {
+        if (isPaused[member]) {
+            isPaused[member] = false;
+            signal(member, "CONT");
+        }
+    }
+
+    /**
+     * Ends a lease as if it had expired: that of the oldest leased key with this prefix. For {@code "NAME/"}, that is
+     * the holder of the lock or the leader of the latch with this name.
+     *
+     * @throws IllegalStateException if no such key has a lease
+     */
+    public void endLease(String prefix) {
+        try (SteleClient client = connect()) {
+            KeyValue oldest = client.blocking().get(prefix, GetOptions.DEFAULT.withPrefix()).pairs().stream()
+                    .filter(pair -> pair.lease() != 0)
+                    .min(Comparator.comparingLong(KeyValue::createRevision))
+                    .orElseThrow(() -> new IllegalStateException("no key with the prefix " + prefix + " has a lease"));
+            client.blocking().revoke(oldest.lease());
+        }
+    }
+
+    /**
+     * Starts all stopped members, with their data and ports, resumes the paused ones, and waits until every member
+     * serves requests.
+     */
     public synchronized void restartStopped() {
         requireOpen();
         try {
             for (int member = 0; member < processes.length; member++) {
+                resume(member);
                 if (processes[member] == null) {
                     processes[member] = installation.startServer("m" + member, flagsOf(member));
                 }
@@ -155,7 +194,15 @@ public final class ProcessStele implements AutoCloseable {
         if (isClosed) {
             return;
         }
-        isClosed = true;
+        try {
+            IntStream.range(0, processes.length).forEach(this::resume); // a paused member would not stop gracefully
+        } finally {
+            isClosed = true;
+            deleteInstallation();
+        }
+    }
+
+    private void deleteInstallation() {
         try {
             installation.close();
         } catch (IOException e) {
@@ -166,8 +213,12 @@ public final class ProcessStele implements AutoCloseable {
     }
 
     private void end(int member, boolean isForced) {
+        if (!isForced) {
+            resume(member);
+        }
         Process process = processes[member];
         processes[member] = null;
+        isPaused[member] = false;
         if (process == null) {
             return;
         }
@@ -177,6 +228,22 @@ public final class ProcessStele implements AutoCloseable {
             process.destroy();
         }
         await("member " + member + " to stop", () -> !process.isAlive());
+    }
+
+    /** Through the shell, because a small image has no program {@code kill}. */
+    private void signal(int member, String name) {
+        requireOpen();
+        if (processes[member] == null) {
+            throw new IllegalStateException("member " + member + " is stopped");
+        }
+        try {
+            Process kill = new ProcessBuilder("sh", "-c", "kill -s " + name + " " + processes[member].pid()).start();
+            if (kill.onExit().join().exitValue() != 0) {
+                throw new IllegalStateException("cannot send SIG" + name + " to member " + member);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private List<String> flagsOf(int member) {
@@ -193,7 +260,9 @@ public final class ProcessStele implements AutoCloseable {
     }
 
     private boolean leads(int member) {
-        return processes[member] != null && fetch(member, "/metrics").contains("\netcd_server_is_leader 1");
+        return processes[member] != null
+                && !isPaused[member]
+                && fetch(member, "/metrics").contains("\netcd_server_is_leader 1");
     }
 
     /** Returns an empty text if the member does not answer with success. */

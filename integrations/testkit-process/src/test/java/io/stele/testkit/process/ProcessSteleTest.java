@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.SteleClient;
+import io.stele.client.recipes.LeaseSession;
+import io.stele.client.recipes.Mutex;
 import io.stele.harness.Program;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -53,6 +55,26 @@ final class ProcessSteleTest {
                     .send(range, HttpResponse.BodyHandlers.ofString())
                     .body();
             assertTrue(body.contains("\"MQ==\""), body);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldPauseTheLeaderAndEndTheLeaseOfAHolder() {
+        try (ProcessStele stele = ProcessStele.start(3);
+                SteleClient client = stele.connect()) {
+            int paused = stele.leader();
+            stele.pause(paused);
+            assertNotEquals(paused, stele.leader());
+            stele.restartStopped();
+
+            Mutex.Held held = new Mutex(LeaseSession.open(client, 600).join(), "lock")
+                    .lock()
+                    .join();
+            stele.endLease("lock/");
+            held.lost().join();
+            assertThrows(IllegalStateException.class, () -> stele.endLease("lock/"));
+            stele.pause(0);
         }
     }
 
