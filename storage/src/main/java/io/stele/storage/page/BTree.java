@@ -103,6 +103,14 @@ public final class BTree {
     }
 
     /**
+     * From now on the leaves that are added at this tree's end are filled in memory and written whole. Call it for one
+     * tree at most, and again whenever the store is opened. It does not change the file's format.
+     */
+    public void expectAppends() {
+        writer.bufferLeaves();
+    }
+
+    /**
      * Puts an entry, replacing the value and the mark of one with that key. True if the key is new. When the disk is
      * full this fails before anything has changed ({@link StorageException.Kind#NO_SPACE}).
      */
@@ -336,7 +344,7 @@ public final class BTree {
         UnsafeBuffer b = path.buffers[leaf];
         int p = path.offsets[leaf];
         int index = path.indexes[leaf];
-        into.isWritable = Page.epoch(b, p) == epochs.current();
+        into.isWritable = writer.isWritable(path.blocks[leaf]);
         into.usedBytes = writer.bytesOf(leaf) - PageDescriptor.PAGE_HEADER_BYTES - Page.free(b, p, LEAF_SLOT_BYTES);
         into.entryBytes = LEAF_SLOT_BYTES + Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index));
         into.outsideBytes = Page.isOverflow(b, p, index) ? ValueReference.length(b, p, index) : 0;

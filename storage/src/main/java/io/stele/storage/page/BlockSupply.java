@@ -3,6 +3,7 @@ package io.stele.storage.page;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.VerifiedBlocks;
+import io.stele.storage.page.io.LeafBuffers;
 import io.stele.storage.page.io.PageFile;
 import io.stele.storage.page.space.BlockMap;
 import io.stele.storage.page.space.FreedRanges;
@@ -17,6 +18,7 @@ final class BlockSupply {
 
     private final PageFile file;
     private final VerifiedBlocks verified;
+    private final LeafBuffers leaves;
     private final BlockMap map;
     private final Pages pages;
     private final FileSpace space;
@@ -32,6 +34,7 @@ final class BlockSupply {
     BlockSupply(
             PageFile file,
             Pages pages,
+            LeafBuffers leaves,
             BlockMap map,
             FileSpace space,
             VerifiedBlocks verified,
@@ -39,13 +42,14 @@ final class BlockSupply {
             Epochs epochs) {
         this.file = file;
         this.pages = pages;
+        this.leaves = leaves;
         this.map = map;
         this.space = space;
         this.verified = verified;
         this.written = written;
         this.epochs = epochs;
         rotation = new LeafRotation(map);
-        freed = new FreedRanges((block, count) -> map.release((int) block, count));
+        freed = new FreedRanges((block, count) -> release((int) block, count));
         blockBytes = file.meta().blockBytes;
         stepBlocks = file.stepBlocks();
     }
@@ -88,10 +92,15 @@ final class BlockSupply {
         if (bornEpoch == epoch) {
             assert epochs.isChanged() && epochs.isUnfrozen(bornEpoch)
                     : "block " + block + " is reused under a root or a view";
-            map.release(block, count);
+            release(block, count);
         } else {
             freed.add(block, count, bornEpoch, epoch);
         }
+    }
+
+    private void release(int block, int count) {
+        leaves.discard(block, count);
+        map.release(block, count);
     }
 
     /** See {@link FreedRanges#release}. */

@@ -14,9 +14,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Fills the last leaf of a tree during a bulk load, whose keys ascend, and adds the next leaf when that is full. The
- * path has been verified and stays open for rewriting, so an entry needs no search, no checksum and no reservation.
- * Every other entry, including one that needs a new branch, goes through the {@link TreeWriter}.
+ * Appends to a tree's last leaf without a search, a checksum or a reservation, in two cases. An uncounted entry goes
+ * straight into the open leaf of the {@code LeafBuffers}. During a bulk load, whose keys ascend, the path has been
+ * verified and stays open for rewriting, and the next leaf is added when one is full. Every other entry, including one
+ * that needs a new branch, goes through the {@link TreeWriter}.
  */
 final class LeafAppender {
     private static final long CLOSED = -1;
@@ -54,8 +55,30 @@ final class LeafAppender {
         }
     }
 
-    /** Returns false, and changes nothing, unless the key follows all others and the open path has room. */
+    /** Returns false, and changes nothing, unless the key follows all others and an open leaf or path has room. */
     boolean tryAppend(SearchKey key, DirectBuffer value, int offset, int length, int flags) {
+        return pages.isOpenLeaf(root.lastLeaf) && (flags & PageDescriptor.FLAG_COUNTED) == 0
+                ? tryAppendToOpenLeaf(key, value, offset, length, flags)
+                : tryAppendOnPath(key, value, offset, length, flags);
+    }
+
+    private boolean tryAppendToOpenLeaf(SearchKey key, DirectBuffer value, int offset, int length, int flags) {
+        UnsafeBuffer b = pages.buffer(root.lastLeaf);
+        int p = pages.offset(root.lastLeaf);
+        int bytes = TreeWriter.entryBytes(key.length(), length);
+        if (bytes > Math.min(Page.gap(b, p, LEAF_SLOT_BYTES), TreeWriter.entryBytesMax(0, writer.pageBytes()))) {
+            return false;
+        }
+        int last = Page.entry(b, p, LEAF_SLOT_BYTES, Page.count(b, p) - 1); // an empty leaf would have been freed
+        if (key.compareTo(b, last + ENTRY_KEY, Page.keyLength(b, last), 0) <= 0) {
+            return false;
+        }
+        path.onAppendedElsewhere();
+        append(b, p, key, value, offset, length, flags);
+        return true;
+    }
+
+    private boolean tryAppendOnPath(SearchKey key, DirectBuffer value, int offset, int length, int flags) {
         int bytes = TreeWriter.entryBytes(key.length(), length);
         boolean isOpen = round == pages.rewriteRound() && path.isAppending() && bytes <= entryBytesMax;
         boolean fits = isOpen && bytes <= gap(path.leaf(), LEAF_SLOT_BYTES);
@@ -66,18 +89,19 @@ final class LeafAppender {
         if (!fits) {
             addLeaf(key);
         }
-        epochs.noteMutation();
-        int leaf = path.leaf();
-        UnsafeBuffer b = path.buffers[leaf];
-        int p = path.offsets[leaf];
-        int index = Page.count(b, p);
-        b.putBytes(Page.insert(b, p, index, key.bytes(), 0, key.length(), length), value, offset, length);
-        Page.flags(b, p, index, flags);
-        root.entryCount++;
+        append(path.buffers[path.leaf()], path.offsets[path.leaf()], key, value, offset, length, flags);
         if ((flags & PageDescriptor.FLAG_COUNTED) != 0) {
             addWeight();
         }
         return true;
+    }
+
+    private void append(UnsafeBuffer b, int p, SearchKey key, DirectBuffer value, int offset, int length, int flags) {
+        epochs.noteMutation();
+        int index = Page.count(b, p);
+        b.putBytes(Page.insert(b, p, index, key.bytes(), 0, key.length(), length), value, offset, length);
+        Page.flags(b, p, index, flags);
+        root.entryCount++;
     }
 
     private int gap(int depth, int stride) {

@@ -15,6 +15,7 @@ import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.VerifiedBlocks;
 import io.stele.storage.page.checkpoint.Checkpoint;
 import io.stele.storage.page.checkpoint.FreeMap;
+import io.stele.storage.page.io.LeafBuffers;
 import io.stele.storage.page.io.PageCachePolicy;
 import io.stele.storage.page.io.PageFile;
 import io.stele.storage.page.io.ValueWriter;
@@ -54,6 +55,7 @@ public final class PageStore implements AutoCloseable {
     private final BlockMap map;
     private final ValueSpace values;
     private final ValueWriter valueWriter;
+    private final LeafBuffers leaves;
     private final ShrinkTarget shrinkTarget;
     private final Pages pages;
     private final PageCachePolicy cache;
@@ -89,11 +91,12 @@ public final class PageStore implements AutoCloseable {
         written = new WrittenBlocks(writes, verified, blockBytes, regionBlocks);
         values = new ValueSpace(pages, map, epochs, this::onValuesLeft, regionBytes);
         space = new FileSpace(files, file, map, values, writes);
-        supply = new BlockSupply(file, pages, map, space, verified, written, epochs);
+        leaves = new LeafBuffers(file);
+        supply = new BlockSupply(file, pages, leaves, map, space, verified, written, epochs);
         int extentLengthMax = Math.min(context.extentLengthMax(), regionBytes / 4);
         extents = new Extents(pages, values, space, supply, written, epochs, file, extentLengthMax);
         valueWriter = extents.writer();
-        pages.unwritten(valueWriter);
+        pages.unwritten(valueWriter, leaves);
         supply.adopt();
         loadMap(meta);
         userMetadata.putBytes(0, meta.userMetadata, 0, USER_METADATA_BYTES);
@@ -143,6 +146,7 @@ public final class PageStore implements AutoCloseable {
     public void close() {
         extents.shared().close();
         valueWriter.queue().close();
+        leaves.queue().close();
         space.close();
         file.close();
     }
@@ -179,7 +183,7 @@ public final class PageStore implements AutoCloseable {
 
     /** Freezes the current state for reading. */
     public ReadView pin() {
-        valueWriter.flush();
+        flushWrites();
         long pinned = epochs.isChanged() ? freeze() : epoch() - 1;
         assert pinned >= durable.epoch && pinned < epoch() : "a view of epoch " + pinned + " could be written to";
         frozen.pin(pinned);
@@ -196,7 +200,7 @@ public final class PageStore implements AutoCloseable {
         if (running != null) {
             throw new IllegalStateException("a checkpoint is under way");
         }
-        valueWriter.flush();
+        flushWrites();
         long[] valueMaps = values.save(supply);
         MetaPage meta = new MetaPage();
         meta.hasExtents = extents.isInUse();
@@ -237,6 +241,7 @@ public final class PageStore implements AutoCloseable {
         running = null;
         durable = checkpoint.meta;
         pages.table().trim(durable.epoch);
+        leaves.forgetWritten();
         space.noteComplete();
         releaseFreed();
         noteUseAtRest();
@@ -268,6 +273,7 @@ public final class PageStore implements AutoCloseable {
     /** From now on another thread calls {@link #writeValues} and {@link #doBackgroundWork}, at least when woken. */
     public void useWriterThread(Runnable wake) {
         valueWriter.useWriterThread(wake);
+        leaves.useWriterThread(wake);
     }
 
     /** For a store that is filled in key order, and beside which no WAL is synced: checkpoints sync whole regions. */
@@ -276,14 +282,16 @@ public final class PageStore implements AutoCloseable {
         file.expectGrowth();
     }
 
-    /** Writer thread: writes the queued values; whether there were any. {@link #checkWrites} reports a failure. */
+    /** Writer thread: writes the queued leaves and values; whether there were any. See {@link #checkWrites}. */
     public boolean writeValues() {
-        return valueWriter.queue().writeQueued();
+        boolean hadLeaves = leaves.queue().writeQueued();
+        return valueWriter.queue().writeQueued() || hadLeaves;
     }
 
-    /** Throws if the writer thread has failed to write a value. So does every later pin and checkpoint. */
+    /** Throws if the writer thread has failed to write. So does every later pin and checkpoint. */
     public void checkWrites() {
         valueWriter.queue().throwIfFailed();
+        leaves.queue().throwIfFailed();
     }
 
     /**
@@ -292,7 +300,7 @@ public final class PageStore implements AutoCloseable {
      */
     public boolean isReadyFor(int bytes) {
         int extentLength = extents.isInUse() ? Math.min(bytes, extents.lengthMax()) : 0;
-        return accounts.isReadyFor(bytes, extentLength) && valueWriter.hasRoomFor(extentLength);
+        return accounts.isReadyFor(bytes, extentLength) && valueWriter.hasRoomFor(extentLength) && leaves.hasRoom();
     }
 
     /** Any thread: whether {@link #doBackgroundWork()} should be called soon. */
@@ -425,6 +433,10 @@ public final class PageStore implements AutoCloseable {
         return valueWriter;
     }
 
+    LeafBuffers leaves() {
+        return leaves;
+    }
+
     FileSpace space() {
         return space;
     }
@@ -475,6 +487,13 @@ public final class PageStore implements AutoCloseable {
             length = Math.min(length, TreeWriter.keyLengthMax(branchBytes));
         }
         return length;
+    }
+
+    /** Queues all that only memory holds, before the state is frozen. */
+    private void flushWrites() {
+        valueWriter.flush();
+        pages.closeLeaf();
+        leaves.flush();
     }
 
     private long freeze() {

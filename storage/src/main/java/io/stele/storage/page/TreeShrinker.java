@@ -14,7 +14,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Removes empty pages, merges thin ones, trims leaves and lowers the root. Works on the path of the tree. */
 final class TreeShrinker {
-    private final Epochs epochs;
     private final BlockSupply supply;
     private final UnsafeBuffer scratch;
     private final Pages pages;
@@ -25,7 +24,6 @@ final class TreeShrinker {
     private boolean trimsLeaves;
 
     TreeShrinker(TreeParts parts, TreeRoot root, TreePath path, TreeWriter writer) {
-        epochs = parts.epochs();
         supply = parts.supply();
         scratch = parts.scratch();
         this.pages = parts.pages();
@@ -140,7 +138,7 @@ final class TreeShrinker {
         UnsafeBuffer b = pages.buffer(left);
         int p = pages.offset(left);
         int target = left;
-        if (Page.epoch(b, p) != epochs.current() || bytes != pages.pageBytes(left)) {
+        if (!writer.isWritable(left) || bytes != pages.pageBytes(left)) {
             if (!supply.canAllocate(bytes / pages.blockBytes())) {
                 return false; // a full disk must not stop a removal
             }

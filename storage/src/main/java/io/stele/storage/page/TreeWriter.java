@@ -41,6 +41,7 @@ final class TreeWriter {
     private final TreeRoot root;
     private final TreePath path;
     private final int pageBytes;
+    private boolean buffersLeaves;
     private int longestBytes;
     private UnsafeBuffer valueBuffer;
     private int valueOffset;
@@ -94,6 +95,17 @@ final class TreeWriter {
         return longestBytes;
     }
 
+    /** From now on a leaf that is added at the tree's end is filled in a buffer, and written whole. */
+    void bufferLeaves() {
+        buffersLeaves = true;
+    }
+
+    /** Whether the page may be changed in place: it was allocated in this epoch, and is not a closed leaf. */
+    boolean isWritable(int block) {
+        return Page.epoch(pages.buffer(block), pages.offset(block)) == epochs.current()
+                && !(buffersLeaves && pages.isSealed(block));
+    }
+
     void createRoot() {
         if (root.height == 0) {
             root.page(newPage(0, pageBytes));
@@ -105,17 +117,17 @@ final class TreeWriter {
         epochs.noteMutation();
         int leaf = path.leaf();
         // The pages above a writable page are writable.
-        if (Page.epoch(path.buffers[leaf], path.offsets[leaf]) != epochs.current()) {
+        if (!isWritable(path.blocks[leaf])) {
             for (int depth = 0; depth <= leaf; depth++) {
                 makeWritable(depth);
             }
         }
     }
 
-    /** Copies the page at {@code depth} unless it was allocated in this epoch; its parent must be writable. */
+    /** Copies the page at {@code depth} unless it is writable; its parent must be writable. */
     void makeWritable(int depth) {
         path.visit(depth);
-        if (Page.epoch(path.buffers[depth], path.offsets[depth]) != epochs.current()) {
+        if (!isWritable(path.blocks[depth])) {
             replace(depth, copyOf(path.blocks[depth]));
         }
     }
@@ -252,11 +264,12 @@ final class TreeWriter {
         valueGuard = null;
         if (needsNextLeaf(depth, need)) {
             path.guard(depth).checkKey(index - 1); // the separator depends on it
-            int next = newPage(0, Math.max(bytesOf(depth), pageBytes));
+            int next = newLastLeaf(Math.max(bytesOf(depth), pageBytes));
             UnsafeBuffer nb = pages.buffer(next);
             int np = pages.offset(next);
             fill(nb, np, 0, 0, Page.insert(nb, np, 0, key, keyOffset, keyLength, valueLength), word, weight);
             link(depth, next);
+            root.lastLeaf = next;
             return;
         }
         boolean isLocal = prepareLocalInsert(depth, index, need, key, keyOffset, keyLength);
@@ -332,8 +345,24 @@ final class TreeWriter {
 
     int newPage(int level, int bytes) {
         longestBytes = Math.max(longestBytes, bytes);
-        int blockCount = bytes / pages.blockBytes();
-        int block = supply.allocate(blockCount);
+        int block = supply.allocate(bytes / pages.blockBytes());
+        init(block, level, bytes);
+        Page.clearGap(pages.buffer(block), pages.offset(block));
+        pages.onNewPage(block, epochs.current());
+        return block;
+    }
+
+    private int newLastLeaf(int bytes) {
+        if (!buffersLeaves || bytes != pageBytes) {
+            return newPage(0, bytes);
+        }
+        int block = supply.allocate(bytes / pages.blockBytes());
+        pages.openLeaf(block, bytes, epochs.current());
+        init(block, 0, bytes);
+        return block;
+    }
+
+    private void init(int block, int level, int bytes) {
         Page.init(
                 pages.buffer(block),
                 pages.offset(block),
@@ -341,11 +370,9 @@ final class TreeWriter {
                 level,
                 epochs.current(),
                 block,
-                blockCount,
+                bytes / pages.blockBytes(),
                 bytes);
-        pages.onNewPage(block, epochs.current());
         path.onShapeChanged();
-        return block;
     }
 
     int bytesOf(int depth) {

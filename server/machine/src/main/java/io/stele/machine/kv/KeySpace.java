@@ -89,6 +89,7 @@ public final class KeySpace {
         keys = store.tree(TreeIds.KEYS);
         tombstones = store.tree(TreeIds.TOMBSTONES);
         revisions = store.tree(TreeIds.REVISIONS);
+        revisions.expectAppends();
         compacted = new CompactedVersions(store, metadata);
         prefetcher = new Prefetcher(store, this);
         chain = new VersionChain(revisions, metadata);

@@ -4,12 +4,12 @@ import io.stele.storage.page.PageStore;
 import org.agrona.concurrent.Agent;
 
 /**
- * Writes values to the page file and grows it, for the node's store and for that of an incoming snapshot. A store may
- * be closed at any time. Until {@link #wakers} is called, the node thread does this work itself.
+ * Writes values and appended leaves to the page file and grows it, for the node's store and for that of an incoming
+ * snapshot. A store may be closed at any time. Until {@link #wakers} is called, the node thread does this work itself.
  *
  * <ul>
- *   <li>An entry is applied once the ring and the file have room for it. The node serves other requests meanwhile. It
- *       writes or grows by itself only on a nearly full disk, or for more than an entry's length suggests, such as a
+ *   <li>An entry is applied once the buffers and the file have room for it. The node serves other requests meanwhile.
+ *       It writes or grows by itself only on a nearly full disk, or for more than an entry's length suggests, such as a
  *       large delete.
  *   <li>Writes keep their order, so a hole can be reused at once. A checkpoint or read view finishes the writes queued
  *       before it.

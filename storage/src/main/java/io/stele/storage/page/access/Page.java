@@ -38,13 +38,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Page {
     private Page() {}
 
-    /**
-     * Initializes every byte, because the checksum covers them all. Bytes left in the page cache by a failed sync may
-     * differ from the disk and would otherwise never be written.
-     */
+    /** Writes the header of an empty page. The page also needs a {@link #clearGap} before it is sealed. */
     public static void init(
             UnsafeBuffer b, int p, int treeId, int level, long epoch, int block, int blockCount, int bytes) {
-        b.setMemory(p + PAGE_HEADER_BYTES, bytes - PAGE_HEADER_BYTES, (byte) 0);
         b.putInt(p + PAGE_CRC, 0);
         b.putByte(p + PAGE_TYPE, level == 0 ? TYPE_LEAF : TYPE_BRANCH);
         b.putByte(p + PAGE_TREE_ID, (byte) treeId);
@@ -59,6 +55,15 @@ public final class Page {
         b.putInt(p + PAGE_PREFIX_LENGTH, 0);
         b.putInt(p + PAGE_LAST_INSERT, -1);
         b.putInt(p + PAGE_RUN_LENGTH, 0);
+    }
+
+    /**
+     * Initializes the bytes between the slots and the heap, because the checksum covers them too. Bytes left in the page
+     * cache by a failed sync may differ from the disk and would otherwise never be written.
+     */
+    public static void clearGap(UnsafeBuffer b, int p) {
+        int stride = stride(level(b, p));
+        b.setMemory(slot(p, stride, count(b, p)), gap(b, p, stride), (byte) 0);
     }
 
     static int crc(UnsafeBuffer b, int p) {

@@ -12,7 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Verifies and updates the sector checksums of one page, so that an operation pays only for the bytes it uses. A
- * writer checks a range, changes it, then updates it. Offsets are those of the region's buffer.
+ * writer checks a range, changes it, then updates it. Offsets are those of the page's buffer.
  *
  * <p>Every sector that overlaps the header, the slots or the heap has a checksum; sectors within the gap have none. The
  * page's and its children's CRC fields are left out, because a checkpoint fills them in from another thread.
@@ -30,6 +30,9 @@ public final class PageGuard {
     private PageChecksum checksum;
     private UnsafeBuffer b;
     private int p;
+    /** What an offset in {@link #b} lacks to be one in the region; not 0 for a leaf that is in a buffer. */
+    private int displacement;
+
     private int block;
     private int stride;
     /** Null if the page was verified as a whole. */
@@ -83,6 +86,7 @@ public final class PageGuard {
         block = newBlock;
         b = pages.buffer(block);
         p = pages.offset(block);
+        displacement = pages.offsetInRegion(block) - p;
         checksum = pages.checksum(block);
         sums = pages.table().sectors(block);
         stride = Page.stride(Page.level(b, p));
@@ -236,7 +240,7 @@ public final class PageGuard {
         if (source == null) {
             updateAll();
         } else {
-            sums.putBytes(sumOffset(p), source, sourceOffset, sumOffset(pages.pageBytes(copy)));
+            sums.putBytes(sumOffset(p), source, sourceOffset, sumBytes(pages.pageBytes(copy)));
             store(p);
         }
     }
@@ -277,7 +281,11 @@ public final class PageGuard {
         return checksum.of(masked, skipped, SECTOR_BYTES - skipped);
     }
 
-    private static int sumOffset(int offset) {
-        return (offset >>> SECTOR_SHIFT) * Integer.BYTES;
+    private int sumOffset(int offset) {
+        return sumBytes(offset + displacement);
+    }
+
+    private static int sumBytes(int length) {
+        return (length >>> SECTOR_SHIFT) * Integer.BYTES;
     }
 }

@@ -11,8 +11,10 @@ import static io.stele.storage.page.layout.PageDescriptor.TYPE_BRANCH;
 import static io.stele.storage.page.layout.PageDescriptor.TYPE_LEAF;
 
 import io.stele.storage.file.StorageException;
+import io.stele.storage.page.io.LeafBuffers;
 import io.stele.storage.page.io.PageCachePolicy;
 import io.stele.storage.page.io.PageFile;
+import io.stele.storage.page.io.UnwrittenLeaves;
 import io.stele.storage.page.io.ValueWriter;
 import io.stele.storage.page.io.WriteQueue;
 import io.stele.storage.page.layout.PageChecksum;
@@ -34,6 +36,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * touch. The file can change after that, so every use is verified against the {@link ChecksumTable} too: the bytes that
  * an operation relies on by a {@link PageGuard}, and whole pages before they are copied, rewritten, sealed or read by a
  * view.
+ *
+ * <p>The node thread finds the newest leaves of an appended tree in the {@link LeafBuffers}. The open one counts as being
+ * rewritten: nothing outside the process can change it, so it needs no checksums until it is closed.
  */
 public final class Pages {
     /** Longer pages are rare, so they are not used to estimate the length of the next page. */
@@ -74,7 +79,14 @@ public final class Pages {
     private WriteQueue writes;
     private long writeCount;
 
+    /** Null in a reader of a frozen state. */
+    private LeafBuffers leaves;
+
+    /** Null unless this reads a frozen state of an open store. */
+    private UnwrittenLeaves unwrittenLeaves;
+
     private final PageChecksum unwrittenChecksum = new PageChecksum();
+    private final PageChecksum leafChecksum = new PageChecksum();
     private int blockCount;
     private boolean isInBatch;
     private boolean keepsRewrites;
@@ -101,6 +113,7 @@ public final class Pages {
         view.buffers(buffers, blockCount);
         view.writes = writes;
         view.writeCount = writes == null ? 0 : writes.addedCount();
+        view.unwrittenLeaves = leaves == null ? null : leaves.unwritten();
         System.arraycopy(usualBytes, 0, view.usualBytes, 0, usualBytes.length);
         return view;
     }
@@ -124,14 +137,25 @@ public final class Pages {
     }
 
     public UnsafeBuffer buffer(int block) {
-        return buffers[block >>> regionShift];
+        return isBuffered(block) ? leaves.bytes() : buffers[block >>> regionShift];
     }
 
     public int offset(int block) {
+        return isBuffered(block) ? leaves.offset(leaves.find(block)) : offsetInRegion(block);
+    }
+
+    int offsetInRegion(int block) {
         return (block & regionMask) << blockShift;
     }
 
+    private boolean isBuffered(int block) {
+        return leaves != null && leaves.find(block) != LeafBuffers.NONE;
+    }
+
     public PageChecksum checksum(int block) {
+        if (isBuffered(block)) {
+            return leafChecksum;
+        }
         int region = block >>> regionShift;
         if (checksums[region] == null) {
             checksums[region] = new PageChecksum();
@@ -170,6 +194,9 @@ public final class Pages {
         if (block >= blockCount || block < 0) {
             throw corrupt(block, "lies outside of the file");
         }
+        if (unwrittenLeaves != null) {
+            unwrittenLeaves.await(block);
+        }
         requirePage(block, treeId);
         if (verified.contains(block)) {
             checkWhole(block);
@@ -198,14 +225,15 @@ public final class Pages {
 
     /** Ends a dry run's lookup at a page that is not cached. */
     private void requirePage(int block, int treeId) {
-        if (residency.isDryRun() && !residency.fetchPage(block, treeId)) {
+        if (residency.isDryRun() && !isBuffered(block) && !residency.fetchPage(block, treeId)) {
             throw NotCached.INSTANCE;
         }
     }
 
     /** Without a dry run, an uncached range would come back one page fault at a time. */
     private void readIfLong(int block, int length) {
-        if (length > 2 * blockBytes && cache.isCold() && !file.isCached(block, ((length - 1) >> blockShift) + 1)) {
+        boolean mayMiss = length > 2 * blockBytes && cache.isCold() && !isBuffered(block);
+        if (mayMiss && !file.isCached(block, ((length - 1) >> blockShift) + 1)) {
             checkReadable(block, length);
         }
     }
@@ -235,7 +263,7 @@ public final class Pages {
         int expected = verified.contains(block) ? table.pageCrc(block) : crc;
         if (expected == 0) {
             checkWhole(block);
-        } else if (residency.isDryRun() && verified.contains(block)) { // the dry run has found it cached
+        } else if (isBuffered(block) || (residency.isDryRun() && verified.contains(block))) { // it is in memory
             verifyCached(block, expected, treeId, level);
         } else {
             verify(block, expected, treeId, level);
@@ -256,7 +284,7 @@ public final class Pages {
     }
 
     public boolean isRewriting(int block) {
-        return !rewriting.isEmpty() && rewriting.containsInt(block);
+        return isOpenLeaf(block) || (!rewriting.isEmpty() && rewriting.containsInt(block));
     }
 
     /** Updates the sector checksums of an operation's pages, unless they are kept open. */
@@ -331,6 +359,35 @@ public final class Pages {
         rewriting.addInt(block);
     }
 
+    /** Closes the open leaf, and makes a new page the open one. Its bytes are undefined. */
+    public void openLeaf(int block, int length, long epoch) {
+        closeLeaf();
+        leaves.open(block, length);
+        table.onNewPage(block, epoch);
+    }
+
+    public boolean isOpenLeaf(int block) {
+        return leaves != null && leaves.openBlock() == block;
+    }
+
+    /** Seals the open leaf, if there is one, while it is in the processor's cache, and queues it for the file. */
+    public void closeLeaf() {
+        int block = leaves.openBlock();
+        if (block != LeafBuffers.NONE) {
+            Page.clearGap(buffer(block), offset(block));
+            guard.wrap(block).updateAll();
+            int crc = checksumOf(block);
+            buffer(block).putInt(offset(block) + PageDescriptor.PAGE_CRC, crc);
+            table.pageCrc(block, crc);
+            leaves.close();
+        }
+    }
+
+    /** Whether a page has its checksum, and so must not change. A closed leaf has it before its epoch ends. */
+    public boolean isSealed(int block) {
+        return table.pageCrc(block) != 0;
+    }
+
     public void onCopied(int block, int copy, long epoch) {
         releaseGuards(block);
         table.onNewPage(copy, epoch);
@@ -386,7 +443,8 @@ public final class Pages {
         compareRun(block, length, crc);
     }
 
-    public void unwritten(ValueWriter writer) {
+    public void unwritten(ValueWriter writer, LeafBuffers buffered) {
+        leaves = buffered;
         unwritten = writer;
         writes = writer.queue();
     }
@@ -397,6 +455,12 @@ public final class Pages {
             writes.writeUpTo(writeCount);
             writeCount = 0;
         }
+    }
+
+    /** Returns once all pages and values of a frozen state are in the file. */
+    public void awaitWrites() {
+        awaitValues();
+        unwrittenLeaves.awaitAll();
     }
 
     public PageCachePolicy cache() {

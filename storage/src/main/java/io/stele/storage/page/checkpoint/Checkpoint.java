@@ -63,7 +63,7 @@ public final class Checkpoint {
             seal();
             return true;
         }
-        pages.awaitValues();
+        pages.awaitWrites();
         if (syncRange(runsMax)) {
             return true; // 1. every page that the root refers to
         }
@@ -93,7 +93,7 @@ public final class Checkpoint {
     /** Like {@link #run}, with one sync of the whole file. For a store that nothing changes meanwhile. */
     public void runWithOneSync() {
         seal();
-        pages.awaitValues();
+        pages.awaitWrites();
         file.syncAll();
         ranges.skipAll();
         run();

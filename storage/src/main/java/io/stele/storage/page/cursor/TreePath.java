@@ -221,6 +221,11 @@ public final class TreePath {
         isAppending = true;
     }
 
+    /** An entry was appended without this path, so its last key is no longer the greatest. */
+    public void onAppendedElsewhere() {
+        isAppending = false;
+    }
+
     /** A page of the tree was added or freed, so another leaf may be the last one. */
     public void onShapeChanged() {
         root.lastLeaf = 0;

@@ -6,7 +6,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Positioned writes to the page file, numbered from 0. The node thread adds them; any thread may perform them, one at a
- * time and in order, so a later write to the same place wins. Their bytes lie in the {@link ValueWriter}'s ring.
+ * time and in order, so a later write to the same place wins. Their bytes lie in a ring: the
+ * {@link ValueWriter}'s, or the {@link LeafBuffers}.
  */
 public final class WriteQueue {
     private static final int WRITES_PER_SAMPLE = 16;
