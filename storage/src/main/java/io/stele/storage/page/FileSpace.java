@@ -3,6 +3,7 @@ package io.stele.storage.page;
 import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
+import io.stele.storage.page.io.NewSpace;
 import io.stele.storage.page.io.PageFile;
 import io.stele.storage.page.space.BlockMap;
 
@@ -28,6 +29,7 @@ final class FileSpace {
     private final int regionBlocks;
     private final int stepBlocks;
     private final ValueSpace values;
+    private final NewSpace newSpace;
     private long expectedGrowth;
     private int usedAtBegin;
     private int takenInRun;
@@ -54,6 +56,7 @@ final class FileSpace {
         blockBytes = file.meta().blockBytes;
         regionBlocks = file.meta().regionBytes / blockBytes;
         stepBlocks = file.stepBlocks();
+        newSpace = new NewSpace(file);
     }
 
     long expectedGrowth() {
@@ -71,6 +74,9 @@ final class FileSpace {
 
     /** Called for each allocation. */
     void noteAllocated(int block, int count, boolean isForPages) {
+        if (isForPages) {
+            newSpace.onAllocated(block + count);
+        }
         int ahead = isForPages ? lead : Math.max(lead, valueLeadMin);
         int wanted = (count > regionBlocks ? block + count - 1 : block) / stepBlocks + 1 + ahead;
         if (wanted > map.capacity() / stepBlocks) {
@@ -99,6 +105,7 @@ final class FileSpace {
     void noteBegin(int steps) {
         stepsWanted = steps;
         nearEnd = false;
+        newSpace.onFileEndsAt(steps * stepBlocks);
         int used = map.usedCount();
         lead = Math.max(1, Math.min(LEAD_MAX, (used - usedAtBegin) / stepBlocks));
         usedAtBegin = used;
@@ -127,19 +134,25 @@ final class FileSpace {
 
     /** Any thread: whether {@link #growAhead()} has something to do. */
     boolean wantsToGrow() {
-        return stepsWanted > file.stepCount();
+        return stepsWanted > file.stepCount() || newSpace.isBehind();
     }
 
-    /** Grows the file by one step; any thread. A full disk is not an error, since the space is not needed yet. */
+    /**
+     * Grows the file by one step, or prepares a piece of the new space; any thread. A full disk is not an error, since
+     * the space is not needed yet.
+     */
     synchronized boolean growAhead() {
         int steps = file.stepCount();
-        if (stepsWanted <= steps || isClosed) {
+        if (isClosed) {
             return false;
+        }
+        if (stepsWanted <= steps) {
+            return newSpace.prepareNext();
         }
         try {
             growTo(steps + 1);
-            if (growsForPages) { // reserved space is not read from the disk: this only spares the node page allocations
-                file.prefetch(steps * stepBlocks, Math.max(0, file.stepCount() - steps) * stepBlocks * blockBytes);
+            if (growsForPages) {
+                newSpace.onAdded(steps * stepBlocks, file.stepCount() * stepBlocks);
             }
             return true;
         } catch (StorageException e) {
