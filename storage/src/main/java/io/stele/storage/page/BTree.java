@@ -17,7 +17,6 @@ import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.SearchKey;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.cursor.LeafLookahead;
-import io.stele.storage.page.cursor.RecentRoutes;
 import io.stele.storage.page.cursor.TreePath;
 import io.stele.storage.page.cursor.ValueReference;
 import io.stele.storage.page.layout.PageChecksum;
@@ -46,9 +45,9 @@ public final class BTree {
     private final TreeRoot root;
     private final TreePath path;
     private final SearchKey searchKey = new SearchKey();
-    private final RecentRoutes routes = new RecentRoutes();
     private final TreeWriter writer;
     private final LeafAppender appender;
+    private final PlacedEntry placed;
     private final TreeShrinker shrinker;
     private final Cursor cursor;
     private final int usableBytes;
@@ -64,10 +63,18 @@ public final class BTree {
     private final Slice summarizedKey = new Slice();
     private final PageChecksum valueChecksum = new PageChecksum();
 
-    /** Whether the path leads to the search key's place, and whether the key is there. */
-    private boolean sought;
+    private Sought sought = Sought.NOTHING;
 
-    private boolean soughtFound;
+    /** What is known about the search key. */
+    private enum Sought {
+        NOTHING,
+        /** The path leads to where the key belongs. */
+        ABSENT,
+        /** The path leads to the key. */
+        ON_PATH,
+        /** The key is the {@link PlacedEntry}'s, and the path leads anywhere. */
+        PLACED
+    }
 
     BTree(TreeParts parts, TreeRoot root, int pageBytes) {
         epochs = parts.epochs();
@@ -81,6 +88,7 @@ public final class BTree {
         this.path = new TreePath(pages, root, HELD_LEAVES_MAX);
         this.writer = new TreeWriter(parts, root, path, pageBytes);
         this.appender = new LeafAppender(parts, root, path, writer);
+        this.placed = new PlacedEntry(parts, root, path, writer);
         this.shrinker = new TreeShrinker(parts, root, path, writer);
         this.cursor = new Cursor(pages, root, null);
         this.usableBytes = pageBytes - PageDescriptor.PAGE_HEADER_BYTES;
@@ -125,7 +133,7 @@ public final class BTree {
         requireLengths(keyLength, valueLength);
         supply.requireSpaceForPut();
         searchKey.set(key, keyOffset, keyLength);
-        sought = false;
+        sought = Sought.NOTHING;
         return put(value, valueOffset, valueLength, counted ? FLAG_COUNTED : 0);
     }
 
@@ -139,7 +147,7 @@ public final class BTree {
         requireLengths(keyLength, value.length());
         supply.requireSpaceForPut();
         searchKey.set(key, keyOffset, keyLength);
-        sought = false;
+        sought = Sought.NOTHING;
         try {
             long position = extents.find(value.length());
             if (position >= 0) {
@@ -158,19 +166,30 @@ public final class BTree {
     public boolean seekForPut(DirectBuffer key, int offset, int length, Slice into) {
         requireLengths(length, 0);
         searchKey.set(key, offset, length);
-        path.begin();
-        soughtFound = routes.descend(path, searchKey);
-        sought = root.height > 0;
-        if (soughtFound) {
-            foundValue(into);
+        if (placed.find(searchKey, into)) {
+            sought = Sought.PLACED;
+            return true;
         }
-        return soughtFound;
+        if (!descend()) {
+            sought = root.height > 0 ? Sought.ABSENT : Sought.NOTHING;
+            return false;
+        }
+        sought = Sought.ON_PATH;
+        placed.remember();
+        foundValue(into);
+        return true;
     }
 
     /** Puts an entry of the key that was sought, like {@link #put}. */
     public boolean putSought(DirectBuffer value, int valueOffset, int valueLength, boolean counted) {
         requireLengths(searchKey.length(), valueLength);
         supply.requireSpaceForPut();
+        if (sought == Sought.PLACED) {
+            sought = Sought.NOTHING;
+            if (placed.tryOverwrite(value, valueOffset, valueLength, counted)) {
+                return false;
+            }
+        }
         return put(value, valueOffset, valueLength, counted ? FLAG_COUNTED : 0);
     }
 
@@ -303,7 +322,7 @@ public final class BTree {
         return found;
     }
 
-    /** Like {@link #get}, for a key that the {@link #lookahead} has seen or that will be put: they share one search. */
+    /** Like {@link #get}, for a key that will probably be put. The tree does not stay at the entry. */
     public boolean getRecent(DirectBuffer key, int offset, int length, Slice into) {
         return length <= keyLengthMax ? seekForPut(key, offset, length, into) : get(key, offset, length, into);
     }
@@ -406,7 +425,7 @@ public final class BTree {
 
     /** A new lookahead on the current state; keep it. */
     public LeafLookahead lookahead() {
-        return new LeafLookahead(pages, root, routes);
+        return new LeafLookahead(pages, root);
     }
 
     TreeRoot root() {
@@ -471,7 +490,7 @@ public final class BTree {
     }
 
     private boolean descend() {
-        sought = false;
+        sought = Sought.NOTHING;
         path.begin();
         return path.descend(searchKey);
     }
@@ -494,7 +513,7 @@ public final class BTree {
 
     private boolean putEntry(DirectBuffer value, int valueOffset, int valueLength, int flags) {
         if (appender.tryAppend(searchKey, value, valueOffset, valueLength, flags)) {
-            sought = false;
+            sought = Sought.NOTHING;
             return true;
         }
         boolean isNew = descendAndPut(value, valueOffset, valueLength, flags);
@@ -504,8 +523,8 @@ public final class BTree {
 
     private boolean descendAndPut(DirectBuffer value, int valueOffset, int valueLength, int flags) {
         writer.createRoot();
-        boolean found = sought ? soughtFound : path.descendForPut(searchKey);
-        sought = false;
+        boolean found = sought == Sought.NOTHING ? path.descendForPut(searchKey) : sought == Sought.ON_PATH;
+        sought = Sought.NOTHING;
         int leaf = path.leaf();
         int index = path.indexes[leaf];
 

@@ -498,6 +498,7 @@ public final class PageStore implements AutoCloseable {
 
     private long freeze() {
         pages.endBatch();
+        pages.places().onFrozen();
         return epochs.freeze();
     }
 

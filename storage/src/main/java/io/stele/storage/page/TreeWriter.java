@@ -199,6 +199,7 @@ final class TreeWriter {
         PageGuard guard = path.guard(leaf);
         guard.checkEntry(index);
         if ((Page.word(b, p, LEAF_SLOT_BYTES, index) & ~PageDescriptor.OFFSET_MASK) != flags) {
+            pages.places().forget(path.blocks[leaf]);
             Page.flags(b, p, index, flags);
             guard.updateSlots(index, index + 1);
         }
@@ -214,6 +215,7 @@ final class TreeWriter {
         int count = path.count(leaf);
         PageGuard guard = path.guard(leaf);
         guard.checkSlots(index, count);
+        pages.places().forget(path.blocks[leaf]);
         Page.remove(path.buffers[leaf], path.offsets[leaf], index);
         guard.updateHeaderAndSlots(index, count);
     }

@@ -43,7 +43,7 @@ final class ModelTree {
         entries.put(key, new Entry(value, counted));
     }
 
-    /** Like {@link #put}, in the two steps that may follow a recent route. */
+    /** Like {@link #put}, in the two steps that may use a remembered place. */
     void seekAndPut(BTree tree, byte[] key, byte[] value, boolean counted) {
         Slice found = new Slice();
         assertEquals(entries.containsKey(key), tree.seekForPut(new UnsafeBuffer(key), 0, key.length, found));

@@ -1,8 +1,9 @@
 package io.stele.storage.page.access;
 
 import java.lang.ref.WeakReference;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -116,8 +117,9 @@ public final class ChecksumTable {
         return regions[block >>> regionShift];
     }
 
+    /** Aligned, so that the sector checksums of a block of 4 KiB share one cache line. */
     private static UnsafeBuffer allocate(int bytes) {
-        return new UnsafeBuffer(ByteBuffer.allocateDirect(bytes));
+        return new UnsafeBuffer(BufferUtil.allocateDirectAligned(bytes, BitUtil.CACHE_LINE_LENGTH));
     }
 
     private static final class Region {

@@ -58,8 +58,8 @@ public final class Page {
     }
 
     /**
-     * Initializes the bytes between the slots and the heap, because the checksum covers them too. Bytes left in the page
-     * cache by a failed sync may differ from the disk and would otherwise never be written.
+     * Initializes the bytes between the slots and the heap, because the checksum covers them too. Bytes left in the
+     * page cache by a failed sync may differ from the disk and would otherwise never be written.
      */
     public static void clearGap(UnsafeBuffer b, int p) {
         int stride = stride(level(b, p));
@@ -285,7 +285,7 @@ public final class Page {
         b.putInt(slot + SLOT_WORD, offset);
         b.putInt(p + PAGE_ENTRY_COUNT, count + 1);
         noteInsertion(b, p, index);
-        fitPrefix(b, p, level, index);
+        fitPrefix(b, p, index, key, keyOffset, keyLength);
         return p + offset + ENTRY_KEY + keyLength;
     }
 
@@ -397,8 +397,12 @@ public final class Page {
         }
     }
 
-    /** Head of the new entry at {@code index}; where it does not share the page's prefix, all heads change. */
-    private static void fitPrefix(UnsafeBuffer b, int p, int level, int index) {
+    /**
+     * Head of the new entry at {@code index}; where it does not share the page's prefix, all heads change. Reading the
+     * key back from the page would wait for the stores to it.
+     */
+    private static void fitPrefix(UnsafeBuffer b, int p, int index, UnsafeBuffer key, int keyOffset, int keyLength) {
+        int level = level(b, p);
         int first = firstKeyed(level);
         int stride = stride(level);
         if (index < first) {
@@ -406,21 +410,19 @@ public final class Page {
         }
         int count = count(b, p);
         int prefix = prefixLength(b, p);
-        int entry = entry(b, p, stride, index);
-        int keyLength = keyLength(b, entry);
         if (count == first + 1) {
             prefix = keyLength;
             b.putInt(p + PAGE_PREFIX_LENGTH, prefix);
         } else if (prefix > 0) {
             int other = entry(b, p, stride, index == first ? first + 1 : first);
-            int common = SearchKey.commonPrefix(
-                    b, entry + ENTRY_KEY, Math.min(keyLength, prefix), b, other + ENTRY_KEY, prefix);
+            int common =
+                    SearchKey.commonPrefix(key, keyOffset, Math.min(keyLength, prefix), b, other + ENTRY_KEY, prefix);
             if (common < prefix) {
                 refit(b, p);
                 return;
             }
         }
-        b.putInt(slot(p, stride, index) + SLOT_HEAD, head(b, entry + ENTRY_KEY, keyLength, prefix));
+        b.putInt(slot(p, stride, index) + SLOT_HEAD, head(key, keyOffset, keyLength, prefix));
     }
 
     public static int head(UnsafeBuffer b, int key, int keyLength, int prefix) {

@@ -4,6 +4,7 @@ import static io.stele.storage.page.access.ChecksumTable.SECTOR_BYTES;
 import static io.stele.storage.page.access.ChecksumTable.SECTOR_SHIFT;
 import static io.stele.storage.page.layout.PageDescriptor.BRANCH_SLOT_BYTES;
 import static io.stele.storage.page.layout.PageDescriptor.ENTRY_KEY;
+import static io.stele.storage.page.layout.PageDescriptor.LEAF_SLOT_BYTES;
 import static io.stele.storage.page.layout.PageDescriptor.PAGE_HEADER_BYTES;
 import static io.stele.storage.page.layout.PageDescriptor.SLOT_CHILD_CRC;
 
@@ -64,6 +65,7 @@ public final class PageGuard {
     /** Begins one operation's use of a page and verifies its header. Node thread. */
     public PageGuard visit(int newBlock) {
         if (holds(newBlock)) {
+            check(p, PAGE_HEADER_BYTES); // a visit of a single entry has left it out
             return this;
         }
         wrap(newBlock);
@@ -80,8 +82,24 @@ public final class PageGuard {
         return this;
     }
 
+    /** Begins the use of single entries of a writable leaf that is not being rewritten. Does not read its header. */
+    public PageGuard visitWritableLeaf(int newBlock) {
+        if (!holds(newBlock)) {
+            point(newBlock);
+            stride = LEAF_SLOT_BYTES;
+            assert hasSums() : "the writable leaf " + block + " has no checksums";
+        }
+        return this;
+    }
+
     /** Points at a page without verifying anything. */
     PageGuard wrap(int newBlock) {
+        point(newBlock);
+        stride = Page.stride(Page.level(b, p));
+        return this;
+    }
+
+    private void point(int newBlock) {
         release();
         block = newBlock;
         b = pages.buffer(block);
@@ -89,10 +107,8 @@ public final class PageGuard {
         displacement = pages.offsetInRegion(block) - p;
         checksum = pages.checksum(block);
         sums = pages.table().sectors(block);
-        stride = Page.stride(Page.level(b, p));
         checkedLow = 0;
         checkedHigh = 0;
-        return this;
     }
 
     boolean holds(int page) {

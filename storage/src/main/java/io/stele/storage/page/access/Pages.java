@@ -37,8 +37,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * an operation relies on by a {@link PageGuard}, and whole pages before they are copied, rewritten, sealed or read by a
  * view.
  *
- * <p>The node thread finds the newest leaves of an appended tree in the {@link LeafBuffers}. The open one counts as being
- * rewritten: nothing outside the process can change it, so it needs no checksums until it is closed.
+ * <p>The node thread finds the newest leaves of an appended tree in the {@link LeafBuffers}. The open one counts as
+ * being rewritten: nothing outside the process can change it, so it needs no checksums until it is closed.
  */
 public final class Pages {
     /** Longer pages are rare, so they are not used to estimate the length of the next page. */
@@ -82,6 +82,9 @@ public final class Pages {
     /** Null in a reader of a frozen state. */
     private LeafBuffers leaves;
 
+    /** Likewise. */
+    private final EntryPlaces places;
+
     /** Null unless this reads a frozen state of an open store. */
     private UnwrittenLeaves unwrittenLeaves;
 
@@ -103,6 +106,7 @@ public final class Pages {
         this.verified = verified;
         this.table = table;
         this.map = map;
+        places = map == null ? null : new EntryPlaces();
         residency = new Residency(this, file, cache);
         Arrays.fill(usualBytes, blockBytes);
     }
@@ -144,7 +148,7 @@ public final class Pages {
         return isBuffered(block) ? leaves.offset(leaves.find(block)) : offsetInRegion(block);
     }
 
-    int offsetInRegion(int block) {
+    public int offsetInRegion(int block) {
         return (block & regionMask) << blockShift;
     }
 
@@ -165,6 +169,10 @@ public final class Pages {
 
     public ChecksumTable table() {
         return table;
+    }
+
+    public EntryPlaces places() {
+        return places;
     }
 
     public boolean isFrozen() {
@@ -279,6 +287,7 @@ public final class Pages {
     public void beginRewrite(int block) {
         if (!isRewriting(block)) {
             checkWhole(block);
+            places.forget(block);
             rewriting.addInt(block);
         }
     }
@@ -392,10 +401,12 @@ public final class Pages {
         releaseGuards(block);
         table.onNewPage(copy, epoch);
         guard.wrap(block).copyTo(copy);
+        places.onCopied(block, copy);
     }
 
     public void onFreed(int block) {
         releaseGuards(block);
+        places.forget(block);
         rewriting.fastUnorderedRemoveInt(block);
     }
 

@@ -4,6 +4,7 @@ import static io.stele.storage.page.layout.PageDescriptor.LEAF_SLOT_BYTES;
 import static io.stele.storage.page.layout.PageDescriptor.PAGE_HEADER_BYTES;
 
 import io.stele.storage.page.access.ChecksumTable;
+import io.stele.storage.page.access.EntryPlaces;
 import io.stele.storage.page.access.Page;
 import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.SearchKey;
@@ -18,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Brings the leaves of several keys into the processor's cache before they are searched. A search waits for memory
  * three times in a row: for the header, the slots and the entry. Here each step is taken for all keys in one short
- * loop, so those waits overlap. The puts then follow the routes that were found.
+ * loop, so those waits overlap. Of a key whose place is known, only the entry is loaded.
  *
  * <p>Nothing depends on the bytes of the leaves, so they are not verified. No load leaves a leaf's first block.
  */
@@ -28,20 +29,22 @@ public final class LeafLookahead {
 
     private final Pages pages;
     private final TreePath path;
-    private final RecentRoutes routes;
+    private final EntryPlaces places;
+    private final int treeId;
     private final SearchKey[] keys = new SearchKey[KEYS_MAX];
     private final int[] leaves = new int[KEYS_MAX];
     private final int[] entries = new int[KEYS_MAX];
-    private final long[] toLeaves = new long[KEYS_MAX];
+    private final long[] hashes = new long[KEYS_MAX];
     private int count;
 
     /** Keeps the compiler from removing the loads. */
     @SuppressWarnings("UnusedVariable")
     private int loaded;
 
-    public LeafLookahead(Pages pages, TreeRoot root, RecentRoutes routes) {
-        this.routes = routes;
+    public LeafLookahead(Pages pages, TreeRoot root) {
         this.pages = pages;
+        places = pages.places();
+        treeId = root.treeId;
         path = new TreePath(pages, root);
         Arrays.setAll(keys, i -> new SearchKey());
     }
@@ -49,7 +52,9 @@ public final class LeafLookahead {
     /** Notes a key for the next {@link #load}, unless there are {@link #KEYS_MAX} already. */
     public void add(DirectBuffer key, int offset, int length) {
         if (count < KEYS_MAX && length <= PageDescriptor.KEY_LENGTH_MAX) {
-            keys[count++].set(key, offset, length);
+            keys[count].set(key, offset, length);
+            hashes[count] = keys[count].hash();
+            count++;
         }
     }
 
@@ -62,21 +67,46 @@ public final class LeafLookahead {
         }
         path.begin();
         if (path.height() > 0) {
-            for (int i = 0; i < keyCount; i++) {
+            int sum = loadPlaces(keyCount);
+            int searchedCount = findPlaces(keyCount);
+            for (int i = 0; i < searchedCount; i++) {
                 leaves[i] = path.findLeaf(keys[i]);
-                toLeaves[i] = RecentRoutes.toLeaf(path);
             }
-            loaded = loadHeaders(keyCount) + loadSlots(keyCount) + loadEntries(keyCount);
+            sum += loadHeaders(searchedCount) + loadSlots(searchedCount);
+            guessEntries(searchedCount);
+            loaded = sum + loadEntries(keyCount);
         }
+    }
+
+    private int loadPlaces(int keyCount) {
+        int sum = 0;
+        for (int i = 0; i < keyCount; i++) {
+            sum += places.prefetch(treeId, hashes[i]);
+        }
+        return sum;
+    }
+
+    /** Moves the keys with a known place to the end, and returns the number of the others. */
+    private int findPlaces(int keyCount) {
+        int searchedCount = keyCount;
+        for (int i = keyCount - 1; i >= 0; i--) {
+            long place = places.find(treeId, hashes[i]);
+            if (place != EntryPlaces.NONE) {
+                searchedCount--;
+                SearchKey key = keys[i];
+                keys[i] = keys[searchedCount];
+                keys[searchedCount] = key;
+                leaves[searchedCount] = places.block(place);
+                entries[searchedCount] = EntryPlaces.offset(place);
+            }
+        }
+        return searchedCount;
     }
 
     private int loadHeaders(int keyCount) {
         int sum = 0;
         for (int i = 0; i < keyCount; i++) {
             sum += pages.buffer(leaves[i]).getByte(pages.offset(leaves[i]));
-        }
-        for (int i = 0; i < keyCount; i++) {
-            sum += pages.table().sectorSum(leaves[i], pages.offset(leaves[i]));
         }
         return sum;
     }
@@ -89,15 +119,20 @@ public final class LeafLookahead {
         return sum;
     }
 
-    private int loadEntries(int keyCount) {
+    private void guessEntries(int keyCount) {
         for (int i = 0; i < keyCount; i++) {
             UnsafeBuffer b = pages.buffer(leaves[i]);
             int p = pages.offset(leaves[i]);
             int slot = Page.guessSlot(b, p, slotCount(leaves[i]), keys[i]);
             entries[i] = Page.entry(b, p, LEAF_SLOT_BYTES, slot) - p;
-            routes.add(keys[i].hash(), toLeaves[i], path.leaf(), slot);
         }
+    }
+
+    private int loadEntries(int keyCount) {
         int sum = 0;
+        for (int i = 0; i < keyCount; i++) {
+            sum += pages.table().sectorSum(leaves[i], pages.offsetInRegion(leaves[i]));
+        }
         for (int i = 0; i < keyCount; i++) {
             sum += loadSectors(leaves[i], entries[i], keys[i].length() + BitUtil.CACHE_LINE_LENGTH);
         }

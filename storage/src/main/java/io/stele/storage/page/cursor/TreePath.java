@@ -66,12 +66,17 @@ public final class TreePath {
     /** The guard of a page that was visited; after a descent the leaf was. */
     public PageGuard guard(int depth) {
         if (depth == leaf()) {
-            return leafGuards[Hashing.hash(blocks[depth], leafGuards.length - 1)];
+            return leafGuard(blocks[depth]);
         }
         if (guards[depth] == null) {
             guards[depth] = new PageGuard(pages);
         }
         return guards[depth];
+    }
+
+    /** The guard that this path uses for a leaf. */
+    public PageGuard leafGuard(int block) {
+        return leafGuards[Hashing.hash(block, leafGuards.length - 1)];
     }
 
     /** Verifies the header of the page at {@code depth}. */
@@ -151,35 +156,6 @@ public final class TreePath {
             checkMiss();
         }
         return found;
-    }
-
-    /** Whether a route of {@link RecentRoutes} leads to the key. If so, this is like {@link #descend}. */
-    boolean tryRoute(long route, SearchKey key) {
-        if (height == 0 || pages.cache().isCold()) { // an outdated route may lead to a page that no dry run has seen
-            return false;
-        }
-        try {
-            return follow(route, key);
-        } catch (IndexOutOfBoundsException e) {
-            checkWhole();
-            throw e;
-        }
-    }
-
-    private boolean follow(long route, SearchKey key) {
-        long rest = route;
-        for (int depth = 0; depth < height; depth++, rest >>>= RecentRoutes.SLOT_BITS) {
-            if (depth > 0) {
-                enterChild(depth - 1);
-            }
-            indexes[depth] = (int) rest & ((1 << RecentRoutes.SLOT_BITS) - 1);
-            if (indexes[depth] >= count(depth)) {
-                return false;
-            }
-        }
-        int leaf = leaf();
-        visit(leaf).checkEntry(indexes[leaf]);
-        return Page.isKey(buffers[leaf], offsets[leaf], PageDescriptor.LEAF_SLOT_BYTES, indexes[leaf], key);
     }
 
     /** Begins and descends. A run of ascending keys, such as revisions, needs no search and no check of neighbours. */
