@@ -1,6 +1,7 @@
 package io.stele.server.config;
 
 import io.stele.index.IndexContext;
+import io.stele.settings.ConfigException;
 import io.stele.settings.ThreadingMode;
 import io.stele.transport.platform.DirectMemory;
 
@@ -8,6 +9,9 @@ import io.stele.transport.platform.DirectMemory;
 public final class HostDefaults {
     /** With fewer, a hand-off between two threads costs more than it frees. */
     private static final int CORES_MIN = 4;
+
+    /** The node, sync and peer threads spin on one core each, and all other threads share the rest. */
+    static final int DEDICATED_CORES_MIN = 4;
 
     private static final int IO_THREADS_MAX = 8;
 
@@ -19,6 +23,15 @@ public final class HostDefaults {
     /** Whether other threads should move the bytes, so that the node thread only orders and applies. */
     public static boolean hasSpareCores() {
         return Runtime.getRuntime().availableProcessors() >= CORES_MIN;
+    }
+
+    /** Threads that spin on too few cores keep each other, and the heartbeats, waiting for whole time slices. */
+    static void requireCores(ThreadingMode mode, int cores) {
+        if (mode == ThreadingMode.DEDICATED && cores < DEDICATED_CORES_MIN) {
+            throw new ConfigException("--threading-mode DEDICATED needs at least " + DEDICATED_CORES_MIN
+                    + " cores, but this process may use " + cores
+                    + "; raise its CPU affinity or limit, or use --threading-mode SHARED");
+        }
     }
 
     static int ioThreads(ThreadingMode mode) {

@@ -193,8 +193,8 @@ public final class ServerOptions {
             names = "--threading-mode",
             defaultValue = "SHARED",
             paramLabel = "MODE",
-            description = "SHARED: threads sleep when idle. DEDICATED: they spin for lower latency, and each needs"
-                    + " its own core (default: ${DEFAULT-VALUE}).")
+            description = "SHARED: threads sleep when idle. DEDICATED: they spin for lower latency, which needs "
+                    + HostDefaults.DEDICATED_CORES_MIN + " cores (default: ${DEFAULT-VALUE}).")
     private ThreadingMode threadingMode;
 
     @Option(
@@ -243,6 +243,7 @@ public final class ServerOptions {
      */
     public ServerConfig toConfig(Consumer<ServerConfig> onChecked) {
         ServerConfig config = fromFlags();
+        HostDefaults.requireCores(threadingMode, Runtime.getRuntime().availableProcessors());
         onChecked.accept(config);
         return cluster.discover(name, config.cluster()) ? fromFlags() : config;
     }

@@ -1,7 +1,10 @@
 package io.stele.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.settings.ConfigException;
 import io.stele.settings.ThreadingMode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +16,15 @@ class HostDefaultsTest {
     @CsvSource({"2, 247, 0", "3, 247, 0", "4, 247, 2", "8, 247, 4", "64, 247, 8", "64, 8192, 8", "64, 99, 3"})
     void shouldFollowTheCoresAndTheMemory(int cores, long heapMib, int count) {
         assertEquals(count, HostDefaults.ioThreads(ThreadingMode.SHARED, cores, heapMib << 20));
+    }
+
+    @Test
+    void shouldRefuseThreadsThatSpinOnTooFewCores() {
+        ConfigException refusal =
+                assertThrows(ConfigException.class, () -> HostDefaults.requireCores(ThreadingMode.DEDICATED, 3));
+        assertTrue(refusal.getMessage().contains("at least 4 cores, but this process may use 3"));
+        HostDefaults.requireCores(ThreadingMode.DEDICATED, 4);
+        HostDefaults.requireCores(ThreadingMode.SHARED, 1);
     }
 
     @Test
