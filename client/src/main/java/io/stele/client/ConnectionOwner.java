@@ -43,6 +43,11 @@ interface ConnectionOwner {
     /** The member has refused a request because it is a learner, or is not the leader. */
     default void onWrongMember(MemberConnection connection) {}
 
+    /** The member has refused a request because it is a read replica that is behind. */
+    default void onBehind(MemberConnection connection) {
+        onSuspect(connection);
+    }
+
     /** Called regularly while the connection is in use, with the number of the application's new requests. */
     default void onRequests(int count, long nowNs) {}
 

@@ -399,13 +399,28 @@ final class ConnectionSlot implements ConnectionOwner {
 
     /** The member of a light client has no leader. That may be an election, which every other member shares. */
     void onNoLeader(MemberConnection queried) {
+        long limitNs = client.silenceLimitNs();
         synchronized (this) {
-            if (queried != connection || !lateness.isLate(nanoTime()) || !watchesSilence()) {
+            if (queried != connection || !lateness.leavesLeaderless(limitNs, nanoTime()) || !watchesSilence()) {
                 return;
             }
-            lateness.onLeftLeaderless();
+            lateness.onLeft();
         }
         leave(queried);
+    }
+
+    /** Also with a single endpoint, which may be a load balancer. */
+    @Override
+    public void onBehind(MemberConnection behind) {
+        long limitNs = client.silenceLimitNs();
+        synchronized (this) {
+            if (behind != connection || !lateness.leavesBehind(limitNs, nanoTime())) {
+                return;
+            }
+            lateness.onLeft();
+        }
+        replace(behind);
+        behind.retire();
     }
 
     // ---- following the leader

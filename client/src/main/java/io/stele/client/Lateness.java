@@ -15,10 +15,13 @@ final class Lateness {
     /** The last report counts until this time. */
     private long validNs;
 
-    private boolean isLate;
+    /** Whether the member has named no leader to a late request, and none since. */
+    private boolean isLeaderless;
+
+    private long leaderlessSinceNs;
     private boolean isStuck;
 
-    /** The members that were left for having no leader, since one last had a leader. */
+    /** The members that were left for having no leader or being behind, since one last had a leader. */
     private int moveCount;
 
     Lateness(long nowNs) {
@@ -29,7 +32,7 @@ final class Lateness {
         usedSinceNs = nowNs;
         validNs = nowNs;
         sinceNs = nowNs;
-        isLate = false;
+        isLeaderless = false;
         isStuck = false;
     }
 
@@ -40,7 +43,6 @@ final class Lateness {
             sinceNs = beganHereNs;
         }
         validNs = nowNs + 2 * silenceLimitNs;
-        isLate = nowNs - sinceNs > silenceLimitNs << Math.min(moveCount, DOUBLINGS_MAX);
         isStuck = nowNs - sinceNs > Math.max(silenceLimitNs, patienceNs);
     }
 
@@ -50,9 +52,28 @@ final class Lateness {
         isStuck = true;
     }
 
-    /** Whether requests cannot wait any longer for this member to find a leader. It may be cut off from the others. */
-    boolean isLate(long nowNs) {
-        return isLate && nowNs - validNs < 0;
+    /**
+     * The member has named no leader. Returns whether to leave it, because it may be cut off from the others. The time
+     * between late requests counts too, since a call with a short timeout never waits for the limit by itself.
+     */
+    boolean leavesLeaderless(long silenceLimitNs, long nowNs) {
+        if (nowNs - validNs >= 0) {
+            return false;
+        }
+        if (!isLeaderless) {
+            isLeaderless = true;
+            leaderlessSinceNs = sinceNs;
+        }
+        return nowNs - leaderlessSinceNs > doubled(silenceLimitNs);
+    }
+
+    /** Whether to leave a replica that is behind: the first at once, and later ones more slowly, as all may be. */
+    boolean leavesBehind(long silenceLimitNs, long nowNs) {
+        return nowNs - usedSinceNs >= doubled(silenceLimitNs) - silenceLimitNs;
+    }
+
+    private long doubled(long silenceLimitNs) {
+        return silenceLimitNs << Math.min(moveCount, DOUBLINGS_MAX);
     }
 
     /** Whether this member alone has made a request late. If it has a leader, that one may serve the request. */
@@ -60,11 +81,12 @@ final class Lateness {
         return isStuck && nowNs - validNs < 0;
     }
 
-    void onLeftLeaderless() {
+    void onLeft() {
         moveCount++;
     }
 
     void onLeader() {
+        isLeaderless = false;
         moveCount = 0;
     }
 }

@@ -472,6 +472,7 @@ final class MemberConnection implements ServerHandler {
         Outcome outcome = pending.isWrite() ? ReplyFields.outcomeOfWrite(errorDecoder) : Outcome.NOT_APPLIED;
         long sentNs = pending.sentNs;
         boolean isOverloaded = errorDecoder.flags().more();
+        boolean isBehind = errorDecoder.flags().learner();
         boolean isCompacted = errorDecoder.flags().previous();
         boolean hasSucceeded = errorDecoder.flags().succeeded();
         long writtenAt = ReplyFields.revision(buffer, offset);
@@ -483,7 +484,9 @@ final class MemberConnection implements ServerHandler {
             client.timeline().onRevision(identity.clusterId(), writtenAt);
         }
         ApiError error = ErrorTexts.etcdError(text);
-        if (code == ErrorCode.UNAVAILABLE) {
+        if (isBehind) {
+            owner.onBehind(this);
+        } else if (code == ErrorCode.UNAVAILABLE) {
             timeouts.reportIfLate(pending, nanoTime());
             owner.onSuspect(this);
         } else if (error == ApiError.NOT_LEADER || error == ApiError.NOT_FOR_LEARNER) {

@@ -247,10 +247,42 @@ final class HomeMemberTest {
 
             for (int i = 0; i < 8; i++) {
                 requests.add(client.kv().withTimeout(Duration.ofMillis(200)).get("k"));
-                cluster.park(300 * MS);
+                cluster.park((300 * MS) << (seed % 6));
             }
 
             assertFalse(requests.get(7).isCompletedExceptionally(), name);
+        });
+    }
+
+    @Test
+    void shouldLeaveAReplicaThatIsBehindWithinOneCall() {
+        forEachSeed(seed -> {
+            makeReplicas(seed);
+            SteleClient client = SteleClient.connect(cluster.lightContext());
+            long home = cluster.join(client.kv().get("k")).header().memberId();
+            cluster.nodes.get((int) home - 1).isCutOff = true;
+
+            cluster.join(client.kv().withTimeout(Duration.ofMillis(300)).get("k"));
+        });
+    }
+
+    /** Also outside cluster mode, where the endpoint may be a load balancer. */
+    @Test
+    void shouldDialAgainEverMoreRarelyWhileEveryReplicaIsBehind() {
+        forEachSeed(seed -> {
+            makeReplicas(seed);
+            SteleClient client = SteleClient.connect(cluster.lightContext().cluster(false));
+            cluster.join(client.kv().get("k"));
+            cluster.nodes.forEach(node -> node.isCutOff = true);
+
+            for (int i = 0; i < 60; i++) {
+                requests.add(client.kv().withTimeout(Duration.ofSeconds(1)).get("k"));
+                cluster.park(SECOND);
+            }
+
+            long steadyCount = 60 * SECOND / (15 * client.silenceLimitNs()); // after four doublings
+            assertTrue(dialCount() >= steadyCount && dialCount() <= steadyCount + 6, name + ": " + dialCount());
+            cluster.join(client.kv().get(Bytes.of("k"), GetOptions.DEFAULT.withSerializable()));
         });
     }
 

@@ -449,6 +449,9 @@ final class ModelCluster implements Scheduler {
             if (node.isLearner) {
                 return error(reply, ApiError.NOT_FOR_LEARNER);
             }
+            if (node.isReplica && node.isCutOff) {
+                return error(reply, ApiError.REPLICA_BEHIND);
+            }
             if (!hasQuorum || node.isCutOff || node.term != leader.term) {
                 if (hasQuorum && !node.hangs && node.leaderId == node.id) { // its heartbeats meet the later term
                     heal(node);
@@ -460,11 +463,9 @@ final class ModelCluster implements Scheduler {
         }
 
         private int error(HeapBuffer reply, ApiError error) {
-            return new ErrorReplyEncoder()
-                    .wrapAndApplyHeader(reply, 0, header)
-                    .code(error.code())
-                    .text(error.text())
-                    .limit();
+            ErrorReplyEncoder encoder = new ErrorReplyEncoder().wrapAndApplyHeader(reply, 0, header);
+            encoder.flags().clear().learner(error == ApiError.REPLICA_BEHIND);
+            return encoder.code(error.code()).text(error.text()).limit();
         }
 
         @Override

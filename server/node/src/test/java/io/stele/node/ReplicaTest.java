@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A read replica serves as a follower does, says when it is behind, and holds up no voter. */
 @Tag("slow")
 final class ReplicaTest {
-    private static final String UNHEALTHY = ApiError.UNHEALTHY.text();
+    private static final String BEHIND = ApiError.REPLICA_BEHIND.text();
 
     /** Separates some members from the rest, or only delays the entries that are sent to them. */
     private static final class Network implements SimPeerFaults {
@@ -142,14 +142,14 @@ final class ReplicaTest {
         assertFalse(replica.node.isBehind(), "an election may take this long");
         cluster.rounds(2_100);
 
-        assertEquals(UNHEALTHY, take(watch).watches.get(1L).reason);
+        assertEquals(ApiError.UNHEALTHY.text(), take(watch).watches.get(1L).reason);
         assertEquals(MemberProblem.REPLICA_BEHIND, status(replica).problem());
         assertEquals("old", replica.getNow("k", true));
-        assertEquals(UNHEALTHY, replica.getNow("k", false));
-        assertEquals(UNHEALTHY, replica.putNow("k", "refused"));
+        assertEquals(BEHIND, replica.getNow("k", false));
+        assertEquals(BEHIND, replica.putNow("k", "refused"));
         SimClient refused = watch(replica);
         cluster.rounds(10);
-        assertEquals(List.of(UNHEALTHY), take(refused).errors);
+        assertEquals(List.of(BEHIND), take(refused).errors);
 
         network.apart.clear();
         untilCurrent(replica);
@@ -314,7 +314,7 @@ final class ReplicaTest {
 
         replica.start();
         cluster.rounds(10_000);
-        assertEquals(UNHEALTHY, replica.getNow("lost", false));
+        assertEquals(BEHIND, replica.getNow("lost", false));
         assertEquals("yes", replica.getNow("lost", true));
         assertEquals("none", cluster.leader().getNow("lost", false));
     }

@@ -101,6 +101,11 @@ public enum ApiError {
             ErrorCode.RESOURCE_EXHAUSTED,
             Prefix.STELE,
             "the member is overloaded, and would not have finished the request before its deadline"),
+    /** Its reply has the flag {@code learner}, on which a client goes to another member. */
+    REPLICA_BEHIND(
+            ErrorCode.UNAVAILABLE,
+            Prefix.STELE,
+            "this replica is behind or cut off, and serves only serializable reads"),
     /** Sent with a detail that names the members to upgrade. */
     FEATURE_LEVEL_TOO_LOW(
             ErrorCode.FAILED_PRECONDITION, Prefix.STELE, "the cluster's feature level is too low for this request"),

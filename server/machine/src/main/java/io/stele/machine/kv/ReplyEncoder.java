@@ -175,7 +175,7 @@ public final class ReplyEncoder {
             errorTexts.put(error, text);
         }
         error(error.code(), text, correlationId, revision, !error.leavesOutcomeOpen());
-        errorReply.flags().more(error == ApiError.OVERLOADED);
+        errorReply.flags().more(error == ApiError.OVERLOADED).learner(error == ApiError.REPLICA_BEHIND);
     }
 
     /** Replaces the reply so far with an error whose text ends with a detail. */

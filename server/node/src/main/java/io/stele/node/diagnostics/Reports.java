@@ -168,8 +168,7 @@ public final class Reports {
         } else if (isBehind.getAsBoolean()
                 && (problem == MemberProblem.NONE || problem == MemberProblem.CANNOT_COMMIT)) {
             problem = MemberProblem.REPLICA_BEHIND;
-            errors.add("stele: this replica is behind or cut off, and serves only serializable reads"
-                    + (quorum.problem() == null ? "" : "; " + quorum.problem()));
+            errors.add(ApiError.REPLICA_BEHIND.text() + (quorum.problem() == null ? "" : "; " + quorum.problem()));
         } else if (quorum.problem() != null) {
             errors.add("stele: " + quorum.problem());
         }

@@ -83,7 +83,7 @@ final class Admission {
             return null;
         }
         if (replica.isReplica()) {
-            return isServedWhileBehind(request) ? null : ApiError.UNHEALTHY;
+            return isServedWhileBehind(request) ? null : ApiError.REPLICA_BEHIND;
         }
         return isServedByLearner(request) ? null : ApiError.NOT_FOR_LEARNER;
     }

@@ -58,6 +58,7 @@ public final class ClusterReplyCheck {
             ApiError.TIMEOUT_CONNECTION_LOST,
             ApiError.STOPPED,
             ApiError.UNHEALTHY,
+            ApiError.REPLICA_BEHIND,
             ApiError.NOT_FOR_LEARNER);
 
     /** A paused member can delay a reply for seconds, so many states are candidates. */
