@@ -12,6 +12,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import io.stele.gateway.call.Requests;
 import io.stele.gateway.call.ResponseSink;
+import io.stele.gateway.node.Statuses;
 import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
@@ -40,6 +41,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private final Caller caller;
     private final UnreadResponses.Reservation responseBudget;
     private final boolean isGzip;
+    private final boolean isGoClient;
     private final long startedNs;
     private final long openedNs;
     private final long timeoutNs;
@@ -94,7 +96,9 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         caller = GrpcHeaders.caller(connection.channel(), headers, connection.isTracing());
         responseBudget = connection.budgets().unread().open();
         isGzip = GrpcHeaders.GZIP.contentEquals(headers.get(GrpcHeaders.ENCODING));
-        startedNs = route.counts().onStarted(headers.get(GrpcHeaders.CLIENT_VERSION));
+        CharSequence clientVersion = headers.get(GrpcHeaders.CLIENT_VERSION);
+        isGoClient = clientVersion != null;
+        startedNs = route.counts().onStarted(clientVersion);
     }
 
     // ---- from the client
@@ -449,7 +453,16 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
 
     @Override
     public void fail(Status status) {
-        fail(status, false);
+        if (isOver || !Statuses.isReplicaBehind(status)) {
+            fail(status, false);
+            return;
+        }
+        boolean isSentAway = connection.sendClientAway();
+        if (!isSentAway || isGoClient || hasSentHeaders || !route.takesOneRequest()) {
+            fail(ReplicaRefusals.status(status, route.method().descriptor(), isGoClient), false);
+        } else if (finish(status.getCode())) {
+            connection.reset(stream, Http2Error.REFUSED_STREAM); // gRPC repeats the call once, on another connection
+        }
     }
 
     private void fail(Status status, boolean isEarlyRefusal) {

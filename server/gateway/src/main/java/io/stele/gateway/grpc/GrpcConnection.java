@@ -42,6 +42,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private final ResponseBatch batch;
     private final OpenStreams streams;
     private final Keepalive keepalive;
+    private final long openedNs = System.nanoTime();
     private final UploadPace uploads = new UploadPace(System.nanoTime());
     private final Runnable flushTask = this::flushNow;
 
@@ -401,6 +402,18 @@ final class GrpcConnection extends Http2ConnectionHandler {
             goAwayGracefully(Integer.MAX_VALUE);
             ping(SHUTDOWN_PING);
         }
+    }
+
+    /**
+     * Asks the client to connect again, which may lead it to another member. Its open calls go on. Returns false if the
+     * connection is too new for that.
+     */
+    boolean sendClientAway() {
+        boolean isDue = System.nanoTime() - openedNs >= ReplicaRefusals.CONNECTION_AGE_MIN_NS;
+        if (isDue) {
+            var unused = channel().close();
+        }
+        return isDue;
     }
 
     void onPingAck(long payload) {

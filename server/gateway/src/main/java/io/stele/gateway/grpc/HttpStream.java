@@ -13,7 +13,9 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Stream;
@@ -96,6 +98,9 @@ final class HttpStream extends ChannelOutboundHandlerAdapter {
         if (message instanceof HttpResponse response) {
             isInterim = response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
             hasResponded |= !isInterim;
+            if (response.status().equals(HttpResponseStatus.SERVICE_UNAVAILABLE) && !HttpUtil.isKeepAlive(response)) {
+                var unused = connection.sendClientAway();
+            }
             hasEnded = !isInterim && request.method().equals(HttpMethod.HEAD);
             written = connection.writeHeaders(stream, HttpConversionUtil.toHttp2Headers(response, false), hasEnded);
         }

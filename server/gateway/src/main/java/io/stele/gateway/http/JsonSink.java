@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.ResponseSink;
+import io.stele.gateway.node.Statuses;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.JsonPrinter;
 import io.stele.gateway.wire.WireMessage;
@@ -30,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     private final Channel channel;
     private final Method<?, R> method;
-    private final boolean keepAlive;
     /** False for HTTP/1.0, where a body of unknown length ends with its connection. */
     private final boolean takesChunks;
 
@@ -45,6 +45,7 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     /** Null unless the response is sent in parts. */
     private JsonPrinter printer;
 
+    private boolean keepAlive;
     private boolean hasBegun;
     private boolean hasOpenBody;
     private boolean isOver;
@@ -252,6 +253,7 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
             channel.close();
             return;
         }
+        keepAlive &= !Statuses.isReplicaBehind(status); // a load balancer can then choose another member
         String body = isWrapped ? "{\"error\":" + call.failure(status) + "}\n" : call.failure(status);
         if (!hasBegun) {
             HttpReplies.send(channel, keepAlive, HttpReplies.status(status.getCode()), HttpReplies.JSON, body);

@@ -378,10 +378,10 @@ public final class NodeConnection implements LocalHandler {
     private void take(Pending call, int templateId, DirectBuffer buffer, int offset, int length, boolean partial) {
         if (templateId == ErrorReplyDecoder.TEMPLATE_ID) {
             error.wrapAndApplyHeader(buffer, offset, header);
-            call.handler.onError(
-                    Status.fromCodeValue(error.code().value()).withDescription(error.text()),
-                    error.revision(),
-                    error.raftTerm());
+            Status status = error.flags().learner()
+                    ? Statuses.REPLICA_BEHIND
+                    : Status.fromCodeValue(error.code().value()).withDescription(error.text());
+            call.handler.onError(status, error.revision(), error.raftTerm());
         } else if (templateId == RangeReplyDecoder.TEMPLATE_ID
                 || templateId == SnapshotReplyDecoder.TEMPLATE_ID
                 || (call.pace != null && call.pace.lengths() != null)) {

@@ -15,6 +15,9 @@ public final class Statuses {
             ApiError.AUTH_FAILED,
             ApiError.NO_PASSWORD_USER);
 
+    /** The refusal of a read replica that is behind. The request has had no effect. */
+    static final Status REPLICA_BEHIND = of(ApiError.REPLICA_BEHIND);
+
     private Statuses() {}
 
     public static Status of(ApiError error) {
@@ -24,6 +27,11 @@ public final class Statuses {
     /** Whether the status is this one of etcd's errors. */
     public static boolean is(Status status, ApiError error) {
         return ErrorTexts.etcdError(status.getDescription()) == error;
+    }
+
+    /** A {@link Status} equals only itself, so this does not depend on its text. */
+    public static boolean isReplicaBehind(Status status) {
+        return REPLICA_BEHIND.equals(status);
     }
 
     /** Whether credentials were missing, wrong or insufficient. */

@@ -49,61 +49,39 @@ public final class ElectionService {
     }
 
     private void campaign(CampaignRequest request, ResponseSink<CampaignResponse> sink) {
-        Recipe recipe = new Recipe(calls.get(), sink, sink::fail);
-        sink.onCancel(recipe::abandon);
-        recipe.lease(request.getLease(), lease -> {
-            ByteString key = Prefixes.place(request.getName(), lease);
-            ByteString prefix = Prefixes.queue(request.getName());
-            recipe.txn(Recipe.enqueue(prefix, key, request.getValue(), lease), placed -> {
-                LeaderKey leader = LeaderKey.newBuilder()
-                        .setName(request.getName())
-                        .setKey(key)
-                        .setRev(LockService.createRevision(placed))
-                        .setLease(lease)
+        Waiter waiter = new Waiter(calls.get(), sink, request.getName());
+        waiter.enqueue(request.getLease(), request.getValue(), placed -> {
+            LeaderKey leader = LeaderKey.newBuilder()
+                    .setName(request.getName())
+                    .setKey(waiter.key())
+                    .setRev(waiter.createRevision())
+                    .setLease(waiter.lease())
+                    .build();
+            Consumer<ResponseHeader> placedAt = header -> {
+                CampaignResponse elected = CampaignResponse.newBuilder()
+                        .setHeader(header)
+                        .setLeader(leader)
                         .build();
-                Consumer<ResponseHeader> placedAt = header -> {
-                    CampaignResponse elected = CampaignResponse.newBuilder()
-                            .setHeader(header)
-                            .setLeader(leader)
-                            .build();
-                    if (LockService.isFirst(placed)) {
-                        sink.reply(elected);
-                        return;
-                    }
-                    // From here on, a cancellation withdraws the candidate. Earlier, its key might have been the
-                    // leader's.
-                    sink.onCancel(() -> {
-                        recipe.abandon();
-                        new Recipe(calls.get(), sink, status -> {}).txn(resignation(leader), done -> {});
-                    });
-                    recipe.awaitTurn(prefix, leader.getRev(), () -> sink.reply(elected));
-                };
-                boolean hasOtherValue = !placed.getSucceeded()
-                        && !placed.getResponses(0)
-                                .getResponseRange()
-                                .getKvs(0)
-                                .getValue()
-                                .equals(request.getValue());
-                if (hasOtherValue) {
-                    recipe.onFailure(status -> withdraw(leader, sink, status));
-                    recipe.txn(proclamation(leader, request.getValue()), done -> {
-                        if (done.getSucceeded()) {
-                            recipe.onFailure(sink::fail);
-                            placedAt.accept(done.getHeader());
-                        } else {
-                            withdraw(leader, sink, NOT_LEADER);
-                        }
-                    });
+                waiter.awaitTurn(header, NOT_LEADER, confirmed -> sink.reply(elected));
+            };
+            boolean hasOtherValue = !placed.getSucceeded()
+                    && !placed.getResponses(0)
+                            .getResponseRange()
+                            .getKvs(0)
+                            .getValue()
+                            .equals(request.getValue());
+            if (!hasOtherValue) {
+                placedAt.accept(placed.getHeader());
+                return;
+            }
+            waiter.txn(proclamation(leader, request.getValue()), done -> {
+                if (done.getSucceeded()) {
+                    placedAt.accept(done.getHeader());
                 } else {
-                    placedAt.accept(placed.getHeader());
+                    sink.fail(NOT_LEADER); // the key has been deleted
                 }
             });
         });
-    }
-
-    /** Deletes the candidate's key, unless it was created again, and then fails the call. */
-    private void withdraw(LeaderKey leader, ResponseSink<CampaignResponse> sink, Status why) {
-        new Recipe(calls.get(), sink, status -> sink.fail(why)).txn(resignation(leader), done -> sink.fail(why));
     }
 
     private static TxnRequest proclamation(LeaderKey leader, ByteString value) {
@@ -140,14 +118,10 @@ public final class ElectionService {
         }
         new Recipe(calls.get(), sink, sink::fail)
                 .txn(
-                        resignation(request.getLeader()),
+                        Recipe.leave(request.getLeader().getKey(), request.getLeader().getRev()),
                         done -> sink.reply(ResignResponse.newBuilder()
                                 .setHeader(done.getHeader())
                                 .build()));
-    }
-
-    private static TxnRequest resignation(LeaderKey leader) {
-        return Recipe.leave(leader.getKey(), leader.getRev());
     }
 
     private void leader(LeaderRequest request, ResponseSink<LeaderResponse> sink) {

@@ -5,7 +5,6 @@ import io.grpc.Status;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.Compare;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
-import io.stele.gateway.etcdserverpb.LeaseGrantResponse;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
@@ -20,8 +19,10 @@ import io.stele.gateway.node.ReplyReader;
 import io.stele.protocol.MessageSequence;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientBudget;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Runs a lock or election call as a sequence of requests to the node. Keys under {@code name/} form a queue in the
@@ -30,10 +31,14 @@ import java.util.function.Consumer;
 final class Recipe {
     private static final long ORPHAN_TTL_SECONDS = 60;
 
+    /** Between the attempts of a request, so that thousands of waiters do not keep a member busy that refuses them. */
+    private static final long REPEAT_DELAY_MS = 500;
+
     private final NodeCalls node;
     private final Caller caller;
     private final ClientBudget.Holder holder;
     private Consumer<Status> failure;
+    private Predicate<Status> isRepeated = status -> false;
     private KeyWait wait;
     private boolean isOver;
 
@@ -49,6 +54,31 @@ final class Recipe {
         failure = value;
     }
 
+    /** A transaction, a read or a wait that meets such a failure is repeated, and the handler is not called. */
+    void repeatAfter(Predicate<Status> failures) {
+        isRepeated = failures;
+    }
+
+    /** Runs the task after a pause, unless the call is cancelled by then. */
+    void later(Runnable task) {
+        Runnable unlessOver = () -> {
+            if (!isOver) {
+                task.run();
+            }
+        };
+        var unused = node.eventLoop().schedule(unlessOver, REPEAT_DELAY_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private Consumer<Status> repeating(Runnable request) {
+        return status -> {
+            if (isRepeated.test(status)) {
+                later(request);
+            } else {
+                failure.accept(status);
+            }
+        };
+    }
+
     /** The call was cancelled: later replies are dropped. */
     void abandon() {
         isOver = true;
@@ -60,11 +90,13 @@ final class Recipe {
     // ---- single requests
 
     void txn(TxnRequest request, Consumer<TxnResponse> then) {
-        var unused = node.connection().call(caller, node.writer().txn(request), handler(ReplyReader::txn, then));
+        ReplyHandler handler = handler(ReplyReader::txn, then, repeating(() -> txn(request, then)));
+        var unused = node.connection().call(caller, node.writer().txn(request), handler);
     }
 
     void range(RangeRequest request, Consumer<RangeResponse> then) {
-        var unused = node.connection().call(caller, node.writer().range(request), handler(ReplyReader::range, then));
+        ReplyHandler handler = handler(ReplyReader::range, then, repeating(() -> range(request, then)));
+        var unused = node.connection().call(caller, node.writer().range(request), handler);
     }
 
     void delete(ByteString key, Consumer<ResponseHeader> then) {
@@ -73,7 +105,7 @@ final class Recipe {
                 .call(
                         caller,
                         node.writer().deleteRange(request),
-                        handler(ReplyReader::deleteRange, response -> then.accept(response.getHeader())));
+                        handler(ReplyReader::deleteRange, response -> then.accept(response.getHeader()), failure));
     }
 
     /** Uses the client's lease, or without one grants a lease that is never renewed. */
@@ -86,10 +118,11 @@ final class Recipe {
                 .call(
                         caller,
                         node.writer().leaseGrant(0, ORPHAN_TTL_SECONDS),
-                        handler(LeaseReader::grant, (LeaseGrantResponse granted) -> then.accept(granted.getID())));
+                        handler(LeaseReader::grant, granted -> then.accept(granted.getID()), failure));
     }
 
-    private <R> ReplyHandler handler(BiFunction<ReplyReader, MessageSequence, R> read, Consumer<R> then) {
+    private <R> ReplyHandler handler(
+            BiFunction<ReplyReader, MessageSequence, R> read, Consumer<R> then, Consumer<Status> otherwise) {
         return new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
@@ -101,7 +134,7 @@ final class Recipe {
             @Override
             public void onFailure(Status status) {
                 if (!isOver) {
-                    failure.accept(status);
+                    otherwise.accept(status);
                 }
             }
         };
@@ -171,8 +204,9 @@ final class Recipe {
         });
     }
 
+    /** {@code then} reads the queue again, so it also serves to repeat a wait that has failed. */
     private void awaitDeletion(ByteString key, long fromRevision, Runnable then) {
-        wait = new KeyWait(node, caller, holder, failure);
+        wait = new KeyWait(node, caller, holder, repeating(then));
         wait.start(key, ByteString.EMPTY, fromRevision, event -> {
             if (event.isDeletion()) {
                 wait.close();
