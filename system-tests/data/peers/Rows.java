@@ -100,6 +100,7 @@ final class Rows {
 
     private static void closedRows(ClosedLoops loops) throws IOException, InterruptedException {
         row("puts", loops.of(IN_FLIGHT, 100, false));
+        row("puts-4096", loops.of(4096, 100, false));
         row("gets", loops.of(IN_FLIGHT, 0, false));
         row("mixed-5", loops.of(IN_FLIGHT, 5, false));
         row("mixed-50", loops.of(IN_FLIGHT, 50, false));

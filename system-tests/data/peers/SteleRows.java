@@ -19,10 +19,12 @@ final class SteleRows {
     private SteleRows() {}
 
     public static void main(String[] args) throws Exception {
-        ClientTls tls =
-                ClientTls.DEFAULT.withTrustedCa(Path.of("ca.pem")).withCertificate(Path.of("crt"), Path.of("key"));
-        SteleClient client =
-                SteleClient.connect(new ClientContext().endpoints(args[0]).tls(tls));
+        ClientContext context = new ClientContext().endpoints(args[0]);
+        if (!System.getProperty("name").equals("stele-plain")) {
+            context.tls(
+                    ClientTls.DEFAULT.withTrustedCa(Path.of("ca.pem")).withCertificate(Path.of("crt"), Path.of("key")));
+        }
+        SteleClient client = SteleClient.connect(context);
         Bytes value = Bytes.of(Rows.VALUE);
         GetOptions stale = GetOptions.DEFAULT.withSerializable();
         Rows.Call put = i -> client.kv().put(Bytes.of(Rows.KEYS[i]), value);
