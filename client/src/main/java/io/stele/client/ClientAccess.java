@@ -1,8 +1,10 @@
 package io.stele.client;
 
+import io.stele.client.internal.OwnWrites;
 import io.stele.client.internal.RecipeAccess;
 import io.stele.client.internal.Scheduler;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 
 /** Lets the recipes call methods of this package that are not public. */
 final class ClientAccess implements RecipeAccess {
@@ -14,6 +16,11 @@ final class ClientAccess implements RecipeAccess {
     @Override
     public void beforeClose(Object view, Runnable stop, CompletableFuture<?> finished) {
         ((ClientView) view).lease().owner().releases.add(stop, finished);
+    }
+
+    @Override
+    public OwnWrites trackWrites(Object view, Object prefix, LongPredicate mayHaveLease) {
+        return WriteTracker.open((ClientView) view, (Bytes) prefix, mayHaveLease);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.OwnWrites;
 import io.stele.protocol.view.BytesView;
 import java.time.Duration;
 import java.util.Arrays;
@@ -9,12 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongPredicate;
 
-/**
- * The revisions that a local copy of a prefix must reach to show its own client's writes, as {@code PrefixCache} does.
- * A write is recorded before its caller learns that it has succeeded. The revisions may be higher than necessary: a
- * transaction counts for the keys of both branches. Reading them takes no lock.
- */
-public final class WriteTracker implements AutoCloseable {
+/** Records the revisions of a client's writes to one prefix. */
+final class WriteTracker implements OwnWrites {
     /** Keys share this many revisions by their hash, which bounds the memory. */
     private static final int STRIPE_COUNT = 256;
 
@@ -36,40 +33,32 @@ public final class WriteTracker implements AutoCloseable {
         namespaceLength = prefix.length - relative.length();
     }
 
-    /**
-     * Records the writes that succeed from now on. After a restore, open a new tracker.
-     *
-     * @param mayHaveLease whether revoking a lease may delete keys of the copy; runs on a network thread
-     */
-    public static WriteTracker open(ClientView client, Bytes prefix, LongPredicate mayHaveLease) {
+    static WriteTracker open(ClientView client, Bytes prefix, LongPredicate mayHaveLease) {
         WriteTracker tracker = new WriteTracker(client, prefix, Objects.requireNonNull(mayHaveLease));
         tracker.trackers.add(tracker);
         return tracker;
     }
 
-    /** Returns the revision of the latest write to the prefix, or 0. */
+    @Override
     public long revision() {
         return highest.get();
     }
 
-    /** Returns at least the revision of the latest write to this key. */
-    public long revision(Bytes key) {
+    @Override
+    public long revision(Object key) {
         int hash = 0;
-        for (byte next : key.array()) {
+        for (byte next : ((Bytes) key).array()) {
             hash = 31 * hash + next;
         }
         return Math.max(ofRanges.get(), ofKeys.get(Math.floorMod(hash, STRIPE_COUNT)));
     }
 
-    /** Whether the calling thread may wait for a revision. The client's network threads may not. */
+    @Override
     public boolean mayWait() {
         return !trackers.inNetworkThread();
     }
 
-    /**
-     * Blocks until the copy has caught up or failed, for at most this long. Unlike a plain wait, it lets the client's
-     * later callbacks overtake a calling one. An interrupt stays set.
-     */
+    @Override
     public void await(CompletableFuture<?> caughtUp, Duration timeout) {
         CompletableFuture<Void> over = owner.newCompoundFuture();
         var unused = caughtUp.whenComplete((done, failure) -> over.complete(null));

@@ -2,10 +2,11 @@ package io.stele.client.internal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 
 /**
- * What the recipes need of a client beyond its API. A {@code ClientView} or a {@code Watch} is passed as an object,
- * because their package depends on this one.
+ * What the recipes need of a client beyond its API. A {@code ClientView}, a {@code Watch} or a key is passed as an
+ * object, because their package depends on this one.
  */
 public interface RecipeAccess {
     /** Set before the first client exists. */
@@ -23,6 +24,13 @@ public interface RecipeAccess {
      * then acquires nothing if the client is closing.
      */
     void beforeClose(Object view, Runnable stop, CompletableFuture<?> finished);
+
+    /**
+     * Records the writes to the prefix that succeed from now on. After a restore, call it again.
+     *
+     * @param mayHaveLease whether revoking a lease may delete keys of the copy; runs on a network thread
+     */
+    OwnWrites trackWrites(Object view, Object prefix, LongPredicate mayHaveLease);
 
     /** Whether the caller is the thread that delivers the watch's events, and so must not wait for them. */
     boolean inListenerThread(Object watch);

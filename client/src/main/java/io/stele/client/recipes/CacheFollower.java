@@ -13,8 +13,8 @@ import io.stele.client.WatchEvent;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
-import io.stele.client.WriteTracker;
 import io.stele.client.internal.GuardedFuture;
+import io.stele.client.internal.OwnWrites;
 import io.stele.client.recipes.CacheContents.Version;
 import io.stele.protocol.codec.ErrorCode;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class CacheFollower {
     private final WatchOptions options;
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
     private final CacheContents contents;
-    private volatile WriteTracker writes;
+    private volatile OwnWrites writes;
 
     /** The client's restore count when {@link #writes} was opened. */
     private long writesRestoreCount;
@@ -92,7 +92,7 @@ final class CacheFollower {
         reads = new PrefixReads(client, this.prefix, selector, () -> !waiters.isEmpty());
         writesRestoreCount = client.restoreCount();
         contents = new CacheContents(writesRestoreCount);
-        writes = WriteTracker.open(client, this.prefix, this::mayHaveLease);
+        writes = Internals.trackWrites(client, this.prefix, this::mayHaveLease);
         WatchOptions all = WatchOptions.DEFAULT.withPrefix().withProgressNotify();
         WatchOptions selected = selector == null ? all : all.withSelector(selector);
         options = listener == null ? selected.withNonBlockingListener() : selected;
@@ -149,7 +149,7 @@ final class CacheFollower {
     }
 
     private boolean mayHaveLease(long leaseId) {
-        WriteTracker own = writes; // null during the constructor
+        OwnWrites own = writes; // null during the constructor
         return own != null && (own.revision() > revision() || contents.mayShowLease(leaseId));
     }
 
@@ -342,7 +342,7 @@ final class CacheFollower {
     private synchronized void trackWrites(long restoreCount) {
         if (restoreCount != writesRestoreCount && !isClosed) {
             writes.close();
-            writes = WriteTracker.open(client, prefix, this::mayHaveLease);
+            writes = Internals.trackWrites(client, prefix, this::mayHaveLease);
             writesRestoreCount = restoreCount;
             missedRevision = 0;
         }

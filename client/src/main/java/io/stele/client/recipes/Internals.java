@@ -1,10 +1,13 @@
 package io.stele.client.recipes;
 
+import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Watch;
+import io.stele.client.internal.OwnWrites;
 import io.stele.client.internal.RecipeAccess;
 import io.stele.client.internal.Scheduler;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 
 /** Gives the methods of {@link RecipeAccess} their types. */
 final class Internals {
@@ -16,6 +19,10 @@ final class Internals {
 
     static void beforeClose(ClientView client, Runnable stop, CompletableFuture<?> finished) {
         RecipeAccess.INSTANCE.get().beforeClose(client, stop, finished);
+    }
+
+    static OwnWrites trackWrites(ClientView client, Bytes prefix, LongPredicate mayHaveLease) {
+        return RecipeAccess.INSTANCE.get().trackWrites(client, prefix, mayHaveLease);
     }
 
     static boolean inListenerThread(Watch watch) {

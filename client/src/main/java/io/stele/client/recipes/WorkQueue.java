@@ -94,8 +94,8 @@ public final class WorkQueue {
         }
 
         /**
-         * Like {@link #acknowledge()}, but moves the item to {@link WorkQueue#deadLetters} in the same step. An item that
-         * nearly fills a request is copied first, so a failure can leave it in both queues.
+         * Like {@link #acknowledge()}, but moves the item to {@link WorkQueue#deadLetters} in the same step. An item
+         * that nearly fills a request is copied first, so a failure can leave it in both queues.
          */
         public CompletableFuture<Boolean> deadLetter() {
             return reserved.deadLetter();
