@@ -28,7 +28,7 @@ final class BulkSender {
         QueueDelay queueDelay = new QueueDelay();
         CongestionWindow window = new CongestionWindow(datagramLength, queueDelay);
         pacer = new Pacer(window, queueDelay, nowNs);
-        pinger = new Pinger(sessionId, window, socket);
+        pinger = new Pinger(sessionId, window, queueDelay, socket);
         resender = new Resender(publication, window);
     }
 

@@ -19,11 +19,18 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class Pinger {
     private static final int PINGS_PER_WINDOW = 8;
 
+    /** For a near path that keeps up. Each ping costs both members system calls, and the sender a wake-up. */
+    private static final int PINGS_PER_WINDOW_MIN = 2;
+
+    /** Within this round trip, an echo returns before the {@link Pacer} has spent the rest of the window. */
+    private static final long NEAR_NS_MAX = QueueDelay.TARGET_NS / 2;
+
     /** The interval of Aeron's heartbeats. */
     private static final long TIMEOUT_NS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final int sessionId;
     private final CongestionWindow window;
+    private final QueueDelay queueDelay;
     private final Predicate<ByteBuffer> socket;
     private final ByteBuffer ping = ByteBuffer.allocate(LinkFrameDescriptor.LENGTH);
     private final UnsafeBuffer pingView = new UnsafeBuffer(ping);
@@ -31,15 +38,16 @@ final class Pinger {
     private long pingedNs;
     private long timeoutNs = QueueDelay.TARGET_NS;
 
-    Pinger(int sessionId, CongestionWindow window, Predicate<ByteBuffer> socket) {
+    Pinger(int sessionId, CongestionWindow window, QueueDelay queueDelay, Predicate<ByteBuffer> socket) {
         this.sessionId = sessionId;
         this.window = window;
+        this.queueDelay = queueDelay;
         this.socket = socket;
     }
 
     /**
-     * Sends a ping after each eighth of the window, and repeats an unanswered one with backoff. Returns the time until
-     * that repeat, or {@code Long.MAX_VALUE}.
+     * Sends a ping after each eighth of the window, or after half of it if the path is near and no ping is in flight.
+     * Repeats an unanswered one with backoff. Returns the time until that repeat, or {@code Long.MAX_VALUE}.
      *
      * @param awaitsCredit whether the pace delays data. The pace may come from a round trip that was measured while the
      *     receiver was paused, so the sender then always has a ping in flight to correct it.
@@ -48,7 +56,9 @@ final class Pinger {
      */
     long pingIfDue(boolean awaitsCredit, long bytesAtResend, long nowNs) {
         boolean needsSample = bytesBeforePing == 0 || (awaitsCredit && bytesBeforePing == window.echoed());
-        int spacing = needsSample ? 1 : Math.min(window.bytes(), PeerDriver.WINDOW_MAX) / PINGS_PER_WINDOW;
+        int pingsPerWindow =
+                awaitsEcho() || queueDelay.baseNs() > NEAR_NS_MAX ? PINGS_PER_WINDOW : PINGS_PER_WINDOW_MIN;
+        int spacing = needsSample ? 1 : Math.min(window.bytes(), PeerDriver.WINDOW_MAX) / pingsPerWindow;
         if (window.sent() - bytesBeforePing >= spacing || bytesAtResend > bytesBeforePing) {
             send(nowNs);
         } else if (awaitsEcho() && nowNs - pingedNs >= timeoutNs) {

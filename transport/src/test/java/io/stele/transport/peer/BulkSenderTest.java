@@ -74,6 +74,23 @@ class BulkSenderTest {
         assertTrue(seconds < 1.5, seconds + " s");
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 2", "2, 2", "4, 8"})
+    void shouldPingLessOftenOnANearPath(int roundTripMs, int pingsPerWindow) {
+        SimulatedPath path = new SimulatedPath(1, 10_000, roundTripMs, MIB);
+        SimulatedPath.Stream stream = path.new Stream();
+        int appendsPerWindow = 8;
+        int windowCount = 10;
+
+        for (int i = 0; i < windowCount * appendsPerWindow; i++) {
+            double seconds = path.transfer(CongestionWindow.BYTES_INITIAL / appendsPerWindow, stream);
+            assertTrue(seconds < roundTripMs / 1000.0, "append " + i + " has waited: " + seconds + " s");
+            path.pause(2 * path.roundTripNs);
+        }
+
+        assertEquals(pingsPerWindow * windowCount, path.pingCount);
+    }
+
     @Test
     void shouldSendAWholeWindowWithinARoundTripOnAFarLink() {
         SimulatedPath path = new SimulatedPath(1, 1000, 100, 4 * MIB);

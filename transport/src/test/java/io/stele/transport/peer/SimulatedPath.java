@@ -37,6 +37,7 @@ final class SimulatedPath {
     long jitterNs;
 
     long offeredBytes;
+    int pingCount;
     long nowNs;
 
     private final Random random;
@@ -70,6 +71,16 @@ final class SimulatedPath {
             }
         }
         return (nowNs - startNs) / 1e9;
+    }
+
+    void pause(long durationNs) {
+        long endNs = nowNs + durationNs;
+        while (events.element().atNs <= endNs) {
+            Event event = events.remove();
+            nowNs = event.atNs;
+            event.action.run();
+        }
+        nowNs = endNs;
     }
 
     void after(long delayNs, Runnable action) {
@@ -157,6 +168,7 @@ final class SimulatedPath {
                 int position = bytes.getInt(0);
                 forward(DATAGRAM, () -> onData(position, DATAGRAM));
             } else {
+                pingCount++;
                 UnsafeBuffer ping = copy(bytes);
                 forward(ping.capacity(), () -> {
                     receiver.onPing(ping, SOURCE, receiverReads.read());
