@@ -10,9 +10,13 @@ import io.stele.protocol.codec.CompareResult;
 import io.stele.protocol.codec.CompareTarget;
 import io.stele.protocol.codec.ErrorReplyDecoder;
 import io.stele.protocol.codec.GoodbyeDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.OpenSessionReplyDecoder;
+import io.stele.protocol.codec.ProbeRequestEncoder;
 import io.stele.protocol.codec.WatchCreateRequestEncoder;
 import io.stele.transport.frontend.SampleClient;
 import io.stele.transport.frontend.SampleRequests;
+import io.stele.transport.frontend.SampleRequests.Kind;
 import io.stele.transport.socket.FrameDescriptor;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -21,7 +25,10 @@ import java.io.OutputStream;
 import java.nio.ByteOrder;
 import org.agrona.ExpandableArrayBuffer;
 
-/** A client of the native protocol for the warm-up. It looks only at the headers of replies. */
+/**
+ * A client of the native protocol for the warm-up. Like the Java client, it writes within a session and sends probes:
+ * the JVM would discard code that was compiled without those branches when the first such client arrives.
+ */
 final class NativeSampleClient extends RequestEncoder<NativeSampleClient> implements SampleClient {
     private static final int FRAME_LENGTH_MAX = 2 * 1024 * 1024;
     private static final long WATCH_ID = 1;
@@ -33,6 +40,8 @@ final class NativeSampleClient extends RequestEncoder<NativeSampleClient> implem
     private DataInputStream in;
     private OutputStream out;
     private long correlationId = WATCH_ID;
+    private long sessionId;
+    private long sequence;
 
     NativeSampleClient(long seed) {
         super(new ExpandableArrayBuffer());
@@ -63,6 +72,7 @@ final class NativeSampleClient extends RequestEncoder<NativeSampleClient> implem
                                 .putCredentials(NO_BYTES, 0, 0)
                                 .limit()));
         readFrame();
+        beginSession();
 
         WatchCreateRequestEncoder watch = new WatchCreateRequestEncoder()
                 .wrapAndApplyHeader(frames, FrameDescriptor.LENGTH_LENGTH, header)
@@ -75,15 +85,30 @@ final class NativeSampleClient extends RequestEncoder<NativeSampleClient> implem
         out.write(frames.byteArray(), 0, endFrame(0, watch.limit()));
     }
 
+    private void beginSession() throws IOException {
+        openSession(0);
+        out.write(frames.byteArray(), 0, addFrame(0));
+        readFrame();
+        if (RequestFrame.templateId(reply, 0) != OpenSessionReplyDecoder.TEMPLATE_ID) {
+            throw new IOException("the server refused to open a session");
+        }
+        sessionId = new OpenSessionReplyDecoder()
+                .wrapAndApplyHeader(reply, 0, new MessageHeaderDecoder())
+                .sessionId();
+    }
+
     @Override
     public int call(int count) throws IOException {
         long firstId = correlationId + 1;
-        int at = 0;
+        limit = new ProbeRequestEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .correlationId(0)
+                .limit();
+        int at = addFrame(0);
         for (int i = 0; i < count; i++) {
             correlationId++;
             encodeNext();
-            frames.putBytes(at + FrameDescriptor.LENGTH_LENGTH, buffer, 0, limit);
-            at = endFrame(at, at + FrameDescriptor.LENGTH_LENGTH + limit);
+            at = addFrame(at);
         }
         out.write(frames.byteArray(), 0, at);
 
@@ -107,6 +132,12 @@ final class NativeSampleClient extends RequestEncoder<NativeSampleClient> implem
         }
     }
 
+    /** Copies the encoded request into a frame, and returns that frame's end. */
+    private int addFrame(int at) {
+        frames.putBytes(at + FrameDescriptor.LENGTH_LENGTH, buffer, 0, limit);
+        return endFrame(at, at + FrameDescriptor.LENGTH_LENGTH + limit);
+    }
+
     private int endFrame(int at, int limit) {
         frames.putInt(at, limit - at - FrameDescriptor.LENGTH_LENGTH, ByteOrder.LITTLE_ENDIAN);
         return limit;
@@ -115,7 +146,8 @@ final class NativeSampleClient extends RequestEncoder<NativeSampleClient> implem
     private void encodeNext() {
         byte[] key = requests.nextKey();
         limit = 0;
-        switch (requests.nextKind()) {
+        Kind kind = requests.nextKind();
+        switch (kind) {
             case PUT -> put(key);
             case GET -> range(key, NO_BYTES, 0);
             case LIST -> range(key, END, SampleRequests.LIST_LIMIT);
@@ -134,6 +166,9 @@ final class NativeSampleClient extends RequestEncoder<NativeSampleClient> implem
             case LEASE_GRANT -> leaseGrant(0, SampleRequests.LEASE_TTL);
         }
         setCorrelationId(0, correlationId);
+        if (kind != Kind.GET && kind != Kind.LIST) {
+            setSequence(sessionId, ++sequence);
+        }
     }
 
     private void put(byte[] key) {
