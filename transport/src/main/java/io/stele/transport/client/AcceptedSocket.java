@@ -2,7 +2,12 @@ package io.stele.transport.client;
 
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
+import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
 
 /**
  * An accepted socket's entry in its listener's {@link ConnectionLimit}. Until its client has authenticated, the
@@ -10,6 +15,7 @@ import java.net.InetAddress;
  */
 public final class AcceptedSocket {
     private static final AttributeKey<AcceptedSocket> KEY = AttributeKey.valueOf(AcceptedSocket.class, "slot");
+    private static final int NETWORK_BYTES = 8;
 
     final ConnectionLimit.Share share;
     final Channel channel;
@@ -26,7 +32,7 @@ public final class AcceptedSocket {
     AcceptedSocket(ConnectionLimit.Share share, Channel channel, ClientBudget budget) {
         this.share = share;
         this.channel = channel;
-        host = AddressCounts.key(channel.remoteAddress());
+        host = hostOf(channel.remoteAddress());
         address = ChannelCaller.address(channel.remoteAddress());
         holder = budget.open(host);
         channel.attr(KEY).set(this);
@@ -39,6 +45,24 @@ public final class AcceptedSocket {
     public static boolean isUnauthenticated(Channel channel) {
         AcceptedSocket slot = of(channel);
         return slot != null && slot.isUnauthenticated;
+    }
+
+    /**
+     * The address under which a client is counted, or null for a Unix domain socket. IPv6 addresses count by their /64
+     * prefix, because a host can choose the rest freely.
+     */
+    static InetAddress hostOf(SocketAddress remote) {
+        InetAddress address = remote instanceof InetSocketAddress socket ? socket.getAddress() : null;
+        if (!(address instanceof Inet6Address)) {
+            return address;
+        }
+        byte[] bytes = address.getAddress();
+        Arrays.fill(bytes, NETWORK_BYTES, bytes.length, (byte) 0);
+        try {
+            return InetAddress.getByAddress(bytes);
+        } catch (UnknownHostException e) {
+            throw new AssertionError("an address of " + bytes.length + " bytes", e);
+        }
     }
 
     static AcceptedSocket of(Channel channel) {

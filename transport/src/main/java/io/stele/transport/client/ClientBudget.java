@@ -1,66 +1,38 @@
 package io.stele.transport.client;
 
 import io.netty.channel.Channel;
+import io.stele.protocol.Budget;
 import java.net.InetAddress;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The heap that clients keep in a member: their connections, open calls and watches. Nothing that was admitted is ever
- * taken back. All threads share one budget. Thread-safe.
+ * The heap that clients keep in a member: their connections, open calls and watches. Thread-safe.
  *
- * <p>A client may hold only a multiple of what is still free. So the largest holder is refused first, and what it
- * leaves goes to smaller ones. Alone, a connection can take three quarters and an address fifteen sixteenths: a proxy
- * may use nearly everything, and one client behind it cannot stop the others.
- *
- * <p>What lasts until its client ends it may take seven eighths. The rest is for the requests of admitted clients.
+ * <p>What lasts until its client ends it is also charged to a smaller {@link Budget}, so that admitted clients can
+ * still make requests when connections and watches have filled theirs.
  */
 public final class ClientBudget {
     /**
-     * The one count in the budget. The node thread may have to visit every watch in one cycle, such as after a change
-     * of permissions, and must finish within an election timeout.
+     * This bounds time, not memory. The node thread may have to visit every watch in one cycle, such as after a change
+     * of permissions.
      */
-    public static final int WATCHES_MAX = 1_000_000;
+    static final int WATCHES_MAX = 1_000_000;
 
     /** The holder of work that no client's socket stands behind. It refuses nothing. */
-    public static final Holder UNCHARGED = new ClientBudget(0).new Holder(null);
+    public static final Holder UNCHARGED = new ClientBudget(0).open(null);
 
-    /** Measured for HTTP/2, which takes the most. */
-    static final int CONNECTION_BYTES = 5 * 1024;
-
-    /** What TLS adds to that: the engine, its session and the client's certificate. */
-    static final int TLS_BYTES = 4 * 1024;
-
-    private static final int CONNECTION_MULTIPLE = 3;
-    private static final int ADDRESS_MULTIPLE = 15;
-    private static final int REQUESTS_SHARE = 8;
+    static {
+        UNCHARGED.close();
+    }
 
     private final long bytesMax;
-    private final AtomicLong bytes = new AtomicLong();
-    private final AtomicLong lastingBytes = new AtomicLong();
-    private final AtomicLong watchCount = new AtomicLong();
-    private final Map<InetAddress, Address> addresses = new HashMap<>();
-
-    /** What the connections of one address hold together. */
-    private static final class Address {
-        final InetAddress key;
-        final AtomicLong bytes = new AtomicLong();
-        final AtomicLong watchCount = new AtomicLong();
-        int holderCount;
-
-        Address(InetAddress key) {
-            this.key = key;
-        }
-    }
+    private final Budget allBytes;
+    private final Budget lastingBytes;
+    private final Budget watchCount = new Budget(WATCHES_MAX);
 
     public ClientBudget(long bytesMax) {
-        this.bytesMax = Math.min(bytesMax, Long.MAX_VALUE / ADDRESS_MULTIPLE);
-    }
-
-    /** The rule for an address, in any unit: whether one that holds this much may have more of what is free. */
-    public static boolean mayGrow(long held, long free) {
-        return free > 0 && held <= ADDRESS_MULTIPLE * free;
+        this.bytesMax = bytesMax;
+        allBytes = new Budget(bytesMax);
+        lastingBytes = new Budget(allBytes.holderMax());
     }
 
     /** The holder of an accepted connection. */
@@ -70,61 +42,63 @@ public final class ClientBudget {
     }
 
     /** Opens the account of a connection. All Unix domain sockets have the address null. */
-    public synchronized Holder open(InetAddress key) {
-        Address address = addresses.computeIfAbsent(key, Address::new);
-        address.holderCount++;
+    public Holder open(InetAddress address) {
         return new Holder(address);
     }
 
     /** What all clients hold. */
     public long bytes() {
-        return bytes.get();
-    }
-
-    private synchronized void leave(Address address) {
-        if (--address.holderCount == 0) {
-            addresses.remove(address.key);
-        }
+        return allBytes.held();
     }
 
     /** What one connection holds. Once it is closed, it counts and refuses nothing. */
     public final class Holder {
-        /** Null after the close. */
-        private Address address;
+        private final Budget.Holder all;
+        private final Budget.Holder lasting;
+        private final Budget.Holder watches;
 
-        private long held;
-        private long lastingHeld;
-        private long watchesHeld;
-
-        private Holder(Address address) {
-            this.address = address;
+        private Holder(InetAddress address) {
+            all = allBytes.open(address);
+            lasting = lastingBytes.open(address);
+            watches = watchCount.open(address);
         }
 
         /** Charges a request that will end by itself. False: it must be refused, and nothing was charged. */
-        public synchronized boolean tryHold(long length) {
-            return tryAdd(length, 0, 0);
+        public boolean tryHold(long length) {
+            return all.tryAdd(length);
         }
 
-        public synchronized void release(long length) {
-            add(-length, 0, 0);
+        public void release(long length) {
+            all.add(-length);
         }
 
         /** Like {@link #tryHold}, for a connection or stream, which lasts until its client ends it. */
-        public synchronized boolean tryHoldLasting(long length) {
-            return tryAdd(length, length, 0);
+        public boolean tryHoldLasting(long length) {
+            boolean fits = lasting.admits(length) && all.tryAdd(length);
+            lasting.add(fits ? length : 0);
+            return fits;
         }
 
-        public synchronized void releaseLasting(long length) {
-            add(-length, -length, 0);
+        /** Charges a connection that takes the place of one that is being closed. */
+        void holdLasting(long length) {
+            all.add(length);
+            lasting.add(length);
+        }
+
+        public void releaseLasting(long length) {
+            holdLasting(-length);
         }
 
         /** Like {@link #tryHoldLasting}, for one watch. */
-        public synchronized boolean tryHoldWatch(long length) {
-            return tryAdd(length, length, 1);
+        public boolean tryHoldWatch(long length) {
+            boolean fits = watches.admits(1) && tryHoldLasting(length);
+            watches.add(fits ? 1 : 0);
+            return fits;
         }
 
-        public synchronized void releaseWatch(long length) {
-            add(-length, -length, -1);
+        public void releaseWatch(long length) {
+            releaseLasting(length);
+            watches.add(-1);
         }
 
         /** What to charge for a decoded request, so that the longest one fits into any budget. */
@@ -132,60 +106,11 @@ public final class ClientBudget {
             return Math.min(decodedBytes, bytesMax / 2);
         }
 
-        /** Charges a connection that takes the place of one that is being closed. */
-        synchronized void holdLasting(long length) {
-            add(length, length, 0);
-        }
-
         /** Returns everything. */
-        public synchronized void close() {
-            if (address != null) {
-                add(-held, -lastingHeld, -watchesHeld);
-                leave(address);
-                address = null;
-            }
-        }
-
-        /** Threads that charge at the same moment may exceed the limit by one charge each. */
-        private boolean tryAdd(long length, long lastingLength, int watches) {
-            if (address == null || length == 0) {
-                return true;
-            }
-            long free = bytesMax - bytes.get() - length;
-            if (lastingLength > 0) {
-                free = Math.min(free, bytesMax - bytesMax / REQUESTS_SHARE - lastingBytes.get() - length);
-            }
-            boolean fits = held + length <= CONNECTION_MULTIPLE * free
-                    && mayGrow(address.bytes.get() + length, free)
-                    && (watches == 0 || hasRoomForWatch());
-            if (fits) {
-                add(length, lastingLength, watches);
-            }
-            return fits;
-        }
-
-        private boolean hasRoomForWatch() {
-            long free = WATCHES_MAX - watchCount.get();
-            return watchesHeld <= CONNECTION_MULTIPLE * free && mayGrow(address.watchCount.get(), free);
-        }
-
-        private void add(long length, long lastingLength, long watches) {
-            if (address == null) {
-                return;
-            }
-            held += length;
-            assert held >= 0 : "more bytes were returned than were charged";
-            address.bytes.addAndGet(length);
-            bytes.addAndGet(length);
-            if (lastingLength != 0) {
-                lastingHeld += lastingLength;
-                lastingBytes.addAndGet(lastingLength);
-            }
-            if (watches != 0) {
-                watchesHeld += watches;
-                address.watchCount.addAndGet(watches);
-                watchCount.addAndGet(watches);
-            }
+        public void close() {
+            all.close();
+            lasting.close();
+            watches.close();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.stele.transport.client;
 
 import io.netty.channel.Channel;
+import io.stele.protocol.Budget;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,31 +13,34 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Counts the connections of a group of listeners. Each listener has a reserve that the others cannot take, and all
- * share the rest. A connection needs a place here and heap in the {@link ClientBudget}, and for both the largest
- * address is refused first. At a limit, only an unauthenticated connection is evicted for the new one.
- * Thread-safe.
+ * Counts the connections of a group of listeners. A connection needs a place here and heap in the {@link ClientBudget}.
+ * The places are divided by the rule of the {@link Budget}: among the listeners, and within each among the addresses.
+ * At a limit, only an unauthenticated connection is evicted for the new one. Thread-safe.
  */
 final class ConnectionLimit {
     /** Sockets beyond the limit that may stay open while their clients are told why they were refused. */
     static final int REFUSALS_MAX = 64;
 
-    /** The listeners' reserves together are the limit divided by this. */
-    private static final int RESERVED_SHARE = 5;
+    /** Measured for HTTP/2, which takes the most. */
+    private static final int CONNECTION_BYTES = 5 * 1024;
+
+    /** What TLS adds to that: the engine, its session and the client's certificate. */
+    private static final int TLS_BYTES = 4 * 1024;
 
     private final ClientBudget budget;
     private final int connectionsMax;
     private final int perAddressMax;
-    private final int reserve;
     private final int refusalsMax;
     private final List<Share> shares = new ArrayList<>();
     private final Map<String, AcceptedSocket> unauthenticated = new ConcurrentHashMap<>();
-    private int sharedFree;
+    private int admittedCount;
     private int socketCount;
 
     /** The connections of one listener. */
     static final class Share {
-        private final AddressCounts addresses = new AddressCounts();
+        /** Unix domain sockets are not counted here. */
+        private final Map<InetAddress, Integer> countByHost = new HashMap<>();
+
         /** The unauthenticated connections by address, oldest first. */
         private final Map<InetAddress, Set<AcceptedSocket>> evictable = new HashMap<>();
 
@@ -47,19 +51,21 @@ final class ConnectionLimit {
         private Share(int connectionBytes) {
             this.connectionBytes = connectionBytes;
         }
+
+        private int countOf(InetAddress host) {
+            return countByHost.getOrDefault(host, 0);
+        }
     }
 
     ConnectionLimit(int connectionsMax, int perAddressMax, int listenerCount, ClientBudget budget) {
         this.budget = budget;
         this.connectionsMax = connectionsMax;
         this.perAddressMax = perAddressMax;
-        reserve = listenerCount < 2 ? 0 : connectionsMax / RESERVED_SHARE / listenerCount;
         refusalsMax = Math.max(1, REFUSALS_MAX / Math.max(1, listenerCount));
-        sharedFree = connectionsMax - reserve * listenerCount;
     }
 
     synchronized Share addListener(boolean hasTls) {
-        Share share = new Share(ClientBudget.CONNECTION_BYTES + (hasTls ? ClientBudget.TLS_BYTES : 0));
+        Share share = new Share(CONNECTION_BYTES + (hasTls ? TLS_BYTES : 0));
         shares.add(share);
         return share;
     }
@@ -71,16 +77,17 @@ final class ConnectionLimit {
      */
     synchronized AcceptedSocket admit(Share share, Channel channel, Consumer<AcceptedSocket> onEvicted) {
         AcceptedSocket slot = new AcceptedSocket(share, channel, budget);
-        int ownCount = share.addresses.count(slot.host);
+        int ownCount = share.countOf(slot.host);
         String refusal = null;
         AcceptedSocket evicted = null;
         if (ownCount >= perAddressMax) {
             refusal = "the limit of " + perAddressMax + " connections for one address is reached";
             evicted = oldest(share.evictable.get(slot.host));
         } else {
-            int freeCount = sharedFree + Math.max(0, reserve - share.count);
-            if (!ClientBudget.mayGrow(ownCount, freeCount)) {
-                refusal = freeCount == 0
+            long freeCount = connectionsMax - admittedCount;
+            freeCount = shares.size() == 1 ? freeCount : Budget.room(share.count, freeCount);
+            if (Budget.room(ownCount, freeCount) <= 0) {
+                refusal = freeCount <= 0
                         ? refusal()
                         : "the rest of the " + connectionsMax + " connections is kept for other addresses";
             } else if (!slot.holder.tryHoldLasting(share.connectionBytes)) {
@@ -102,9 +109,10 @@ final class ConnectionLimit {
             refuse(slot, refusal);
             return slot;
         }
-        sharedFree -= share.count++ < reserve ? 0 : 1;
-        share.addresses.add(slot.host);
+        admittedCount++;
+        share.count++;
         if (slot.host != null) { // a Unix domain socket is guarded by its file's permissions
+            share.countByHost.merge(slot.host, 1, Integer::sum);
             slot.isUnauthenticated = true;
             unauthenticated.put(slot.address, slot);
         }
@@ -151,8 +159,9 @@ final class ConnectionLimit {
     }
 
     private void vacate(AcceptedSocket slot) {
-        sharedFree += --slot.share.count < reserve ? 0 : 1;
-        slot.share.addresses.remove(slot.host);
+        admittedCount--;
+        slot.share.count--;
+        slot.share.countByHost.computeIfPresent(slot.host, (host, count) -> count == 1 ? null : count - 1);
         forget(slot);
     }
 
@@ -167,7 +176,7 @@ final class ConnectionLimit {
     /** An address takes no connection from one that has fewer. */
     private AcceptedSocket victim(AcceptedSocket slot, int ownCount) {
         AcceptedSocket other = oldestOfLargestAddress(slot.share);
-        return other != null && other.share.addresses.count(other.host) >= ownCount
+        return other != null && other.share.countOf(other.host) >= ownCount
                 ? other
                 : oldest(slot.share.evictable.get(slot.host));
     }
@@ -176,7 +185,7 @@ final class ConnectionLimit {
     private AcceptedSocket oldestOfLargestAddress(Share own) {
         Set<AcceptedSocket> largest = Set.of();
         for (Share share : shares) {
-            if (share == own || share.count > reserve) {
+            if (share == own || share.count > own.count) {
                 for (Set<AcceptedSocket> ofHost : share.evictable.values()) {
                     largest = ofHost.size() > largest.size() ? ofHost : largest;
                 }

@@ -1,5 +1,6 @@
 package io.stele.transport.client;
 
+import io.stele.protocol.Budget;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -9,8 +10,8 @@ import java.util.Set;
 
 /**
  * Bounds how many connections do something that takes much memory, such as a TLS handshake. The others wait, so a burst
- * of clients is delayed and not refused. Addresses take turns, and one has at most half of what the others leave, so
- * that its stalled clients do not block them. Thread-safe.
+ * of clients is delayed and not refused. Addresses take turns, and share them by the rule of the {@link Budget}, so
+ * that the stalled clients of one do not block the others. Thread-safe.
  */
 final class ConnectionTurns<T> {
     private final int turnsMax;
@@ -59,7 +60,7 @@ final class ConnectionTurns<T> {
     }
 
     private boolean hasRoom(InetAddress address) {
-        return running.getOrDefault(address, Set.of()).size() < turnsMax - runningCount;
+        return Budget.room(running.getOrDefault(address, Set.of()).size(), turnsMax - runningCount) > 0;
     }
 
     private void begin(T connection, InetAddress address) {

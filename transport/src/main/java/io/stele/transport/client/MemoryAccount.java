@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
  * Counts the memory of one use against its limit. Every request queue and every budget of the gateway has one, and
  * decides what happens at the limit. Thread-safe.
  */
-public sealed class MemoryAccount permits MemoryBudget.Account {
+public final class MemoryAccount {
     private final AtomicLong bytes = new AtomicLong();
     private final long shareBytes;
     private final long limitBytes;

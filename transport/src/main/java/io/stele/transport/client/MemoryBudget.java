@@ -51,21 +51,11 @@ public final class MemoryBudget {
         PARTIAL_FRAMES
     }
 
-    /** The account of one use: a share of this budget, and access to its reserve. */
-    public final class Account extends MemoryAccount {
-        public Account() {
-            super(
-                    MemoryBudget.this.shareBytes,
-                    MemoryBudget.this.shareBytes + reserveBytes / 2,
-                    MemoryBudget.this::isReserveUsedUp);
-        }
-    }
-
     private final long directBytes;
     private final long shareBytes;
     private final long reserveBytes;
     private final long revisionBytesMax;
-    private final EnumMap<Use, Account> accounts = new EnumMap<>(Use.class);
+    private final EnumMap<Use, MemoryAccount> accounts = new EnumMap<>(Use.class);
 
     /** {@code directBytes}: the JVM's limit. */
     public MemoryBudget(long directBytes) {
@@ -79,11 +69,11 @@ public final class MemoryBudget {
         shareBytes = Math.min(SHARE_BYTES_MAX, (dividedBytes - revisionBytesMax) / SHARE_COUNT);
         reserveBytes = dividedBytes - SHARE_COUNT * shareBytes;
         for (Use use : Use.values()) {
-            accounts.put(use, new Account());
+            accounts.put(use, new MemoryAccount(shareBytes, shareBytes + reserveBytes / 2, this::isReserveUsedUp));
         }
     }
 
-    public Account account(Use use) {
+    public MemoryAccount account(Use use) {
         return accounts.get(use);
     }
 

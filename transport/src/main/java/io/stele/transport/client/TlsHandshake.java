@@ -79,7 +79,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
         this.acceptor = acceptor;
         this.point = point;
         this.channel = channel;
-        address = AddressCounts.key(channel.remoteAddress());
+        address = AcceptedSocket.hostOf(channel.remoteAddress());
     }
 
     @Override

@@ -46,7 +46,7 @@ class ConnectionLimitTest {
         ConnectionLimit.Share listener = limit.addListener(false);
         AcceptedSocket last = null;
         for (int i = 0; i < 10 + ConnectionLimit.REFUSALS_MAX; i++) {
-            last = admitUser(listener, "127.0.0.1");
+            last = admitUser(listener, "127.0.0." + i);
             assertEquals(i < 10, last.refusal == null);
         }
         assertNull(admit(listener, "127.0.0.1"));
@@ -84,15 +84,26 @@ class ConnectionLimitTest {
     }
 
     @Test
-    void shouldKeepAReserveForEachListener() {
+    void shouldCountAnIpv6NetworkAsOneAddressWhileItHasConnections() {
+        limit = new ConnectionLimit(10, 1, 1, budget);
+        ConnectionLimit.Share listener = limit.addListener(false);
+        AcceptedSocket first = admitUser(listener, "2001:db8::1");
+        assertNotNull(admitUser(listener, "2001:db8::ffff:1").refusal);
+        assertNull(admitUser(listener, "2001:db8:1::1").refusal);
+        limit.leave(first);
+        assertNull(admitUser(listener, "2001:db8::2").refusal);
+    }
+
+    @Test
+    void shouldLeavePlacesToTheOtherListeners() {
         limit = new ConnectionLimit(100, 100, 2, budget);
         ConnectionLimit.Share flooded = limit.addListener(false);
         ConnectionLimit.Share other = limit.addListener(false);
-        for (int i = 0; i <= 90; i++) {
-            assertEquals(i < 90, admitUser(flooded, "127.0.0." + i).refusal == null);
+        for (int i = 0; i <= 88; i++) {
+            assertEquals(i < 88, admitUser(flooded, "127.0.0." + i).refusal == null);
         }
-        for (int i = 0; i <= 10; i++) {
-            assertEquals(i < 10, admitUser(other, "127.0.0.1").refusal == null);
+        for (int i = 0; i <= 11; i++) {
+            assertEquals(i < 11, admitUser(other, "127.0.0." + i).refusal == null);
         }
     }
 
@@ -101,8 +112,8 @@ class ConnectionLimitTest {
         limit = new ConnectionLimit(1600, Integer.MAX_VALUE, 1, budget);
         ConnectionLimit.Share listener = limit.addListener(false);
         AcceptedSocket loggingIn = admit(listener, "127.0.0.2");
-        for (int i = 0; i < 1510; i++) {
-            assertEquals(i < 1500, admitUser(listener, "127.0.0.1").refusal == null, "connection " + i);
+        for (int i = 0; i < 1410; i++) {
+            assertEquals(i < 1400, admitUser(listener, "127.0.0.1").refusal == null, "connection " + i);
         }
         assertNull(loggingIn.refusal);
         assertNull(admitUser(listener, "127.0.0.3").refusal);

@@ -269,9 +269,9 @@ class TlsListenerTest {
 
     @Test
     void shouldQueueHandshakesAndLetAddressesTakeTurns() {
-        ConnectionTurns<String> turns = new ConnectionTurns<>(4);
+        ConnectionTurns<String> turns = new ConnectionTurns<>(8);
         InetAddress busy = InetAddress.getLoopbackAddress();
-        assertTrue(turns.acquire("a", busy) && turns.acquire("b", busy));
+        List.of("a", "2", "3", "4", "5", "6", "7").forEach(name -> assertTrue(turns.acquire(name, busy)));
         assertFalse(turns.acquire("c", busy) || turns.acquire("d", busy));
         assertTrue(turns.acquire("x", null));
         assertFalse(turns.acquire("y", null));

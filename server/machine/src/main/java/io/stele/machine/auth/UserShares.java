@@ -1,20 +1,17 @@
 package io.stele.machine.auth;
 
+import io.stele.protocol.Budget;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Decides whether a user gets another place in a replicated table. A user may hold {@value #HELD_PER_FREE} times as
- * many places as are still free. So one user can take seven eighths of the table, the user with the most is refused
- * first, and a user without any is refused only by a full table.
+ * Decides whether a user gets another place in a replicated table, by the rule of the {@link Budget}.
  *
  * <p>The counts are derived from the table, and exist only once it is nearly full. A verdict does not depend on when
  * they were made.
  */
 public final class UserShares {
-    private static final int HELD_PER_FREE = 7;
-
     private final long capacity;
     private final Consumer<Consumer<String>> scan;
 
@@ -29,8 +26,8 @@ public final class UserShares {
 
     /** Whether the user may add to a table of {@code count} entries. All of them count against the user "". */
     public boolean admits(String user, long count) {
-        long heldMax = HELD_PER_FREE * (capacity - count);
-        return count < heldMax || (!user.isEmpty() && heldBy(user) < heldMax);
+        long free = capacity - count;
+        return Budget.room(count, free) > 0 || (!user.isEmpty() && Budget.room(heldBy(user), free) > 0);
     }
 
     private long heldBy(String user) {

@@ -1,12 +1,10 @@
 package io.stele.node.auth;
 
 import io.stele.protocol.ApiError;
+import io.stele.protocol.Budget;
 import io.stele.protocol.PasswordHash;
 import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientBudget;
-import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -40,13 +38,12 @@ final class PasswordChecks {
     private final FailureThrottle byHost = new FailureThrottle(HOST_FAILURES_MAX, HOST_INTERVAL_NS);
     private final LruCache<String, Boolean> verdicts = new LruCache<>(VERDICTS_MAX);
     private final HostQueues<Attempt> waiting = new HostQueues<>();
-    private final Map<String, Long> bytesByHost = new HashMap<>();
-    private long freeBytes;
+    private final Budget memory;
     private int runningCount;
     private long verdictsClearedNs;
 
     PasswordChecks(AuthWorkers workers, long bytesMax, long nowNs) {
-        freeBytes = bytesMax;
+        memory = new Budget(bytesMax);
         this.workers = workers;
         verdictsClearedNs = nowNs;
     }
@@ -63,17 +60,13 @@ final class PasswordChecks {
         long bytes = ATTEMPT_BYTES
                 + (long) Character.BYTES
                         * (user.length() + password.length() + caller.token().length());
-        if (!ClientBudget.mayGrow(bytesByHost.getOrDefault(host, 0L) + bytes, freeBytes - bytes)) {
+        Budget.Holder charge = memory.open(host);
+        if (charge.tryAdd(bytes)) {
+            waiting.add(host, new Attempt(host, user, password, hash, charge, isAwaited, onResult));
+        } else {
+            charge.close();
             onResult.accept(ApiError.TOO_MANY_REQUESTS);
-            return;
         }
-        charge(host, bytes);
-        waiting.add(host, new Attempt(host, user, password, hash, bytes, isAwaited, onResult));
-    }
-
-    private void charge(String host, long bytes) {
-        freeBytes -= bytes;
-        bytesByHost.merge(host, bytes, (held, more) -> held + more == 0 ? null : held + more);
     }
 
     int doWork(long nowNs) {
@@ -94,7 +87,7 @@ final class PasswordChecks {
      * cache or pipelining would allow extra guesses.
      */
     private void start(Attempt attempt, long nowNs) {
-        charge(attempt.host, -attempt.bytes);
+        attempt.charge.close();
         if (!attempt.isAwaited.getAsBoolean()) {
             attempt.onResult.accept(ApiError.CANCELLED);
             return;
@@ -127,7 +120,7 @@ final class PasswordChecks {
             String user,
             String password,
             String hash,
-            long bytes,
+            Budget.Holder charge,
             BooleanSupplier isAwaited,
             Consumer<ApiError> onResult) {
         /** Salted by the bcrypt hash, and different after every change of the password. */
