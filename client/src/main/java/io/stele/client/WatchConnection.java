@@ -9,6 +9,7 @@ import io.stele.protocol.MalformedMessageException;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.SendResult;
+import io.stele.protocol.codec.ErrorCode;
 import io.stele.protocol.codec.ErrorReplyDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.PingReplyDecoder;
@@ -46,6 +47,9 @@ final class WatchConnection implements ServerHandler {
 
     private static final int ETCD_SILENT_CHECKS_MAX = 4;
 
+    /** How often watches that the member had no room for are requested again. */
+    private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
     /** A request that is queued or awaits its reply. */
     private sealed interface Request {
         default void onLost(String text) {}
@@ -80,6 +84,7 @@ final class WatchConnection implements ServerHandler {
     private final RequestWriter writer = new RequestWriter();
     private final Long2ObjectHashMap<Request> inFlight = new Long2ObjectHashMap<>();
     private final ArrayDeque<Request> queued = new ArrayDeque<>();
+    private final ArrayDeque<Create> awaitingRoom = new ArrayDeque<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final WatchCreatedReplyDecoder created = new WatchCreatedReplyDecoder();
     private final WatchCanceledReplyDecoder canceled = new WatchCanceledReplyDecoder();
@@ -95,6 +100,7 @@ final class WatchConnection implements ServerHandler {
     private boolean hasHeard;
     private int silentCount;
     private boolean isBookmarkPending;
+    private boolean hasCreated;
     private boolean isClosed;
 
     WatchConnection(WatchClient client, Endpoint endpoint) {
@@ -307,6 +313,7 @@ final class WatchConnection implements ServerHandler {
         created.wrapAndApplyHeader(buffer, offset, header);
         long revision = created.revision();
         Request request = takeInFlight(buffer, offset);
+        hasCreated = true;
         client.onServed();
         client.timeline().onRevision(server.clusterId(), revision);
         if (request instanceof Create create && create.isAwaited()) {
@@ -384,6 +391,10 @@ final class WatchConnection implements ServerHandler {
             case UNAVAILABLE, DATA_LOSS -> true;
             default -> client.hasOtherEndpoints() && ErrorTexts.etcdError(text) == ApiError.NOT_FOR_LEARNER;
         };
+        // A user's quota has the same code as a full member, with etcd's text.
+        boolean isFull = error.code() == ErrorCode.RESOURCE_EXHAUSTED
+                && ErrorTexts.etcdError(text) == null
+                && !LinkConnection.isEtcd(connection);
         Request request = takeInFlight(buffer, offset);
         if (request != null) {
             request.onLost(text);
@@ -391,8 +402,35 @@ final class WatchConnection implements ServerHandler {
         if (needsOtherMember) {
             client.leave(this, text);
         } else if (request instanceof Create create && create.isAwaited()) {
-            client.onRefused(create.watch, refused(Status.of(error.code()), text));
+            if (isFull) {
+                awaitRoom(create, text);
+            } else {
+                client.onRefused(create.watch, refused(Status.of(error.code()), text));
+            }
         }
+    }
+
+    /** Tries another member, unless that would interrupt watches that this one serves. */
+    private void awaitRoom(Create create, String text) {
+        if (!hasCreated) {
+            client.leave(this, text);
+            return;
+        }
+        if (awaitingRoom.isEmpty()) {
+            connection.schedule(this::retryCreates, RETRY_INTERVAL_NS);
+        }
+        awaitingRoom.add(create);
+    }
+
+    /** Repeats a few at a time, so that a client that leaks watches does not keep the member busy. */
+    private void retryCreates() {
+        for (int i = 0; i < IN_FLIGHT_MAX && !awaitingRoom.isEmpty(); i++) {
+            queued.add(awaitingRoom.remove());
+        }
+        if (isOpen() && !awaitingRoom.isEmpty()) {
+            connection.schedule(this::retryCreates, RETRY_INTERVAL_NS);
+        }
+        send();
     }
 
     /** Call with each request that awaits a reply. */

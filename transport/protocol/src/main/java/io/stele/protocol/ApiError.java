@@ -106,6 +106,8 @@ public enum ApiError {
             ErrorCode.UNAVAILABLE,
             Prefix.STELE,
             "this replica is behind or cut off, and serves only serializable reads"),
+    /** The member's budget has no room for a watch now. Clients try again. */
+    TOO_MANY_WATCHES(ErrorCode.RESOURCE_EXHAUSTED, Prefix.STELE, "too many watches on this member"),
     /** Sent with a detail that names the members to upgrade. */
     FEATURE_LEVEL_TOO_LOW(
             ErrorCode.FAILED_PRECONDITION, Prefix.STELE, "the cluster's feature level is too low for this request"),

@@ -14,7 +14,7 @@ public enum Limit {
     LEASES("leases", "the cluster has 4,000,000 leases"),
     SESSIONS("sessions", "the table of deduplication sessions has no place for another one of this user"),
     TOKENS("tokens", "the table of simple tokens has no place for another one of this user"),
-    WATCHES("watches", "the connection, the user or the address has its maximum of watches"),
+    WATCHES("watches", "the user or the address has its maximum of watches"),
     CLIENTS("clients", "the client holds too much of what --max-client-bytes leaves for calls and watches"),
     WATCH_REVISION("watch-revision", "the events of one revision are too long for a gRPC or JSON watch"),
     LONG_RESPONSES("long-responses", "the long responses in progress take 64 MiB of heap"),

@@ -16,6 +16,7 @@ import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.PutRequestEncoder;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.transport.client.ClientBudget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -93,7 +94,8 @@ public class WatchBenchmark {
                 new WatchOptions(false, false, false, false, false),
                 null,
                 Principal.ANONYMOUS,
-                new WatchQuota());
+                new WatchQuota(),
+                ClientBudget.UNCHARGED);
         hub.create(number % CONNECTIONS, 0, watch, 0);
     }
 

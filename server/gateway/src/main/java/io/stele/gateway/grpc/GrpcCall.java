@@ -216,7 +216,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private void chargeRequest(long decodedBytes) throws StatusException {
         long charge = holder().chargeOf(decodedBytes);
         if (!holder().tryHold(charge)) {
-            throw connection.refusal().asException();
+            throw route.refusal(connection.refusal()).asException();
         }
         requestCharge += charge;
     }
@@ -264,7 +264,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private void keep(RequestBuffer buffer) {
         unparsed = buffer;
         if (isPaused ? !buffer.chargeAsBacklog() : !buffer.chargeAsPartial()) {
-            abort(isPaused ? connection.refusal() : PartialRequests.REFUSAL);
+            abort(route.refusal(isPaused ? connection.refusal() : PartialRequests.REFUSAL));
         }
     }
 

@@ -91,7 +91,8 @@ final class OpenStreams extends Http2EventAdapter {
         Routes.Route<?, ?> route = isHttp || headers.path() == null ? null : routes.find(headers.path());
         if (!charge(entry, heapBytes(headers, isHttp), route != null && !route.takesOneRequest())) {
             HttpResponseStatus status = isHttp ? HttpResponseStatus.TOO_MANY_REQUESTS : HttpResponseStatus.OK;
-            connection.writeHeaders(stream, GrpcHeaders.trailersOnly(status, connection.refusal()), true);
+            Status full = route == null ? connection.refusal() : route.refusal(connection.refusal());
+            connection.writeHeaders(stream, GrpcHeaders.trailersOnly(status, full), true);
             return;
         }
         if (isHttp) {

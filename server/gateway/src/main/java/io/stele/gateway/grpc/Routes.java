@@ -21,6 +21,11 @@ final class Routes {
         boolean takesOneRequest() {
             return method.descriptor().getType().clientSendsOneMessage();
         }
+
+        /** What a call gets at a limit. etcd's clients open a stream again only after UNAVAILABLE. */
+        Status refusal(Status status) {
+            return takesOneRequest() ? status : Status.UNAVAILABLE.withDescription(status.getDescription());
+        }
     }
 
     private final MethodTable methods;

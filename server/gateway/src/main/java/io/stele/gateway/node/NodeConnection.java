@@ -62,8 +62,7 @@ public final class NodeConnection implements LocalHandler {
     private static final Status NOT_TAKEN =
             Status.INTERNAL.withDescription("stele: internal error while building the response; see the server log");
 
-    private static final Status TOO_MANY_WATCHES =
-            Status.RESOURCE_EXHAUSTED.withDescription("stele: too many watch streams on this member");
+    private static final Status TOO_MANY_WATCHES = Statuses.of(ApiError.TOO_MANY_WATCHES);
 
     private static final LocalHandler NO_PUSHES = new LocalHandler() {
         @Override
@@ -176,7 +175,7 @@ public final class NodeConnection implements LocalHandler {
             if (!hold(queue, call, buffer, length, tail)) {
                 connection.unpace(correlationId);
                 limits.onReached(Limit.GATEWAY_QUEUE);
-                handler.onFailure(BUSY);
+                handler.onFailure(pushes == NO_PUSHES ? BUSY : BUSY_FOR_WATCHES);
                 return 0;
             }
         }

@@ -219,9 +219,9 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         send(response(created.revision(), created.raftTerm(), created.watchId()).setCreated(true));
     }
 
-    /** A watch that is denied, or is one too many, does not end the other watches of the stream. */
+    /** A watch that is denied, or exceeds its user's quota, does not end the other watches of the stream. */
     private void onNotCreated(Status status, long revision, long raftTerm) {
-        if (isSingleWatch || (status.getCode() != Status.Code.RESOURCE_EXHAUSTED && !Statuses.isAuthFailure(status))) {
+        if (isSingleWatch || (!isOverQuota(status) && !Statuses.isAuthFailure(status))) {
             fail(status);
             return;
         }
@@ -229,6 +229,10 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
                 .setCreated(true)
                 .setCanceled(true)
                 .setCancelReason(cancelReason(String.valueOf(status.getDescription()))));
+    }
+
+    private static boolean isOverQuota(Status status) {
+        return status.getCode() == Status.Code.RESOURCE_EXHAUSTED && Statuses.is(status, ApiError.TOO_MANY_REQUESTS);
     }
 
     private void onProgress(MessageSequence reply) {
@@ -402,8 +406,10 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         }
     }
 
+    /** A full member may have room later, and another one now. etcd's clients try again only after UNAVAILABLE. */
     private void fail(Status status) {
-        sink.fail(status);
+        boolean isFull = status.getCode() == Status.Code.RESOURCE_EXHAUSTED && !isOverQuota(status);
+        sink.fail(isFull ? Status.UNAVAILABLE.withDescription(status.getDescription()) : status);
         leave();
     }
 

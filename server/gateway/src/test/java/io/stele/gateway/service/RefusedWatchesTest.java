@@ -57,7 +57,7 @@ class RefusedWatchesTest extends PlayedMember {
                     .start(ByteString.copyFromUtf8("k"), ByteString.EMPTY, 1, change -> {}));
         }
         thread.submit(() -> {}).get(); // no response was sent yet
-        assertFailure(Status.Code.RESOURCE_EXHAUSTED, "stele: too many watch streams on this member");
+        assertFailure(Status.Code.RESOURCE_EXHAUSTED, ApiError.TOO_MANY_WATCHES.text());
     }
 
     private void assertFailure(Status.Code code, String description) throws Exception {

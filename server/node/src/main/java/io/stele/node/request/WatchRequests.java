@@ -15,12 +15,7 @@ import io.stele.node.watch.WatchQuota;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.Limit;
 import io.stele.protocol.MessageSequence;
-import io.stele.protocol.RequestFrame;
-import io.stele.protocol.codec.ErrorCode;
-import io.stele.protocol.codec.ErrorReplyDecoder;
-import io.stele.protocol.codec.ErrorReplyEncoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
-import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.SelectWatchRequestDecoder;
 import io.stele.protocol.codec.WatchCancelRequestDecoder;
 import io.stele.protocol.codec.WatchCreateRequestDecoder;
@@ -30,7 +25,6 @@ import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -45,7 +39,6 @@ final class WatchRequests implements WatchOutput {
     private final ReplicaLag replica;
     private final WatchLimits limits;
     private final WatchHub hub;
-    private final WatchCharges charges = new WatchCharges();
     private final NanoClock clock;
     private final WatchPace pace;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -100,24 +93,9 @@ final class WatchRequests implements WatchOutput {
                 WatchOptions.of(create.flags()),
                 null,
                 request.principal(),
-                quotaOf(request));
-        create(request.connectionId(), create.correlationId(), watch, nowNs);
-    }
-
-    private void create(long connectionId, long correlationId, NewWatch watch, long nowNs) {
-        Runnable creation = () -> hub.create(connectionId, correlationId, watch, nowNs);
-        if (!charges.tryCreate(responder.holder(connectionId), watch, creation)) {
-            ErrorReplyEncoder error = new ErrorReplyEncoder()
-                    .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
-                    .correlationId(correlationId)
-                    .revision(state.machine().revision())
-                    .raftTerm(raft.term())
-                    .code(ErrorCode.RESOURCE_EXHAUSTED);
-            error.flags().clear().notApplied(true);
-            error.text("stele: too many watches on this member: it has " + hub.watchCount());
-            responder.limits().onReached(Limit.CLIENTS);
-            responder.send(connectionId, error.buffer(), 0, error.limit());
-        }
+                quotaOf(request),
+                responder.holder(request.connectionId()));
+        hub.create(request.connectionId(), create.correlationId(), watch, nowNs);
     }
 
     /** The member's own requests have no account. */
@@ -144,8 +122,9 @@ final class WatchRequests implements WatchOutput {
                 WatchOptions.of(select.flags()),
                 selection,
                 request.principal(),
-                quotaOf(request));
-        create(request.connectionId(), select.correlationId(), watch, nowNs);
+                quotaOf(request),
+                responder.holder(request.connectionId()));
+        hub.create(request.connectionId(), select.correlationId(), watch, nowNs);
     }
 
     void progress(long connectionId, DirectBuffer buffer, int offset, long nowNs) {
@@ -168,7 +147,6 @@ final class WatchRequests implements WatchOutput {
 
     void onDisconnected(long connectionId) {
         hub.onDisconnected(connectionId);
-        charges.onDisconnected(connectionId);
     }
 
     /** A snapshot has replaced the state. */
@@ -263,15 +241,12 @@ final class WatchRequests implements WatchOutput {
 
     @Override
     public void reply(long connectionId, DirectBuffer buffer, int offset, int length) {
-        if (RequestFrame.templateId(buffer, offset) == ErrorReplyDecoder.TEMPLATE_ID
-                && new ErrorReplyDecoder()
-                                .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
-                                .code()
-                        == ErrorCode.RESOURCE_EXHAUSTED) {
-            responder.limits().onReached(Limit.WATCHES);
-        }
-        charges.onReply(connectionId, buffer, offset);
         responder.send(connectionId, buffer, offset, length);
+    }
+
+    @Override
+    public void onReached(Limit limit) {
+        responder.limits().onReached(limit);
     }
 
     @Override

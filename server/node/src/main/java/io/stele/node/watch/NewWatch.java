@@ -2,6 +2,7 @@ package io.stele.node.watch;
 
 import io.stele.machine.auth.Principal;
 import io.stele.machine.index.Selection;
+import io.stele.transport.client.ClientBudget;
 
 /**
  * What a client asks to watch.
@@ -14,6 +15,7 @@ import io.stele.machine.index.Selection;
  * @param selection the label selector that pairs must match; null to watch every key of the range
  * @param owner the user whose read permission the watch depends on
  * @param quota the quota that the watch counts against
+ * @param holder the account of the connection, which pays for the watch
  */
 @SuppressWarnings("ArrayRecordComponent") // the watcher takes the arrays over, and these values are never compared
 public record NewWatch(
@@ -24,4 +26,5 @@ public record NewWatch(
         WatchOptions options,
         Selection selection,
         Principal owner,
-        WatchQuota quota) {}
+        WatchQuota quota,
+        ClientBudget.Holder holder) {}

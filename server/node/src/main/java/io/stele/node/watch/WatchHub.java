@@ -6,8 +6,10 @@ import io.stele.machine.index.IndexCatalog;
 import io.stele.machine.index.Selection;
 import io.stele.machine.kv.HistoryReader;
 import io.stele.protocol.ApiError;
+import io.stele.protocol.Limit;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.protocol.codec.WatchCancelCause;
+import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.SharedPool;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -63,7 +65,6 @@ public final class WatchHub {
     private HistoryReader history;
     private int watchCount;
     private int selectorWatchCount;
-    private long heapBytes;
 
     /** The auth table's change count at which all watches were last authorized. */
     private long authorizedAt;
@@ -161,15 +162,18 @@ public final class WatchHub {
                     connectionId, correlationId, revision, WatchReplies.NO_WATCH, 0, WatchCancelCause.OTHER, refusal);
             return;
         }
-        String excess = watch.quota().count >= watch.quota().countMax
-                ? ApiError.TOO_MANY_REQUESTS.text()
-                : excess(session, bytesOf(key, end, selection));
-        if (excess != null) {
-            replies.refused(connectionId, correlationId, revision, ErrorCode.RESOURCE_EXHAUSTED, excess);
+        if (watch.quota().count >= watch.quota().countMax) {
+            refuse(connectionId, correlationId, Limit.WATCHES, ApiError.TOO_MANY_REQUESTS);
+            return;
+        }
+        ClientBudget.Holder holder = session == null ? watch.holder() : session.holder;
+        int bytes = bytesOf(key, end, selection);
+        if (!holder.tryHoldWatch(bytes)) {
+            refuse(connectionId, correlationId, Limit.CLIENTS, ApiError.TOO_MANY_WATCHES);
             return;
         }
         if (session == null) {
-            session = new WatchSession(connectionId, unsyncedSessionCount);
+            session = new WatchSession(connectionId, holder, unsyncedSessionCount);
             sessions.put(connectionId, session);
         }
         long watchId = wantedId == 0 ? session.freeId() : wantedId;
@@ -184,6 +188,7 @@ public final class WatchHub {
         boolean needsEarlier = selection != null && machine.compactRevision() >= FIRST_CHANGE;
         long firstRevision = machine.compactRevision() + (needsEarlier ? 1 : 0);
         if (startRevision != 0 && startRevision < firstRevision) {
+            holder.releaseWatch(bytes);
             replies.canceled(
                     connectionId,
                     WatchReplies.PUSHED,
@@ -207,14 +212,9 @@ public final class WatchHub {
         return wantedId != 0 && session != null && session.find(wantedId) != null ? DUPLICATE_ID : null;
     }
 
-    private String excess(WatchSession session, int bytes) {
-        if (session != null && session.count() >= limits.watchesPerConnectionMax) {
-            return "stele: a connection may have " + limits.watchesPerConnectionMax + " watches";
-        }
-        if (watchCount >= limits.watchesMax || heapBytes + bytes > limits.heapBytesMax) {
-            return "stele: too many watches on this member: it has " + watchCount;
-        }
-        return null;
+    private void refuse(long connectionId, long correlationId, Limit limit, ApiError error) {
+        output.onReached(limit);
+        replies.refused(connectionId, correlationId, machine.revision(), ErrorCode.RESOURCE_EXHAUSTED, error.text());
     }
 
     private void add(Watcher watcher, long nowNs) {
@@ -225,7 +225,6 @@ public final class WatchHub {
         watchCount++;
         watcher.quota.count++;
         selectorWatchCount += watcher.selection == null ? 0 : 1;
-        heapBytes += bytesOf(watcher.key, watcher.end, watcher.selection);
         watcher.session.add(watcher);
         if (Position.isBefore(watcher.startMain, 0, live.main, live.sub)) {
             catchUp.join(watcher);
@@ -531,7 +530,7 @@ public final class WatchHub {
         watchCount--;
         watcher.quota.count--;
         selectorWatchCount -= watcher.selection == null ? 0 : 1;
-        heapBytes -= bytesOf(watcher.key, watcher.end, watcher.selection);
+        watcher.session.holder.releaseWatch(bytesOf(watcher.key, watcher.end, watcher.selection));
         if (watchCount == 0) {
             log.end();
         }

@@ -6,7 +6,7 @@ public final class WatchLimits {
     private static final int STEP_BYTES = 256 * 1024;
 
     /** The heap bytes of a watch besides its key: measured as 255, and about 60 more on a gRPC stream. */
-    public static final int WATCH_BYTES = 320;
+    static final int WATCH_BYTES = 320;
 
     int logBytes = 16 * 1024 * 1024;
     int logRevisionsMax = 128 * 1024;
@@ -19,13 +19,6 @@ public final class WatchLimits {
     /** For fewer connections, events that fit a frame are cheaper to copy than to share. */
     int sharedReceiversMin = 16;
 
-    /** The node thread drops all watches of a closed connection in one cycle. */
-    int watchesPerConnectionMax = 100_000;
-
-    /** A member sets neither of these two: the {@code ClientBudget} limits its watches. */
-    int watchesMax = Integer.MAX_VALUE;
-
-    long heapBytesMax = Long.MAX_VALUE;
     long progressIntervalNs = 600_000_000_000L;
     long unsentBytesMax = 128 * 1024;
     long restNsPerConnection;
@@ -58,23 +51,6 @@ public final class WatchLimits {
         batchBytes = bytes;
         batchEvents = events;
         frameBytes = bytesOfFrame;
-        return this;
-    }
-
-    /** How many watches one connection may have. */
-    public WatchLimits watchesPerConnectionMax(int value) {
-        watchesPerConnectionMax = value;
-        return this;
-    }
-
-    public WatchLimits watchesMax(int value) {
-        watchesMax = value;
-        return this;
-    }
-
-    /** The heap bytes that all watches may use, including their keys. */
-    public WatchLimits heapBytesMax(long value) {
-        heapBytesMax = value;
         return this;
     }
 

@@ -1,5 +1,6 @@
 package io.stele.node.watch;
 
+import io.stele.protocol.Limit;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
 import org.agrona.DirectBuffer;
@@ -31,6 +32,9 @@ public interface WatchOutput {
 
     /** Sends a frame after all earlier ones; it is queued if the connection is full. */
     void reply(long connectionId, DirectBuffer buffer, int offset, int length);
+
+    /** A watch was refused at this limit. */
+    default void onReached(Limit limit) {}
 
     /** The term to put into frames. */
     long raftTerm();

@@ -1,5 +1,6 @@
 package io.stele.node.watch;
 
+import io.stele.transport.client.ClientBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -8,6 +9,7 @@ import org.agrona.collections.MutableInteger;
 /** The watches of one connection. */
 final class WatchSession {
     final long connectionId;
+    final ClientBudget.Holder holder;
 
     /** The matches of the current batch: this list without previous values, the next with them. */
     final MatchList plain = new MatchList();
@@ -34,17 +36,14 @@ final class WatchSession {
     private long nextId;
 
     /** {@code unsyncedSessionCount} counts the hub's sessions that have unsynced watchers. */
-    WatchSession(long connectionId, MutableInteger unsyncedSessionCount) {
+    WatchSession(long connectionId, ClientBudget.Holder holder, MutableInteger unsyncedSessionCount) {
         this.connectionId = connectionId;
+        this.holder = holder;
         this.unsyncedSessionCount = unsyncedSessionCount;
     }
 
     Watcher find(long watchId) {
         return watchers.get(watchId);
-    }
-
-    int count() {
-        return watchers.size();
     }
 
     void add(Watcher watcher) {

@@ -16,6 +16,7 @@ import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.transport.client.ClientBudget;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
@@ -91,7 +92,8 @@ class WatchAllocationTest {
                 new WatchOptions(previous, false, false, false, false),
                 null,
                 Principal.ANONYMOUS,
-                new WatchQuota());
+                new WatchQuota(),
+                ClientBudget.UNCHARGED);
         hub.create(connectionId, watchId, watch, 0);
     }
 

@@ -22,6 +22,7 @@ import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.cursor.Cursor;
+import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
 import java.util.HashSet;
@@ -38,6 +39,7 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
     /** One connection: the frames that it received, and whether it accepts more. */
     static final class Connection {
         final Received received = new Received();
+        ClientBudget.Holder holder = ClientBudget.UNCHARGED;
         boolean hasCapacity = true;
         /** Called for each frame of events: false refuses the frame. */
         BooleanSupplier takesFrame = () -> true;
@@ -140,7 +142,6 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
                 default -> throw new IllegalArgumentException(option);
             };
         }
-        connection(connectionId);
         WatchFlagsDecoder decoder = new WatchFlagsDecoder().wrap(new UnsafeBuffer(new byte[] {flags}), 0);
         NewWatch watch = new NewWatch(
                 watchId,
@@ -150,7 +151,8 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
                 WatchOptions.of(decoder),
                 selection,
                 Principal.ANONYMOUS,
-                new WatchQuota());
+                new WatchQuota(),
+                connection(connectionId).holder);
         hub.create(connectionId, ++correlationId, watch, nowNs);
     }
 

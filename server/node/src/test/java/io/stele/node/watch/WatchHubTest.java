@@ -12,6 +12,7 @@ import io.stele.machine.StateBootstrap;
 import io.stele.machine.model.Request;
 import io.stele.protocol.ApiError;
 import io.stele.storage.page.PageStore;
+import io.stele.transport.client.ClientBudget;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -534,19 +535,34 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldRefuseTooManyWatches() {
-        limits(new WatchLimits().watchesPerConnectionMax(3).watchesMax(5).heapBytesMax(2500));
-        for (int i = 1; i <= 4; i++) {
-            fixture.create(1, i, "k", "", 0);
-        }
-        assertEquals(List.of("stele: a connection may have 3 watches"), fixture.received(1).errors);
-        for (int i = 1; i <= 3; i++) {
-            fixture.create(2, i, "k", "", 0);
-        }
-        assertEquals(List.of("stele: too many watches on this member: it has 5"), fixture.received(2).errors);
+    void shouldChargeAWatchForAsLongAsItExists() {
+        ClientBudget budget = new ClientBudget(4000);
+        fixture.connection(1).holder = budget.open(null);
+        fixture.create(1, 1, "k".repeat(2000), "", 0);
+        fixture.create(1, 2, "k".repeat(2000), "", 0);
+        assertEquals(List.of(ApiError.TOO_MANY_WATCHES.text()), fixture.received(1).errors);
+        fixture.cancel(1, 1);
+        assertEquals(0, budget.bytes());
+
+        fixture.put("k", "1");
+        fixture.put("k", "2");
+        fixture.apply(new Request.Compact(3));
+        fixture.create(1, 3, "k", "", 2);
+        fixture.create(1, 4, "k", "", 0, "leader");
+        fixture.create(1, 4, "a duplicate ID", "", 0);
+        fixture.create(1, 5, "k", "", 0);
+        assertEquals(2 * (WatchLimits.WATCH_BYTES + 1), budget.bytes());
+        fixture.hub.endLeaderless();
         fixture.disconnect(1);
-        assertEquals(2, fixture.hub.watchCount());
-        fixture.create(2, 3, "k".repeat(2000), "", 0);
-        assertEquals(2, fixture.received(2).errors.size(), "keys take up memory, too");
+        assertEquals(0, budget.bytes());
+    }
+
+    @Test
+    void shouldLimitTheWatchesOfAConnectionOnlyByItsBudget() {
+        fixture.connection(1).holder = new ClientBudget(1 << 30).open(null);
+        for (int i = 1; i <= 120_000; i++) {
+            fixture.create(1, i, "items/" + i, "", 0);
+        }
+        assertEquals(120_000, fixture.hub.watchCount());
     }
 }
