@@ -240,7 +240,7 @@ class GrpcServerTest {
                 client.send(stream, framed(message(10_000)), false);
             }
         }
-        assertEquals(REFUSED, client.response(stream).status());
+        assertEquals("14 etcdserver: too many requests", client.response(stream).status());
         assertFalse(answers.get(0).isOver());
         assertTrue(client.server.isOpen());
     }

@@ -154,8 +154,12 @@ final class WatchRequests implements WatchOutput {
         hub.machine(state.machine());
     }
 
-    /** Delivers the events that were applied. */
+    /** Drops watches of closed connections, and delivers the events that were applied. */
     int deliver(boolean isNodeBusy, long nowNs) {
+        return hub.dropClosed() + deliverEvents(isNodeBusy, nowNs);
+    }
+
+    private int deliverEvents(boolean isNodeBusy, long nowNs) {
         restingNs = 0;
         boolean staysBehind = (state.areFilesLost() && !raft.isLeader()) || replica.isBehind();
         if (!state.serves() || staysBehind) {

@@ -169,7 +169,7 @@ final class Dispatcher implements MatchHandler {
         matchCount += count; // those that do not want the event take time too
         for (int i = 0; i < count; i++) {
             Watcher watcher = watchers.get(i);
-            if (Position.isBefore(main, sub, watcher.startMain, watcher.startSub)) {
+            if (watcher.session.isClosed || Position.isBefore(main, sub, watcher.startMain, watcher.startSub)) {
                 continue;
             }
             int flags = 0;

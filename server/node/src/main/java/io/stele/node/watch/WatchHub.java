@@ -49,6 +49,9 @@ public final class WatchHub {
     /** Watches whose progress is looked at in one cycle. */
     private static final int PROGRESS_STEPS_MAX = 512;
 
+    /** Watches of closed connections that are dropped in one cycle. Each takes microseconds. */
+    static final int DROPS_MAX = 1024;
+
     private final WatchLimits limits;
     private final WatchOutput output;
     private final MutableInteger unsyncedSessionCount = new MutableInteger();
@@ -61,6 +64,7 @@ public final class WatchHub {
     private final WatchReplies replies;
     private final Long2ObjectHashMap<WatchSession> sessions = new Long2ObjectHashMap<>();
     private final ArrayDeque<Watcher> awaitingProgress = new ArrayDeque<>();
+    private final ArrayDeque<Watcher> awaitingDrop = new ArrayDeque<>();
     private MachineView machine;
     private HistoryReader history;
     private int watchCount;
@@ -303,16 +307,27 @@ public final class WatchHub {
                 && watcher.startMain <= machine.revision() + 1;
     }
 
-    /** Forgets a connection's watches. */
+    /** Ends a connection's watches. They count until {@link #dropClosed} has reached them. */
     public void onDisconnected(long connectionId) {
         WatchSession session = sessions.remove(connectionId);
-        if (session == null) {
-            return;
+        if (session != null) {
+            session.isClosed = true;
+            catchUp.remove(session);
+            awaitingDrop.addAll(session.all());
         }
-        catchUp.remove(session);
-        for (Watcher watcher : session.all()) {
-            drop(watcher);
+    }
+
+    /** Call it in every cycle. To drop all watches of a large client at once would delay heartbeats. */
+    public int dropClosed() {
+        int count = Math.min(DROPS_MAX, awaitingDrop.size());
+        for (int i = 0; i < count; i++) {
+            Watcher watcher = awaitingDrop.remove();
+            if (watcher.group != null) { // a compaction may have ended it
+                drop(watcher);
+            }
+            catchUp.remove(watcher.session); // its unsynced watchers may have stalled it again
         }
+        return count;
     }
 
     /** Ends the watches whose owners have lost read permission. Precedes every delivery. */

@@ -11,6 +11,9 @@ final class WatchSession {
     final long connectionId;
     final ClientBudget.Holder holder;
 
+    /** Its connection has closed. The watchers that are still to be dropped get no events. */
+    boolean isClosed;
+
     /** The matches of the current batch: this list without previous values, the next with them. */
     final MatchList plain = new MatchList();
 

@@ -166,6 +166,7 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
 
     void disconnect(long connectionId) {
         hub.onDisconnected(connectionId);
+        hub.dropClosed();
         connections.remove(connectionId);
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.stele.machine.MachineRestore;
 import io.stele.machine.StateBootstrap;
@@ -564,5 +565,28 @@ class WatchHubTest {
             fixture.create(1, i, "items/" + i, "", 0);
         }
         assertEquals(120_000, fixture.hub.watchCount());
+    }
+
+    @Test
+    void shouldDropTheWatchesOfAClosedConnectionOverSeveralCyclesAndSendThemNothing() {
+        fixture.put("k", "1");
+        fixture.put("k", "2");
+        fixture.create(2, 1, "k", "", 0);
+        WatchFixture.Connection closed = fixture.connection(1);
+        closed.takesFrame = () -> fail("a closed connection was sent events");
+        for (int i = 1; i <= 3 * WatchHub.DROPS_MAX; i++) {
+            fixture.create(1, i, "k", "", i % 2 * 2);
+        }
+        fixture.hub.onDisconnected(1);
+        closed.hasCapacity = false;
+        for (int cycle = 2; cycle >= 0; cycle--) {
+            assertEquals(WatchHub.DROPS_MAX, fixture.hub.dropClosed());
+            assertEquals(1 + cycle * WatchHub.DROPS_MAX, fixture.hub.watchCount());
+            fixture.putAndDeliver("k", "v");
+            closed.hasCapacity = true;
+        }
+        assertEquals(0, fixture.hub.dropClosed());
+        assertEquals(0, fixture.hub.sessionsBehind());
+        assertEquals(3, fixture.watch(2, 1).revisions.size());
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 /** The watches of a client for which its member has no room. */
 @Tag("slow")
 @Timeout(60)
-final class FullMemberTest {
+final class WatchesWithoutRoomTest {
     private static final String SMALL = "--max-client-bytes=1048576";
     private static final String LONG_KEY = "k".repeat(4000);
 
@@ -40,7 +40,8 @@ final class FullMemberTest {
                 SteleClient client = stele.connect()) {
             BlockingQueue<WatchEvent> early = new LinkedBlockingQueue<>();
             BlockingQueue<WatchEvent> late = new LinkedBlockingQueue<>();
-            client.watch().watch(LONG_KEY + "1", batch -> early.addAll(batch.events()));
+            Watch first = client.watch().watch(LONG_KEY + "1", batch -> early.addAll(batch.events()));
+            first.created().get();
             List<Watch> others = fill(client);
             WatchOptions fromStart = WatchOptions.DEFAULT.withStartRevision(1);
             Watch refused = client.watch().watch(Bytes.of(LONG_KEY + "1"), fromStart, b -> late.addAll(b.events()));
