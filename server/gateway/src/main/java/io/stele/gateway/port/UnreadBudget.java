@@ -5,18 +5,16 @@ import io.stele.protocol.Limit;
 import io.stele.protocol.LimitLog;
 import io.stele.protocol.ReaderTimeouts;
 import io.stele.transport.client.MemoryAccount;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the memory of responses that clients have not read, over all connections and threads. Its lock also guards the
- * accounts of the connections, and no callback runs under it.
+ * accounts of the connections. Callbacks run as later tasks of their connections' threads.
  *
  * <p>Within the account's share, responses are read ahead of their clients. Beyond it, each gets what its client has
  * credit for, and only when the account is full do they wait, in order of arrival. Connections that read nothing are
@@ -61,7 +59,7 @@ public final class UnreadBudget {
         synchronized (this) {
             connections.add(responses);
         }
-        var unused = channel.closeFuture().addListener(closed -> responses.end());
+        var unused = channel.closeFuture().addListener(closed -> responses.leave());
         return responses;
     }
 
@@ -73,7 +71,7 @@ public final class UnreadBudget {
         return (int) Math.max(0, (account.limitBytes() - bytes()) / READERS);
     }
 
-    // ---- called under the lock; the caller runs the tasks that they return after releasing it
+    // ---- called under the lock
 
     /** For a connection with {@code held} unread bytes. */
     boolean allowsReadAhead(long held) {
@@ -86,30 +84,22 @@ public final class UnreadBudget {
     }
 
     /** Charges bytes that are sent in any case. */
-    List<Runnable> grown(long length) {
-        if (account.add(length) <= account.limitBytes() + EXCESS_SHARES * bytesMax
-                && (bytes() <= bytesMax || !account.isOverdrawn())) {
-            return List.of();
+    void grown(long length) {
+        if (account.add(length) > account.limitBytes() + EXCESS_SHARES * bytesMax
+                || (bytes() > bytesMax && account.isOverdrawn())) {
+            UnreadResponses largest = Collections.max(connections, Comparator.comparingLong(UnreadResponses::held));
+            largest.leave();
+            largest.later(() -> close(largest, Limit.MEMORY));
         }
-        UnreadResponses largest = Collections.max(connections, Comparator.comparingLong(UnreadResponses::held));
-        List<Runnable> tasks = new ArrayList<>(largest.leave());
-        tasks.add(() -> largest.onOwnThread(() -> close(largest, Limit.MEMORY)));
-        return tasks;
     }
 
-    List<Runnable> shrunk(long length) {
+    void shrunk(long length) {
         account.add(-length);
-        if (waiting.isEmpty()) {
-            return List.of();
-        }
-        List<Runnable> tasks = new ArrayList<>();
         while (!waiting.isEmpty() && !account.isFull()) {
             UnreadResponses.Reservation oldest = waiting.keySet().iterator().next();
-            Runnable then = waiting.remove(oldest);
             oldest.take();
-            tasks.add(() -> oldest.connection().onOwnThread(then));
+            oldest.connection().later(waiting.remove(oldest));
         }
-        return tasks;
     }
 
     /** Returns false if the frame has to wait. */
@@ -145,18 +135,16 @@ public final class UnreadBudget {
     }
 
     /** Closes stalled connections that block others or hold a long revision. */
-    void sweep() {
-        List<UnreadResponses> holders;
-        List<Runnable> tasks;
-        synchronized (this) {
-            tasks = shrunk(0); // another use may have returned a part of the reserve
-            holders = connections.stream().filter(UnreadResponses::holdsAny).toList();
-            if (waiting.isEmpty() && holders.stream().noneMatch(UnreadResponses::isReadingRevision)) {
-                sweeping.cancel(false);
+    synchronized void sweep() {
+        shrunk(0); // another use may have returned a part of the reserve
+        if (waiting.isEmpty() && connections.stream().noneMatch(UnreadResponses::isReadingRevision)) {
+            sweeping.cancel(false);
+        }
+        for (UnreadResponses connection : connections) {
+            if (connection.holdsAny()) {
+                connection.later(() -> closeIfStalled(connection));
             }
         }
-        tasks.forEach(Runnable::run);
-        holders.forEach(connection -> connection.onOwnThread(() -> closeIfStalled(connection)));
     }
 
     private void closeIfStalled(UnreadResponses connection) {

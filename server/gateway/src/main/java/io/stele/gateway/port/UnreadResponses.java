@@ -8,7 +8,6 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import io.stele.protocol.Limit;
-import java.util.List;
 
 /**
  * One connection's account in the {@link UnreadBudget}, whose lock guards it. It sits near the head of the pipeline,
@@ -92,7 +91,6 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
         /** Sets the charge to what has really been sent, or may still be. */
         public void resize(int newLength) {
             isInUse = true;
-            List<Runnable> tasks;
             synchronized (budget) {
                 if (isOver) {
                     return;
@@ -103,9 +101,12 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
                 isFilled = true;
                 length = newLength;
                 held += grownLength;
-                tasks = grownLength > 0 ? budget.grown(grownLength) : budget.shrunk(-grownLength);
+                if (grownLength > 0) {
+                    budget.grown(grownLength);
+                } else {
+                    budget.shrunk(-grownLength);
+                }
             }
-            tasks.forEach(Runnable::run);
         }
 
         /** Notes that a watch's long revision is being sent. Its memory is charged to another budget. */
@@ -125,7 +126,7 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
          * the error queues behind it. Runs as a later task, because the caller may be responding to the same client.
          */
         public void closeUnlessRead() {
-            channel.eventLoop().execute(() -> {
+            later(() -> {
                 if (isRevision) {
                     budget.close(UnreadResponses.this, Limit.BLOCKING_READER);
                 }
@@ -138,7 +139,6 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
                 return;
             }
             isInUse = false;
-            List<Runnable> tasks = List.of();
             synchronized (budget) {
                 budget.stopWaiting(this);
                 filledCount -= isFilled ? 1 : 0;
@@ -148,11 +148,10 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
                 if (isHeld && !isOver) {
                     stalledSweeps = 0;
                     held -= length;
-                    tasks = budget.shrunk(length);
+                    budget.shrunk(length);
                 }
                 isHeld = false;
             }
-            tasks.forEach(Runnable::run);
         }
     }
 
@@ -174,19 +173,19 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
         return new Reservation();
     }
 
-    /** The channel has closed. */
-    void end() {
-        List<Runnable> tasks;
+    /** Gives all memory back, because the channel is closed or soon will be. */
+    void leave() {
         synchronized (budget) {
-            tasks = leave();
+            budget.left(this);
+            long rest = held;
+            held = 0;
+            isOver = true;
+            budget.shrunk(rest);
         }
-        tasks.forEach(Runnable::run);
     }
 
-    void onOwnThread(Runnable task) {
-        if (channel.eventLoop().inEventLoop()) {
-            task.run();
-        } else if (!channel.eventLoop().isShuttingDown()) {
+    void later(Runnable task) {
+        if (!channel.eventLoop().isShuttingDown()) {
             channel.eventLoop().execute(task);
         }
     }
@@ -206,15 +205,6 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
     }
 
     // ---- called under the budget's lock
-
-    /** Gives all memory back. Returns the tasks that resume other connections. */
-    List<Runnable> leave() {
-        budget.left(this);
-        long rest = held;
-        held = 0;
-        isOver = true;
-        return budget.shrunk(rest);
-    }
 
     boolean isReadingRevision() {
         return revisionCount > 0;

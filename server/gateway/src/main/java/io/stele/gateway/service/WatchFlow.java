@@ -41,7 +41,6 @@ final class WatchFlow implements RevisionBudget.Assembly {
 
     private long keptBytes;
     private int requestsAhead;
-    private boolean isPausedByBudget;
     /** Marks the share as stalled if sending takes too long. Null unless the share is being sent. */
     private ScheduledFuture<?> stallTimer;
 
@@ -190,7 +189,7 @@ final class WatchFlow implements RevisionBudget.Assembly {
     }
 
     private void updateBackPressure() {
-        if (isPausedByBudget || stallTimer != null || !isClientCaughtUp()) {
+        if (stallTimer != null || !isClientCaughtUp() || (share != null && share.mustPause())) {
             dedicated.pause();
             checkBlockingLater();
         } else {
@@ -223,7 +222,6 @@ final class WatchFlow implements RevisionBudget.Assembly {
         RevisionBudget.Share ended = share;
         share = null;
         keptBytes = 0;
-        isPausedByBudget = false;
         if (ended != null) {
             ended.end();
         }
@@ -240,14 +238,7 @@ final class WatchFlow implements RevisionBudget.Assembly {
     }
 
     @Override
-    public void pause() {
-        isPausedByBudget = true;
-        dedicated.pause();
-    }
-
-    @Override
-    public void unpause() {
-        isPausedByBudget = false;
+    public void resume() {
         updateBackPressure();
     }
 

@@ -6,25 +6,38 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.stele.gateway.port.Budgets;
-import java.util.ArrayList;
+import io.stele.transport.client.MemoryAccount;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RevisionBudgetTest {
-    private final RevisionBudget budget = new RevisionBudget(Budgets.account(300), 100);
+    private final MemoryAccount account = Budgets.account(301);
+    private final RevisionBudget budget = new RevisionBudget(account, 100);
+    private final Response first = new Response();
+    private final Response second = new Response();
 
-    private static final class ResponseSink implements RevisionBudget.Assembly {
-        private boolean isPaused;
-        private boolean hasGivenUp;
+    /** Like a stream, it asks the budget after each frame, and when it is resumed. */
+    private final class Response implements RevisionBudget.Assembly {
+        final RevisionBudget.Share share = budget.begin(this, ImmediateEventExecutor.INSTANCE);
+        boolean isPaused;
+        boolean hasGivenUp;
 
-        @Override
-        public void pause() {
-            isPaused = true;
+        void grow(long length) {
+            share.grow(length);
+            resume();
+        }
+
+        Response stallWith(long length) {
+            grow(length);
+            share.complete();
+            share.stall();
+            return this;
         }
 
         @Override
-        public void unpause() {
-            isPaused = false;
+        public void resume() {
+            isPaused = share.mustPause();
         }
 
         @Override
@@ -33,141 +46,94 @@ class RevisionBudgetTest {
         }
     }
 
-    private final ResponseSink first = new ResponseSink();
-    private final ResponseSink second = new ResponseSink();
-    private final ResponseSink third = new ResponseSink();
-    private final RevisionBudget.Share firstShare = budget.begin(first, ImmediateEventExecutor.INSTANCE);
-    private final RevisionBudget.Share secondShare = budget.begin(second, ImmediateEventExecutor.INSTANCE);
-
     @Test
     void shouldLetAllContinueWithinTheBudget() {
-        firstShare.grow(50);
-        secondShare.grow(50);
-        assertFalse(first.isPaused);
-        assertFalse(second.isPaused);
+        first.grow(50);
+        second.grow(50);
+        assertFalse(first.isPaused || second.isPaused);
     }
 
     @Test
     void shouldLetOnlyTheOldestContinueBeyondTheBudget() {
-        secondShare.grow(101);
+        second.grow(101);
+        first.grow(1_000);
         assertFalse(first.isPaused);
         assertTrue(second.isPaused);
-        firstShare.grow(1_000);
-        assertFalse(first.isPaused);
     }
 
     @Test
     void shouldCountSharedBytesOnceUntilTheirLastHolderEnds() {
-        firstShare.grow(1, "revision", 90);
-        secondShare.grow(2, "revision", 90);
-        assertEquals(93, budget.bytes());
-        assertFalse(second.isPaused);
-        secondShare.complete();
-        firstShare.end();
-        assertEquals(92, budget.bytes());
-        secondShare.end();
-        assertEquals(0, budget.bytes());
-        budget.begin(third, ImmediateEventExecutor.INSTANCE).grow(0, "revision", 90);
-        assertEquals(90, budget.bytes());
-    }
-
-    /** Most responses end with their first frame. */
-    @Test
-    void shouldLetNewAssembliesStartBeyondTheBudget() {
-        firstShare.grow(250);
-        firstShare.complete();
-        assertFalse(second.isPaused);
-        RevisionBudget.Share thirdShare = budget.begin(third, ImmediateEventExecutor.INSTANCE);
-        assertFalse(third.isPaused);
-        thirdShare.grow(1);
-        assertTrue(third.isPaused);
-    }
-
-    @Test
-    void shouldLimitTheFirstFramesHeld() {
-        List<ResponseSink> begun = new ArrayList<>();
-        for (int i = 0; i < 1_000; i++) {
-            ResponseSink answer = new ResponseSink();
-            RevisionBudget.Share share = budget.begin(answer, ImmediateEventExecutor.INSTANCE);
-            if (!answer.isPaused) {
-                begun.add(answer);
-                share.grow(10);
-            }
-        }
-        assertEquals(16, begun.size());
-        assertEquals(160, budget.bytes());
-        assertTrue(second.isPaused);
-        assertFalse(first.isPaused);
+        first.share.grow(1, "revision", 90);
+        second.share.grow(2, "revision", 90);
+        assertEquals(93, account.bytes());
+        assertFalse(second.share.mustPause());
+        second.share.complete();
+        first.share.end();
+        assertEquals(92, account.bytes());
+        second.share.end();
+        assertEquals(0, account.bytes());
+        new Response().share.grow(0, "revision", 90);
+        assertEquals(90, account.bytes());
     }
 
     @Test
     void shouldNotPileUpResponsesBehindSlowReaders() {
-        firstShare.grow(150);
-        firstShare.complete();
+        first.grow(150);
+        first.share.complete();
+        second.grow(50);
         assertFalse(second.isPaused);
-        secondShare.grow(50);
-        assertFalse(second.isPaused);
-        secondShare.grow(1);
+        second.grow(1);
         assertTrue(second.isPaused);
-        firstShare.end();
+        first.share.end();
         assertFalse(second.isPaused);
-        assertEquals(51, budget.bytes());
+        assertEquals(51, account.bytes());
     }
 
     @Test
     void shouldNotWaitForeverForAnUnreadResponse() {
-        firstShare.grow(250);
-        firstShare.complete();
-        secondShare.grow(1);
+        first.grow(250);
+        first.share.complete();
+        second.grow(1);
         assertTrue(second.isPaused);
-        firstShare.stall();
+        first.share.stall();
         assertFalse(second.isPaused);
-        firstShare.end();
-        secondShare.end();
-        assertEquals(0, budget.bytes());
+        first.share.end();
+        second.share.end();
+        assertEquals(0, account.bytes());
     }
 
     @Test
     void shouldNotPileUpStalledResponses() {
-        List<ResponseSink> slow = new ArrayList<>();
-        for (int i = 0; i < 5; i++) {
-            ResponseSink answer = new ResponseSink();
-            RevisionBudget.Share share = budget.begin(answer, ImmediateEventExecutor.INSTANCE);
-            share.grow(250);
-            share.complete();
-            share.stall();
-            slow.add(answer);
-        }
+        List<Response> slow = Stream.generate(() -> new Response().stallWith(250))
+                .limit(5)
+                .toList();
         assertEquals(
                 List.of(false, true, true, true, true),
-                slow.stream().map(answer -> answer.hasGivenUp).toList());
+                slow.stream().map(response -> response.hasGivenUp).toList());
+        slow.forEach(response -> response.share.end());
+        assertEquals(0, account.bytes());
     }
 
     @Test
     void shouldKeepStalledResponsesWhileMemoryIsFree() {
-        firstShare.grow(150);
-        firstShare.complete();
-        firstShare.stall();
-        secondShare.grow(150);
-        secondShare.complete();
-        secondShare.stall();
-        RevisionBudget.Share thirdShare = budget.begin(third, ImmediateEventExecutor.INSTANCE);
+        first.stallWith(150);
+        second.stallWith(150);
         assertFalse(second.hasGivenUp);
-        thirdShare.grow(1);
+        new Response().grow(1);
         assertTrue(second.hasGivenUp);
         assertFalse(first.hasGivenUp);
-        firstShare.end();
-        secondShare.end();
-        assertEquals(1, budget.bytes());
+        first.share.end();
+        second.share.end();
+        assertEquals(1, account.bytes());
     }
 
     @Test
     void shouldResumeTheNextWhenTheOldestIsCancelled() {
-        secondShare.grow(1);
-        firstShare.grow(150);
+        first.grow(150);
+        second.grow(1);
         assertTrue(second.isPaused);
-        firstShare.end();
+        first.share.end();
         assertFalse(second.isPaused);
-        assertEquals(1, budget.bytes());
+        assertEquals(1, account.bytes());
     }
 }

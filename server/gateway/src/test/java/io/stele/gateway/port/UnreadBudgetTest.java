@@ -42,7 +42,13 @@ class UnreadBudgetTest {
     private void sweep(long count) {
         for (long i = 0; i < count; i++) {
             budget.sweep();
+            runTasks();
         }
+    }
+
+    private void runTasks() {
+        first.runPendingTasks();
+        second.runPendingTasks();
     }
 
     @Test
@@ -62,6 +68,7 @@ class UnreadBudgetTest {
         assertFalse(reserve(secondResponses, LONG, "older"));
         assertFalse(reserve(firstResponses, LONG, "newer"));
         held.end();
+        runTasks();
         assertEquals(List.of("older"), retries);
     }
 
@@ -81,6 +88,7 @@ class UnreadBudgetTest {
         assertFalse(reserve(firstResponses, LONG, "again"));
         left.end();
         held.end();
+        runTasks();
         assertEquals(List.of("again"), retries);
     }
 
@@ -131,8 +139,10 @@ class UnreadBudgetTest {
     void shouldCloseTheLargestHolderFarBeyondTheBudget() {
         hold(firstResponses, BUDGET);
         hold(secondResponses, LIMIT + (UnreadBudget.EXCESS_SHARES - 1) * BUDGET);
+        runTasks();
         assertTrue(second.isOpen());
         hold(firstResponses, 1);
+        runTasks();
         assertTrue(first.isOpen());
         assertFalse(second.isOpen());
         assertEquals(BUDGET + 1, budget.bytes());
