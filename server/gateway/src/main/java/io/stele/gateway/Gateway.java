@@ -11,7 +11,6 @@ import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.RevisionBudget;
 import io.stele.gateway.port.GatewayThreads;
-import io.stele.gateway.port.PartialBudget;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadBudget;
 import io.stele.gateway.service.AuthService;
@@ -30,8 +29,8 @@ import io.stele.gateway.service.WatchService;
 import io.stele.gateway.v2.VersionTwo;
 import io.stele.protocol.LimitLog;
 import io.stele.transport.client.ClientBudget;
-import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
+import io.stele.transport.client.PartialBudget;
 import io.stele.transport.client.PortUse;
 import io.stele.transport.frontend.FrontEndContext;
 import java.util.List;
@@ -53,6 +52,7 @@ final class Gateway implements AutoCloseable {
     private final LimitLog limits;
     private final RevisionBudget revisions;
     private final UnreadBudget unread;
+    private final PartialBudget partial;
 
     private final FastThreadLocal<NodeCalls> calls = new FastThreadLocal<>() {
         @Override
@@ -68,16 +68,6 @@ final class Gateway implements AutoCloseable {
         }
     };
 
-    private final FastThreadLocal<PartialBudget> partial = new FastThreadLocal<>() {
-        @Override
-        protected PartialBudget initialValue() {
-            // Base64 in JSON takes four bytes for every three.
-            int lengthMax = context.requestBytesMax() / 3 * 4 + MESSAGE_SLACK_BYTES;
-            MemoryAccount account = context.link().memory().account(MemoryBudget.Use.PARTIAL_REQUESTS);
-            return new PartialBudget(account, lengthMax, limits, System::nanoTime);
-        }
-    };
-
     Gateway(FrontEndContext context, GatewayThreads threads) {
         this.context = context;
         this.threads = threads;
@@ -85,10 +75,13 @@ final class Gateway implements AutoCloseable {
                 context.settings().measuresCalls(), context.link().isTracing());
         limits = methods.limits();
         MemoryBudget memory = context.link().memory();
-        // The streams that wait behind the oldest hold up to one and a half of this budget.
-        revisions = new RevisionBudget(memory.account(MemoryBudget.Use.WATCH_REVISIONS), memory.shareBytes() * 2 / 3);
+        // Each stream that pauses takes one more frame, so those behind the oldest hold up to twice this budget.
+        revisions = new RevisionBudget(memory.account(MemoryBudget.Use.WATCH_REVISIONS), memory.shareBytes() / 2);
         long unreadBytesMax = Math.max(memory.shareBytes(), context.requestBytesMax());
         unread = new UnreadBudget(memory.account(MemoryBudget.Use.UNREAD_RESPONSES), unreadBytesMax, limits);
+        // Base64 in JSON takes four bytes for every three.
+        int requestLengthMax = context.requestBytesMax() / 3 * 4 + MESSAGE_SLACK_BYTES;
+        partial = new PartialBudget(memory.account(MemoryBudget.Use.PARTIAL_REQUESTS), requestLengthMax);
 
         hashing = new PasswordHashing(context.settings().bcryptCost(), limits);
         LeaderGate gate = new LeaderGate(calls::get, monitors::get);
@@ -120,14 +113,14 @@ final class Gateway implements AutoCloseable {
     // ---- connections that have moved to a gateway thread and are not being read yet
 
     void adoptHttp2(Channel channel, ByteBuf received, PortUse use) {
-        PartialRequests requests = partial.get().open(channel);
+        PartialRequests requests = openPartial(channel);
         GrpcServer.Budgets budgets = new GrpcServer.Budgets(
                 requests,
                 unread.open(channel),
                 ClientBudget.holderOf(channel),
                 calls.get().gate(requests));
         Consumer<Channel> handlers = stream -> http.serveStream(
-                stream, partial.get().open(stream), requests, budgets.unread(), budgets.gate(), use == PortUse.METRICS);
+                stream, openPartial(stream), requests, budgets.unread(), budgets.gate(), use == PortUse.METRICS);
         grpc.serve(
                 channel,
                 budgets,
@@ -138,11 +131,15 @@ final class Gateway implements AutoCloseable {
     }
 
     void adoptHttp(Channel channel, ByteBuf received) {
-        http.serve(channel, partial.get().open(channel), unread.open(channel), received);
+        http.serve(channel, openPartial(channel), unread.open(channel), received);
     }
 
     void adoptMetrics(Channel channel, ByteBuf received) {
-        http.serveMetrics(channel, partial.get().open(channel), unread.open(channel), received);
+        http.serveMetrics(channel, openPartial(channel), unread.open(channel), received);
+    }
+
+    private PartialRequests openPartial(Channel channel) {
+        return new PartialRequests(partial, channel, limits);
     }
 
     @Override

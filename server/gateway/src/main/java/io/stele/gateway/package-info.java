@@ -23,15 +23,14 @@
  *   <li>Unread responses ({@code UnreadBudget}): One share for read-ahead, an eighth per connection. Beyond it each
  *       response gets what its client has credit for ({@code PacedReply}), from half of the reserve, and then waits. A
  *       connection that reads nothing while others wait is closed. Two shares further, the largest holder is closed.
- *   <li>Watch revisions being assembled ({@code RevisionBudget}, {@code WatchFlow}): Two thirds of a share; events that
- *       several streams hold count once. Only the oldest continues. Any may start. The others soon stop waiting for a
+ *   <li>Watch revisions being assembled ({@code RevisionBudget}, {@code WatchFlow}): Half a share; events that
+ *       several streams hold count once. Only the oldest continues. The others soon stop waiting for a
  *       slow reader. With a full account, slow readers other than the oldest are disconnected, so that one finishes.
  *   <li>Shared watch events and their encodings ({@code SharedPool}): One share. Long events wait. A stream that holds
  *       some and takes no response meanwhile is disconnected.
- *   <li>Partly received requests ({@code PartialBudget}): One share and half of the reserve, and at least five shares.
- *       Beyond the share, only the oldest few connections are read; requests that arrive whole are not delayed.
- *       Then the largest holder's requests are refused. A connection that sends under 16 KB in 30 s is closed, and so
- *       is the oldest unauthenticated one if those hold half a share.
+ *   <li>Partly received requests ({@code PartialBudget}, {@code PartialRequests}): One share and half of the reserve.
+ *       Beyond the share, connections are read in turns; requests that arrive whole are not delayed. Then the largest
+ *       holder's requests are refused. A connection that sends under 16 KB in 30 s is closed.
  *   <li>Open calls and watch streams, the requests of paused streams, the decoded size of requests that a call keeps,
  *       and HTTP headers with their tokens: The link's {@code ClientBudget}. The largest holder's new call is refused.
  *   <li>Requests waiting for the node, with their tokens: One share and half of the reserve. Refused. The node stops

@@ -6,7 +6,6 @@ import io.stele.settings.ListenUrl;
 import io.stele.settings.ServerConfig;
 import io.stele.settings.Version;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.client.PortProtocol;
@@ -30,9 +29,6 @@ import org.slf4j.LoggerFactory;
 /** A member's TCP and Unix listeners, and the front ends that serve other protocols than the native one on them. */
 public final class ClientListeners implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientListeners.class);
-
-    /** The memory for partly received native requests holds at least this many of the longest. */
-    private static final int PARTIAL_REQUESTS_MIN = 5;
 
     private final ServerConfig config;
     private final ServerTls tls;
@@ -73,11 +69,8 @@ public final class ClientListeners implements AutoCloseable {
 
     /** The settings of the link, with the client, HTTP and metrics listeners. Call it once. */
     public ClientLinkContext context(long clusterId, long memberId) {
-        MemoryAccount partial = context.memory().account(MemoryBudget.Use.PARTIAL_FRAMES);
         context.identity(clusterId, memberId, config.name(), Version.NUMBER)
                 .requestBytesMax(config.maxRequestBytes())
-                .partial(partial)
-                .partialBytesMax(Math.max(partial.limitBytes(), (long) PARTIAL_REQUESTS_MIN * config.maxRequestBytes()))
                 .unsent(context.memory().account(MemoryBudget.Use.UNSENT_REPLIES))
                 .connectionsPerAddressMax(config.frontEnds().connectionsPerAddressMax())
                 .connectionsMax(ClientLinkContext.CONNECTIONS_MAX)

@@ -51,13 +51,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         CLOSED
     }
 
-    /** The connection's part in {@link PartialFrames#turns}. */
-    private enum Turn {
-        NONE,
-        AWAITED,
-        GRANTED
-    }
-
     /** How long the client may take to close after a Goodbye. Closing at once could lose the Goodbye. */
     private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -79,6 +72,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private final NettyClientLink link;
     private final ListenPoint point;
     private final ClientLinkContext context;
+    private final PartialBudget.Holder partial;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
 
     /** The lengths of the buffers that the socket has not taken yet. */
@@ -97,8 +91,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private boolean isFrameCleared;
     /** The remaining bytes of a refused request, which are discarded. */
     private int skippedLength;
-    /** How {@link #collected} is counted in the loop's budget. */
-    private boolean isCollectedUnauthenticated;
 
     private long id;
     private Caller caller = Caller.ANONYMOUS;
@@ -119,7 +111,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     private int clientFrameLengthMax;
     private ByteBuf collected;
-    private Turn turn = Turn.NONE;
     private long requestCount;
     private boolean isPaused;
     private boolean isRegistered;
@@ -140,6 +131,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         this.channel = channel;
         this.context = link.context();
         this.egress = new Egress(this, channel.alloc());
+        partial = loop.partialBudget.open(channel, this::resume);
     }
 
     @Override
@@ -237,19 +229,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     private void decodeCollected() {
         ByteBuf bytes = collected;
-        int capacity = bytes.capacity();
         int start = bytes.readerIndex();
         collected = null;
         decode(bytes);
         if (bytes.readerIndex() != start) {
             frameStartedNs = lastReadNs;
-            endTurn();
+            partial.endTurn();
         }
         if (bytes.isReadable()) {
             collected = bytes;
         } else {
             bytes.release();
-            loop.partialFrames.release(capacity, isCollectedUnauthenticated);
+            partial.release(partial.held());
         }
     }
 
@@ -606,7 +597,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             collected.writeBytes(received);
             received.release();
         }
-        if (!reserveCollected()) {
+        if (!partial.tryHold(collected.capacity())) {
             overloaded();
         }
     }
@@ -622,17 +613,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
         collected.writeBytes(received);
         received.release();
-        loop.partialFrames.release(before, isCollectedUnauthenticated);
-        if (!reserveCollected()) {
+        if (!partial.tryHold(collected.capacity())) {
             overloaded();
             return false;
         }
         return true;
-    }
-
-    private boolean reserveCollected() {
-        isCollectedUnauthenticated = AcceptedSocket.isUnauthenticated(channel);
-        return loop.partialFrames.reserve(collected.capacity(), isCollectedUnauthenticated);
     }
 
     private int growthMax() {
@@ -647,44 +632,21 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     /** While memory is short, stops reading a long frame until other connections have finished theirs. */
     private void awaitTurn() {
         if (collected == null
-                || turn != Turn.NONE
                 || isPaused
                 || state != State.OPEN
                 || collected.readableBytes() < LENGTH_LENGTH
-                || collected.getIntLE(collected.readerIndex()) <= Clearance.UNCHECKED_LENGTH_MAX
-                || !loop.partialFrames.needsTurns()) {
+                || collected.getIntLE(collected.readerIndex()) <= Clearance.UNCHECKED_LENGTH_MAX) {
             return;
         }
-        turn = loop.partialFrames.turns.acquire(this, AcceptedSocket.of(channel).host) ? Turn.GRANTED : Turn.AWAITED;
-        if (turn == Turn.AWAITED) {
+        partial.requestTurn();
+        if (partial.awaitsTurn()) {
             pause();
         }
     }
 
-    private void endTurn() {
-        if (turn != Turn.NONE) {
-            turn = Turn.NONE;
-            ClientConnection next = loop.partialFrames.turns.release(this, AcceptedSocket.of(channel).host);
-            if (next != null) {
-                next.channel.eventLoop().execute(next::onTurn);
-            }
-            if (isPaused) { // the frame was complete with what had been read before the pause
-                channel.eventLoop().execute(this::resume);
-            }
-        }
-    }
-
-    private void onTurn() {
-        if (turn == Turn.AWAITED) {
-            turn = Turn.GRANTED;
-            resume();
-        }
-    }
-
     private void releaseCollected() {
-        endTurn();
+        partial.release(partial.held());
         if (collected != null) {
-            loop.partialFrames.release(collected.capacity(), isCollectedUnauthenticated);
             collected.release();
             collected = null;
         }
@@ -702,7 +664,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void resume() {
-        if (!isPaused || state == State.CLOSED || turn == Turn.AWAITED) {
+        if (!isPaused || state == State.CLOSED || partial.awaitsTurn()) {
             return;
         }
         isPaused = false;

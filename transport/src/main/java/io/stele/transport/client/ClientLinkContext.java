@@ -61,8 +61,7 @@ public final class ClientLinkContext {
     int connectionQueueBytesMax = 4 * 1024 * 1024;
     long queueBytesMax = 64L * 1024 * 1024;
     MemoryAccount unsent = new MemoryAccount(queueBytesMax);
-    long partialBytesMax = 64L * 1024 * 1024;
-    MemoryAccount partial = new MemoryAccount(Long.MAX_VALUE);
+    MemoryAccount partial = memory.account(MemoryBudget.Use.PARTIAL_FRAMES);
     long handshakeTimeoutNs = TimeUnit.SECONDS.toNanos(5);
     long tlsTimeoutNs = TimeUnit.SECONDS.toNanos(10);
     long frameTimeoutNs = TimeUnit.SECONDS.toNanos(10);
@@ -227,18 +226,6 @@ public final class ClientLinkContext {
         return this;
     }
 
-    /** The limit of incomplete requests over all connections. */
-    public ClientLinkContext partialBytesMax(long value) {
-        partialBytesMax = value;
-        return this;
-    }
-
-    /** The account for incomplete requests, which may borrow from the member's reserve. */
-    public ClientLinkContext partial(MemoryAccount value) {
-        partial = value;
-        return this;
-    }
-
     /** From accept to a complete ClientHello. */
     public ClientLinkContext handshakeTimeoutNs(long value) {
         handshakeTimeoutNs = value;
@@ -289,7 +276,7 @@ public final class ClientLinkContext {
             connectionsPerAddressMax = Integer.MAX_VALUE;
         }
         require(inFlightMax > 0, "inFlightMax must be positive");
-        require(connectionQueueBytesMax > 0 && queueBytesMax > 0 && partialBytesMax > 0, "limits must be positive");
+        require(connectionQueueBytesMax > 0 && queueBytesMax > 0, "limits must be positive");
     }
 
     int frameLengthMax() {

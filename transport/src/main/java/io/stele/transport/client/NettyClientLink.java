@@ -63,7 +63,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final OverloadGate overloadGate = new OverloadGate();
     private final AtomicLong answeredWriteCount = new AtomicLong();
     private final SharedPool sharedPool;
-    private final PartialFrames partialFrames;
+    private final PartialBudget partialBudget;
     private final NetworkThreads threads;
     private final ManualIoEventLoop drivenLoop;
     private final DrivenLoop driver;
@@ -121,7 +121,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         metricsLimit =
                 new ConnectionLimit(metricsMax, metricsMax, metricsPorts, new ClientBudget(OTHER_PORT_BYTES_MAX));
         table = new ConnectionTable(context.connectionsMax + peersMax, context.connectionsMax);
-        partialFrames = new PartialFrames(context.partial, context.partialBytesMax, context.frameLengthMax());
+        partialBudget = new PartialBudget(context.partial, context.frameLengthMax());
         int loopCount = Math.max(1, context.loopCount);
         threads = new NetworkThreads("stele-net", loopCount, context.useEpoll, () -> new SpinStrategy(context.spinNs));
         threads.start(); // Netty would wait forever for a bind on a thread that cannot start
@@ -713,8 +713,8 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return readers;
     }
 
-    PartialFrames partialFrames() {
-        return partialFrames;
+    PartialBudget partialBudget() {
+        return partialBudget;
     }
 
     ConnectionTable table() {

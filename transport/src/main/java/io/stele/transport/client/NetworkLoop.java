@@ -43,7 +43,7 @@ final class NetworkLoop implements Runnable {
     private final ReplyQueue replyQueue = new ReplyQueue(REPLY_QUEUE_CAPACITY);
     private final Handshakes handshakes;
     private final boolean isForeign;
-    final PartialFrames partialFrames;
+    final PartialBudget partialBudget;
     private final long sweepIntervalNs;
     private final Runnable announceTask = this::announceNow;
     private final Runnable laterTurnTask = this::runLaterTurn;
@@ -94,10 +94,10 @@ final class NetworkLoop implements Runnable {
         this.link = link;
         this.eventLoop = eventLoop;
         this.handshakes = new Handshakes(context);
-        long foreignBytesMax = Math.max(context.memory.shareBytes(), context.frameLengthMax()); // for peers with TLS
-        partialFrames = isForeign
-                ? new PartialFrames(new MemoryAccount(Long.MAX_VALUE), foreignBytesMax, context.frameLengthMax())
-                : link.partialFrames();
+        // Peers with TLS have a budget of their own, which clients cannot fill.
+        long foreignBytes = context.memory.shareBytes();
+        MemoryAccount foreign = new MemoryAccount(foreignBytes / PartialBudget.SHARES_MIN, foreignBytes, () -> false);
+        partialBudget = isForeign ? new PartialBudget(foreign, context.frameLengthMax()) : link.partialBudget();
         long shortestNs = Math.min(
                 Math.min(context.handshakeTimeoutNs, context.frameTimeoutNs),
                 Math.min(

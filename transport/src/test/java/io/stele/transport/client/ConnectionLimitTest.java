@@ -1,6 +1,7 @@
 package io.stele.transport.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -92,6 +93,24 @@ class ConnectionLimitTest {
         assertNull(admitUser(listener, "2001:db8:1::1").refusal);
         limit.leave(first);
         assertNull(admitUser(listener, "2001:db8::2").refusal);
+    }
+
+    @Test
+    void shouldGiveUnauthenticatedConnectionsOnlyOneShareForTheirPartialRequests() {
+        MemoryAccount account = new MemoryAccount(6400, 64_000, () -> false);
+        PartialBudget partial = new PartialBudget(account, 1000);
+        ConnectionLimit.Share listener = limit.addListener(false);
+        AcceptedSocket first = admit(listener, "127.0.0.1");
+        PartialBudget.Holder flooding = partial.open(first.channel, () -> {});
+        PartialBudget.Holder other = partial.open(admit(listener, "127.0.0.2").channel, () -> {});
+        assertTrue(flooding.tryHold(4900) && other.tryHold(1000));
+        assertFalse(flooding.tryHold(4901) || other.tryHold(2000));
+
+        limit.onAuthenticated(first);
+        assertTrue(flooding.tryHold(40_000) && other.tryHold(4900));
+        flooding.release(40_000);
+        other.release(4900);
+        assertEquals(0, account.bytes());
     }
 
     @Test

@@ -435,7 +435,7 @@ class HostileClientTest {
 
     @Test
     void shouldReceiveLongFramesInTurnsWhenTheirMemoryIsShort() {
-        context.partialBytesMax(2 * 1024 * 1024);
+        context.requestBytesMax(400_000).partial = new MemoryAccount(512 * 1024, 2560 * 1024, () -> false);
         open();
         byte[] frame = SocketPeer.framed(buffer, 0, Requests.put(buffer, 0, 1, "key", new byte[300_000]));
         List<SocketPeer> peers = new ArrayList<>();
@@ -454,7 +454,7 @@ class HostileClientTest {
 
     @Test
     void shouldBoundTheMemoryOfUnfinishedFrames() {
-        context.partialBytesMax(64 * 1024);
+        context.partial = new MemoryAccount(64 * 1024);
         open();
         byte[] frame = SocketPeer.framed(buffer, 0, Requests.put(buffer, 0, 1, "key", new byte[15_000]));
         List<SocketPeer> peers = new ArrayList<>();

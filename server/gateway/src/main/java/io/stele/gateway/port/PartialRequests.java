@@ -4,9 +4,16 @@ import io.grpc.Status;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.stele.protocol.ApiError;
-import io.stele.transport.client.AcceptedSocket;
+import io.stele.protocol.Limit;
+import io.stele.protocol.LimitLog;
+import io.stele.transport.client.PartialBudget;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
-/** One connection's account in the {@link PartialBudget}. It also decides whether the connection is read. */
+/**
+ * An HTTP connection's account in the {@link PartialBudget}. It decides whether the connection is read, and closes one
+ * that holds memory and makes no progress, so that no other waits forever.
+ */
 public final class PartialRequests {
     /** The result of {@link #tryHold} for a request that must be refused. */
     public static final long REFUSED = -1;
@@ -17,19 +24,34 @@ public final class PartialRequests {
     /** The overhead charged for each piece, so that a request sent in tiny pieces is not free. */
     private static final long PIECE_BYTES = 128;
 
+    /** A client that sends less than this in {@link #STALL_SECONDS} is stalled, so trickling bytes does not help. */
+    private static final long PROGRESS_BYTES = 16 * 1024;
+
+    static final int STALL_SECONDS = 30;
+
     private final PartialBudget budget;
+    private final PartialBudget.Holder holder;
     private final Channel channel;
-    private long held;
+    private final LimitLog limits;
     private long arrived;
-    private long progressNs;
-    private boolean isPaused;
+    private int stalledSeconds;
     private boolean isBusy;
     private int checkCount;
     private boolean isOver;
 
-    PartialRequests(PartialBudget budget, Channel channel) {
+    /** Null unless it has held memory within the last second. */
+    private Future<?> ticks;
+
+    /** The account ends when the channel closes. */
+    public PartialRequests(PartialBudget budget, Channel channel, LimitLog limits) {
         this.budget = budget;
         this.channel = channel;
+        this.limits = limits;
+        holder = budget.open(channel, this::read);
+        var unused = channel.closeFuture().addListener(closed -> {
+            release(holder.held());
+            isOver = true;
+        });
     }
 
     /**
@@ -37,20 +59,38 @@ public final class PartialRequests {
      * the charge, to be released with the request, or {@link #REFUSED}.
      */
     public long tryHold(int length, int allocated) {
-        long counted = allocated + PIECE_BYTES;
-        return isOver || budget.admits(held, counted) ? charge(length, counted) : REFUSED;
+        if (isOver) {
+            return 0;
+        }
+        long charge = allocated + PIECE_BYTES;
+        if (!holder.tryHold(holder.held() + charge)) {
+            limits.onReached(Limit.MEMORY);
+            return REFUSED;
+        }
+        arrived += length;
+        if (arrived >= PROGRESS_BYTES) {
+            onProgress();
+        }
+        if (ticks == null) {
+            ticks = eventLoop().scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
+        }
+        holder.requestTurn();
+        if (holder.awaitsTurn()) {
+            read();
+        }
+        return charge;
     }
 
     /**
      * Likewise for the short input that belongs to no request yet, such as pipelined requests. It cannot be skipped, so
-     * the connection is closed if all memory is used up.
+     * the connection is closed if there is no room for it.
      */
     public long hold(int length) {
-        long counted = length + PIECE_BYTES;
-        if (!isOver && !budget.hasRoomFor(counted)) {
+        long charge = tryHold(length, length);
+        if (charge == REFUSED) {
             close();
         }
-        return charge(length, counted);
+        return Math.max(0, charge);
     }
 
     /** Whether the member's partly received requests take more than their share. */
@@ -58,27 +98,28 @@ public final class PartialRequests {
         return budget.isShort();
     }
 
-    private long charge(int length, long counted) {
-        if (isOver) {
-            return 0;
+    /** Releases the charge of a request that is complete or was dropped. */
+    public void release(long charge) {
+        if (!isOver && charge > 0) {
+            holder.release(charge);
+            onProgress();
         }
-        arrived += length;
-        if (held == 0 || arrived >= PartialBudget.PROGRESS_BYTES) {
-            arrived = 0;
-            progressNs = budget.nowNs();
-        }
-        held += counted;
-        budget.grown(this, counted);
-        return counted;
     }
 
-    /** Releases the charge of a request that is complete or was dropped. */
-    public void release(long counted) {
-        if (!isOver && counted > 0) {
-            assert counted <= held;
-            held -= counted;
-            progressNs = budget.nowNs();
-            budget.shrunk(this, counted);
+    private void onProgress() {
+        arrived = 0;
+        stalledSeconds = 0;
+    }
+
+    /** Time in which the server does not read is not counted against the client. */
+    private void tick() {
+        if (holder.held() == 0) {
+            ticks.cancel(false);
+            ticks = null;
+        } else if (isRead() && ++stalledSeconds > STALL_SECONDS) {
+            close();
+        } else if (isBusy || !budget.isShort()) {
+            holder.endTurn();
         }
     }
 
@@ -104,52 +145,20 @@ public final class PartialRequests {
 
     void endCheck() {
         checkCount--;
-        progressNs = budget.nowNs();
         read();
     }
 
-    boolean isUnauthenticated() {
-        return AcceptedSocket.isUnauthenticated(channel);
+    private boolean isRead() {
+        return !isBusy && !holder.awaitsTurn() && checkCount == 0;
     }
 
     private void read() {
-        channel.config().setAutoRead(!isBusy && !isPaused && checkCount == 0);
-    }
-
-    // ---- called by the budget
-
-    void pause() {
-        if (!isPaused) {
-            isPaused = true;
-            read();
-        }
-    }
-
-    void unpause() {
-        if (isPaused) {
-            isPaused = false;
-            progressNs = budget.nowNs();
-            read();
-        }
-    }
-
-    /** Whether the client has sent too little for too long. Time in which the server does not read is not counted. */
-    boolean isStalled(long nowNs) {
-        return !isPaused && !isBusy && checkCount == 0 && nowNs - progressNs > PartialBudget.STALL_NS;
+        channel.config().setAutoRead(isRead());
     }
 
     /** Bypasses the pipeline, where gRPC would wait forever for a call whose request never completes. */
-    void close() {
+    private void close() {
         channel.unsafe().close(channel.voidPromise());
-    }
-
-    void end() {
-        release(held);
-        isOver = true;
-    }
-
-    long held() {
-        return held;
     }
 
     EventLoop eventLoop() {

@@ -81,8 +81,7 @@ final class EmbeddedClient extends Http2FrameAdapter implements AutoCloseable {
 
     EmbeddedClient(MethodTable methods, int streamWindow) {
         server.freezeTime();
-        PartialRequests partial = Budgets.partial(4 * MESSAGE_LENGTH_MAX, MESSAGE_LENGTH_MAX, () -> 0)
-                .open(server);
+        PartialRequests partial = Budgets.open(Budgets.partial(4 * MESSAGE_LENGTH_MAX, MESSAGE_LENGTH_MAX), server);
         GrpcServer.Budgets budgets = new GrpcServer.Budgets(
                 partial, Budgets.unread(1 << 24).open(server), heap.open(null), CallerGate.open(partial));
         new GrpcServer(methods, FrontEndSettings.DEFAULT, MESSAGE_LENGTH_MAX, overload, server.eventLoop())

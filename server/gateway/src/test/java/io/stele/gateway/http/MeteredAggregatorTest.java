@@ -11,15 +11,17 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.stele.gateway.port.Budgets;
-import io.stele.gateway.port.PartialBudget;
+import io.stele.gateway.port.PartialRequests;
+import io.stele.transport.client.PartialBudget;
 import org.junit.jupiter.api.Test;
 
 final class MeteredAggregatorTest {
-    private final PartialBudget budget = Budgets.partial(100_000, 10_000, () -> 0);
+    private final PartialBudget budget = Budgets.partial(100_000, 10_000);
 
     private EmbeddedChannel connect() {
         EmbeddedChannel channel = new EmbeddedChannel();
-        channel.pipeline().addLast(new HttpServerCodec(), new MeteredAggregator(1 << 20, budget.open(channel)));
+        PartialRequests requests = Budgets.open(budget, channel);
+        channel.pipeline().addLast(new HttpServerCodec(), new MeteredAggregator(1 << 20, requests));
         return channel;
     }
 
@@ -49,7 +51,10 @@ final class MeteredAggregatorTest {
 
     @Test
     void shouldServeAProbeWhileTheMemoryIsUsedUp() {
-        assertTrue(budget.open(new EmbeddedChannel()).hold(99_800) > 0);
+        long charge;
+        do {
+            charge = Budgets.open(budget, new EmbeddedChannel()).tryHold(1, 1);
+        } while (charge != PartialRequests.REFUSED);
         EmbeddedChannel probe = connect();
         send(probe, "GET /livez HTTP/1.1\r\n\r\n");
         assertReceived(probe, Status.Code.OK);

@@ -1,9 +1,10 @@
 package io.stele.gateway.port;
 
+import io.netty.channel.Channel;
 import io.stele.protocol.LimitLog;
 import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
-import java.util.function.LongSupplier;
+import io.stele.transport.client.PartialBudget;
 
 /** Budgets for tests, each in a member's memory of its own. */
 public final class Budgets {
@@ -26,8 +27,11 @@ public final class Budgets {
         return new UnreadBudget(account(2 * bytesMax), bytesMax, unlogged());
     }
 
-    public static PartialBudget partial(long bytesMax, long requestBytesMax, LongSupplier clockNs) {
-        return new PartialBudget(
-                new MemoryAccount(bytesMax / 5, bytesMax, () -> false), requestBytesMax, unlogged(), clockNs);
+    public static PartialBudget partial(long bytesMax, long requestBytesMax) {
+        return new PartialBudget(new MemoryAccount(bytesMax / 5, bytesMax, () -> false), requestBytesMax);
+    }
+
+    public static PartialRequests open(PartialBudget budget, Channel channel) {
+        return new PartialRequests(budget, channel, unlogged());
     }
 }
