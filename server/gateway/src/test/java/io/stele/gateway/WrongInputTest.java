@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 /** Invalid lease and watch requests get etcd's responses, and do not affect other clients. */
 @TestInstance(Lifecycle.PER_CLASS)
 class WrongInputTest {
-    private static final int WATCHES_PER_STREAM_MAX = 100_000;
+    private static final int MANY_WATCHES = 120_000;
     private static final long TTL_MAX = 9_000_000_000L;
     private static final long NEVER_GRANTED = 404;
 
@@ -156,26 +156,21 @@ class WrongInputTest {
 
     @Test
     @Tag("slow")
-    void shouldRefuseAWatchBeyondTheLimitAndEndAllWithTheirStream() throws Exception {
+    void shouldServeManyWatchesAndEndAllWithTheirStream() throws Exception {
+        long before = watchCount();
         WatchStream watches = new WatchStream(node.channel());
-        for (int i = 0; i < WATCHES_PER_STREAM_MAX; i++) {
+        for (int i = 0; i < MANY_WATCHES; i++) {
             watches.request(watch("many/" + i));
         }
-        for (int i = 0; i < WATCHES_PER_STREAM_MAX; i++) {
+        for (int i = 0; i < MANY_WATCHES; i++) {
             assertFalse(watches.next().getCanceled());
         }
-        watches.request(watch("many/too"));
-        assertWatchRefused("stele: a connection may have 100000 watches", watches.next());
-        long revision = node.put("many/99999", "");
-        assertEquals(revision, watches.next().getEvents(0).getKv().getModRevision(), "the others go on");
-        watches.cancel(0);
-        assertTrue(watches.next().getCanceled());
-        watches.request(watch("many/too"));
-        assertFalse(watches.next().getCanceled(), "there is room for one again");
+        long revision = node.put("many/" + (MANY_WATCHES - 1), "");
+        assertEquals(revision, watches.next().getEvents(0).getKv().getModRevision());
 
-        assertTrue(watchCount() >= WATCHES_PER_STREAM_MAX);
+        assertTrue(watchCount() >= MANY_WATCHES);
         watches.requests.onError(new IllegalStateException("gone"));
-        while (watchCount() >= WATCHES_PER_STREAM_MAX) {
+        while (watchCount() > before) {
             Thread.onSpinWait();
         }
     }
