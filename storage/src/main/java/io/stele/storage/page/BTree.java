@@ -363,7 +363,7 @@ public final class BTree {
         UnsafeBuffer b = path.buffers[leaf];
         int p = path.offsets[leaf];
         int index = path.indexes[leaf];
-        into.isWritable = writer.isWritable(path.blocks[leaf]);
+        into.isWritable = Page.epoch(b, p) == epochs.current();
         into.usedBytes = writer.bytesOf(leaf) - PageDescriptor.PAGE_HEADER_BYTES - Page.free(b, p, LEAF_SLOT_BYTES);
         into.entryBytes = LEAF_SLOT_BYTES + Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index));
         into.outsideBytes = Page.isOverflow(b, p, index) ? ValueReference.length(b, p, index) : 0;

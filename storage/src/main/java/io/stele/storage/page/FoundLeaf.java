@@ -20,7 +20,10 @@ public final class FoundLeaf {
         return lastKey;
     }
 
-    /** Whether the leaf can be changed in place, so that a change causes no further write to the disk. */
+    /**
+     * Whether the leaf is of the current epoch, so that a change causes no further write to the disk. A closed leaf is
+     * copied once, but its blocks are free at once.
+     */
     public boolean isWritable() {
         return isWritable;
     }

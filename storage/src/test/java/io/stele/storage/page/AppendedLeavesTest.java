@@ -141,6 +141,19 @@ final class AppendedLeavesTest {
         assertIntact();
     }
 
+    /** Otherwise a compaction that follows the puts closely would put off each removal, which takes longer. */
+    @Test
+    void shouldRemoveFromAClosedLeafOfThisEpochWithoutUsingMoreSpace() {
+        appendLeaves(5);
+        byte[] closed = key(last / 2);
+        long free = store.spaceFree();
+        assertTrue(tree.get(new UnsafeBuffer(closed), 0, Integer.BYTES, null));
+        assertTrue(tree.foundLeaf(new FoundLeaf()).isWritable());
+        model.remove(tree, closed);
+        assertEquals(free, store.spaceFree());
+        assertIntact();
+    }
+
     @Test
     void shouldReportAFailedWriteAndPublishNoRootOverIt() {
         appendLeaves(3);
