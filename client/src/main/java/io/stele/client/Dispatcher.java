@@ -37,7 +37,6 @@ final class Dispatcher {
     private final Connector connector;
     private final ConnectionSlot[] connectionSlots;
     final DedupSessions dedupSessions;
-    final WriteThrottle throttle;
     final ClientMemory budget;
     final CapacityQueue queue;
     final CallingThreads callers;
@@ -64,7 +63,6 @@ final class Dispatcher {
         queue = new CapacityQueue(this, budget, context, connector);
         callers = new CallingThreads(client, context, budget, queue);
         dedupSessions = new DedupSessions(client, context);
-        throttle = new WriteThrottle(context.scheduler);
     }
 
     private void onConsumed() {
@@ -83,10 +81,6 @@ final class Dispatcher {
                 request.body.finishEncoding();
             } catch (OutOfMemoryError e) {
                 request.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "cannot encode the request: " + e);
-                return true;
-            }
-            if (throttle.refuses(request)) {
-                request.refuse(ApiError.OVERLOADED.code(), Reason.TOO_MANY_REQUESTS, ApiError.OVERLOADED.text());
                 return true;
             }
         }
@@ -375,7 +369,6 @@ final class Dispatcher {
         budget.release(request, hasFailed);
         if (!hasFailed && !request.is(Trait.PRIORITY)) {
             queue.onProgress();
-            throttle.onSucceeded(request);
         }
         if (!request.numbering.isNumbered()) {
             return;

@@ -470,7 +470,6 @@ final class MemberConnection implements ServerHandler {
         errorDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
         ErrorCode code = errorDecoder.code();
         Outcome outcome = pending.isWrite() ? ReplyFields.outcomeOfWrite(errorDecoder) : Outcome.NOT_APPLIED;
-        long sentNs = pending.sentNs;
         boolean isOverloaded = errorDecoder.flags().more();
         boolean isBehind = errorDecoder.flags().learner();
         boolean isCompacted = errorDecoder.flags().previous();
@@ -497,7 +496,6 @@ final class MemberConnection implements ServerHandler {
         }
         done(pending);
         if (isOverloaded && handler instanceof Request call) { // a retry would add to the load, and overtake writes
-            client.dispatcher.throttle.onRefused(call, call.deadline.remainingNs(sentNs));
             call.refuse(code, SteleException.Reason.TOO_MANY_REQUESTS, text);
         } else if (isCompacted && handler instanceof Request call) {
             call.failAfterRun(new ResultCompactedException(outcome, hasSucceeded, writtenAt));
