@@ -105,7 +105,6 @@ final class Gateway implements AutoCloseable {
                 methods,
                 context.settings(),
                 context.requestBytesMax() + MESSAGE_SLACK_BYTES,
-                context.link().overloadGate(),
                 threads.next());
         threads.forEach(thread -> thread.execute(calls::get));
     }

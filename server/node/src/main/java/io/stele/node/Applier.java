@@ -112,7 +112,7 @@ final class Applier {
         long beganNs = clock.nanoTime();
         long next = from;
         long nowNs = beganNs;
-        for (; next <= to && (next == from || !isTimeUp(beganNs, nowNs)); next++) {
+        for (; next <= to && (next == from || !time.quota().isUsedUpByApplies(beganNs, nowNs)); next++) {
             if (!fetches.isReady(next)) {
                 wait = ApplyWait.READ;
                 break; // a reader thread wakes the node
@@ -142,12 +142,6 @@ final class Applier {
         }
         log.onApplied(next - 1);
         return (int) (next - from);
-    }
-
-    private boolean isTimeUp(long beganNs, long nowNs) {
-        return completions.isBehind()
-                ? time.quota().isUsedUpWhenBehind(beganNs, nowNs)
-                : time.quota().isUsedUp(beganNs, nowNs);
     }
 
     /** Reads one entry or more, and announces them to the batch. Returns the index of the last. */

@@ -4,7 +4,6 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.IoReader;
-import io.stele.transport.client.OverloadGate;
 import org.agrona.DirectBuffer;
 
 /** Delegates to another link. Subclasses override methods to observe or alter the traffic. */
@@ -28,11 +27,6 @@ public class ForwardingClientLink implements ClientLink {
     @Override
     public long spentNs() {
         return link.spentNs();
-    }
-
-    @Override
-    public OverloadGate overloadGate() {
-        return link.overloadGate();
     }
 
     @Override

@@ -33,7 +33,6 @@ public enum Limit {
     COLD_READS("cold-reads", "too many reads wait for the disk"),
     KEEP_ALIVES("keep-alives", "too many keep-alives wait for the leader"),
     USER_RATE("user-rate", "a user is over a rate of --user-limits-file"),
-    USER_QUEUE("user-queue", "16,384 requests of one user wait for their turn"),
     LOGINS("logins", "too many logins wait for their password check");
 
     private final String label;

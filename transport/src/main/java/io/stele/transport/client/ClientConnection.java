@@ -107,7 +107,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
      */
     private long callerSpentNs;
 
-    private final SocketWait socketWait = new SocketWait();
+    /**
+     * When the client sent the last SetTimeout, by this member's clock. Each states the time since the one before it,
+     * so one that is read later than that has waited in the socket.
+     */
+    private long sentNs;
+
+    /** Whether the connection was paused since the last sweep, and in the interval before. If not, it has no queue. */
+    private boolean hasPaused;
+
+    private boolean hadPaused;
 
     private int clientFrameLengthMax;
     private ByteBuf collected;
@@ -382,7 +391,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             return true;
         }
         clientFrameLengthMax = (int) Math.min(hello.frameLengthMax(), FrameDescriptor.FRAME_LENGTH_CEILING);
-        socketWait.onOpened(lastReadNs);
+        sentNs = lastReadNs;
         hello.skipClientName();
         if (!useToken(Handshakes.token(hello))) {
             return true;
@@ -497,11 +506,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         int length = hasContext ? frameLength - TracedFrame.CONTEXT_LENGTH : frameLength;
         TraceParent trace = hasContext && context.isTracing ? TracedFrame.parent(view, frameLength) : null;
         Caller sender = caller.withTrace(trace);
-        long waitedNs = socketWait.waitedNs(callerTimeoutNs / CallerTimeouts.STEPS, lastReadNs);
+        long waitedNs = waitInSocketNs(callerTimeoutNs / CallerTimeouts.STEPS);
         long timeoutNs = callerTimeoutNs == 0 ? 0 : Math.max(1, callerTimeoutNs - waitedNs);
         long spentNs = callerSpentNs + callerTimeoutNs - timeoutNs;
         return (!point.isPeerPort() && loop.offerToReader(this, sender, lastReadNs, timeoutNs, view, 0, length))
                 || enqueue(sender, lastReadNs, timeoutNs, spentNs, view, length);
+    }
+
+    /** The wait of the frame that was just read, which the client sent at most this long after {@link #sentNs}. */
+    private long waitInSocketNs(long laterNs) {
+        return hasPaused || hadPaused ? Math.max(0, lastReadNs - sentNs - laterNs) : 0;
     }
 
     /** Only the I/O thread answers probes. If the client's replies are backed up, the probe waits here. */
@@ -553,7 +567,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         } else {
             callerTimeoutNs = TimeUnit.MILLISECONDS.toNanos(setting.timeoutMs());
             callerSpentNs = Math.min(callerTimeoutNs, TimeUnit.MILLISECONDS.toNanos(setting.spentMs()));
-            socketWait.onSetTimeout(TimeUnit.MILLISECONDS.toNanos(setting.intervalMs()), lastReadNs);
+            sentNs = lastReadNs - waitInSocketNs(TimeUnit.MILLISECONDS.toNanos(setting.intervalMs()));
         }
     }
 
@@ -657,7 +671,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private void pause() {
         if (!isPaused) {
             isPaused = true;
-            socketWait.onPaused(loop.nowNs());
+            hasPaused = true;
             channel.config().setAutoRead(false);
         }
     }
@@ -669,7 +683,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
         isPaused = false;
         frameStartedNs = loop.nowNs();
-        socketWait.onResumed(frameStartedNs);
         if (collected != null) {
             decodeCollected();
         }
@@ -684,12 +697,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
      * for hung, and send all its requests again through another one. That repeats no work if this member has seen
      * only the request that waits.
      */
-    void reportBusy(long sweptNs) {
-        if (state == State.OPEN
-                && socketWait.wasPausedSince(sweptNs)
-                && hasSeveralRequests()
-                && !isWriting()
-                && unsentPongs == 0) {
+    void reportBusy() {
+        if (state == State.OPEN && hadPaused && hasSeveralRequests() && !isWriting() && unsentPongs == 0) {
             replyDirectly(loop.handshakes().busy(channel.alloc()));
         }
     }
@@ -801,6 +810,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     // ---- deadlines
 
     void sweep(long nowNs) {
+        hadPaused = hasPaused;
+        hasPaused = isPaused;
         switch (state) {
             case SNIFFING, HANDSHAKE -> {
                 if (refusal != null && nowNs - startedNs > LINGER_NS) {

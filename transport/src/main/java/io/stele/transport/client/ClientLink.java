@@ -109,11 +109,6 @@ public interface ClientLink extends AutoCloseable {
         return false;
     }
 
-    /** The gate at which the link's threads refuse late writes. The node asks for it once. */
-    default OverloadGate overloadGate() {
-        return new OverloadGate();
-    }
-
     /** While true, a client must authenticate before the link buffers a long request from it. */
     default void requireAuthentication(boolean value) {}
 

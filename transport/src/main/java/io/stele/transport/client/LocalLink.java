@@ -25,11 +25,6 @@ public interface LocalLink {
         return 0;
     }
 
-    /** See {@link ClientLink#overloadGate}. */
-    default OverloadGate overloadGate() {
-        return new OverloadGate();
-    }
-
     /** False while the member warms up, although its metrics ports are open. Thread-safe. */
     default boolean areClientPortsOpen() {
         return true;

@@ -60,7 +60,6 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final ClientLinkContext context;
     private final ConnectionTable table;
     private final Ingress ingress;
-    private final OverloadGate overloadGate = new OverloadGate();
     private final AtomicLong answeredWriteCount = new AtomicLong();
     private final SharedPool sharedPool;
     private final PartialBudget partialBudget;
@@ -385,11 +384,6 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     @Override
     public long leaderId() {
         return leaderId;
-    }
-
-    @Override
-    public OverloadGate overloadGate() {
-        return overloadGate;
     }
 
     @Override

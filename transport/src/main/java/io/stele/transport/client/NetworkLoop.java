@@ -82,7 +82,6 @@ final class NetworkLoop implements Runnable {
     private boolean hasEnqueued;
     private boolean isAnnounceDue;
     private boolean isSweeping;
-    private long sweptNs = System.nanoTime();
     private long sweptWriteCount;
     private long requestCount;
 
@@ -408,11 +407,10 @@ final class NetworkLoop implements Runnable {
                 ClientConnection connection = connections.get(i);
                 connection.sweep(nowNs);
                 if (writeCount != sweptWriteCount) {
-                    connection.reportBusy(sweptNs);
+                    connection.reportBusy();
                 }
             }
         }
-        sweptNs = nowNs;
         sweptWriteCount = writeCount;
     }
 

@@ -12,17 +12,21 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import io.stele.gateway.call.Requests;
 import io.stele.gateway.call.ResponseSink;
+import io.stele.gateway.etcdserverpb.PutRequest;
+import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.node.Statuses;
 import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
+import io.stele.protocol.Limit;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientBudget;
+import io.stele.transport.client.ConcurrencyLimit;
 
 /** One gRPC call: passes the messages of an HTTP/2 stream to a method, and its responses back. */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty resets the stream if a write fails
-final class GrpcCall<Q, R> implements ResponseSink<R> {
+final class GrpcCall<Q, R> implements ResponseSink<R>, ConcurrencyLimit.Request {
     /** With this much unsent, the call sends no further message, and usually receives none. */
     private static final int UNSENT_BYTES_MAX = 32 * 1024;
 
@@ -49,14 +53,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private Requests<Q> requests;
     private RequestBuffer unparsed;
     private int unreturnedWindow;
-    private boolean hasMetOverload;
     private boolean hasRequest;
-
-    /** Whether it counts as a write that is on its way to the node. */
-    private boolean isAwaited;
-
-    /** Whether the connection's {@link UploadPace} awaits its body. */
-    private boolean isUploading;
 
     private boolean hasLastFrame;
     private boolean isInputDone;
@@ -105,13 +102,19 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
 
     void start() {
         requests = route.method().opener().apply(this);
-        if (EarlyRefusals.isWrite(route.requestType())) {
-            meetOverload(Unpooled.EMPTY_BUFFER); // before its body, which a client that waits for flow control keeps
+        if (isLimited() && !isOver) {
+            connection.writes().add(this); // before its body, which a client that waits for flow control keeps
         }
+    }
+
+    /** Whether it may carry values, and so counts towards its connection's {@link ConcurrencyLimit}. */
+    private boolean isLimited() {
+        return hasDeadline() && (route.requestType() == PutRequest.class || route.requestType() == TxnRequest.class);
     }
 
     /** Returns how much of the stream's flow control window the client gets back now. */
     int onData(ByteBuf data, int padding, boolean isLast) {
+        connection.widenWindow(data.readableBytes());
         unreturnedWindow += data.readableBytes() + padding;
         hasLastFrame |= isLast;
         // Taken out first: a handler can end the call, which releases this field.
@@ -122,7 +125,6 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         try {
             bytes = before == null ? data : before.append(data);
             int available = bytes.readableBytes();
-            meetOverload(bytes);
             deliver(bytes);
             if (before != null && !isOver) {
                 keepsBuffer = isPaused || (bytes.readableBytes() == available && !before.isBacklog());
@@ -138,43 +140,21 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         return isPaused && !isOver ? 0 : takeWindow();
     }
 
-    /** Decides once on a write, also if the overload begins while it arrives. {@code first} begins the request. */
-    private void meetOverload(ByteBuf first) {
-        EarlyRefusals refusals = connection.earlyRefusals();
-        if (!refusals.isOverloaded() || hasMetOverload || hasRequest || isOver || !hasDeadline()) {
-            return;
-        }
-        hasMetOverload = true;
-        if (EarlyRefusals.isWrite(route.requestType()) || EarlyRefusals.beginsWritingTxn(route.requestType(), first)) {
-            switch (refusals.admit(timeoutNs, timeoutNs())) {
-                case REFUSED -> {
-                    connection.readPause().onRefused();
-                    abort(EarlyRefusals.REFUSAL, true);
-                }
-                case COUNTED -> isAwaited = true;
-                case UNCONCERNED -> {}
-            }
-        }
+    @Override
+    public long callerTimeoutNs() {
+        return timeoutNs;
     }
 
-    /** Refuses an upload that is still incomplete, if too many are ahead of it. */
-    void awaitBody() {
-        if (!hasRequest && !isOver && !isPaused) {
-            isUploading = connection.earlyRefusals().tryAwait(connection.uploads(), timeoutNs);
-            if (!isUploading) {
-                abort(EarlyRefusals.REFUSAL, true);
-            }
-        }
+    @Override
+    public long remainingNs(long nowNs) {
+        return timeoutNs - (nowNs - openedNs);
     }
 
-    private void endWait() {
-        if (isUploading) {
-            isUploading = false;
-            connection.uploads().onWaitEnded();
-        }
-        if (isAwaited) {
-            isAwaited = false;
-            connection.earlyRefusals().onWaitEnded();
+    @Override
+    public void refuse() {
+        if (!hasRequest) {
+            connection.limits().onReached(Limit.OVERLOAD);
+            abort(Statuses.OVERLOADED);
         }
     }
 
@@ -188,10 +168,6 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
                     break;
                 }
                 hasRequest = true;
-                if (EarlyRefusals.isUpload(route.requestType())) {
-                    connection.uploads().onArrived();
-                }
-                endWait();
                 route.counts().onReceived();
                 if (route.takesOneRequest()) {
                     chargeRequest(decoded.size());
@@ -295,7 +271,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
 
     @Override
     public long timeoutNs() {
-        return hasDeadline() ? Math.max(1, timeoutNs - (System.nanoTime() - openedNs)) : 0;
+        return hasDeadline() ? Math.max(1, remainingNs(System.nanoTime())) : 0;
     }
 
     @Override
@@ -454,28 +430,27 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     @Override
     public void fail(Status status) {
         if (isOver || !Statuses.isReplicaBehind(status)) {
-            fail(status, false);
+            endWith(status);
             return;
         }
         boolean isSentAway = connection.sendClientAway();
         if (!isSentAway || isGoClient || hasSentHeaders || !route.takesOneRequest()) {
-            fail(ReplicaRefusals.status(status, route.method().descriptor(), isGoClient), false);
+            endWith(ReplicaRefusals.status(status, route.method().descriptor(), isGoClient));
         } else if (finish(status.getCode())) {
             connection.reset(stream, Http2Error.REFUSED_STREAM); // gRPC repeats the call once, on another connection
         }
     }
 
-    private void fail(Status status, boolean isEarlyRefusal) {
+    private void endWith(Status status) {
+        if (isLimited() && status.equals(Statuses.OVERLOADED)) {
+            connection.writes().onShed(this, System.nanoTime());
+        }
         if (!finish(status.getCode())) {
             return;
         }
         boolean isWhole = !hasSentHeaders;
         hasSentHeaders = true;
-        if (isWhole && isEarlyRefusal && connection.canBatchRefusal()) {
-            connection.batchRefusal(stream, hasLastFrame);
-        } else {
-            writeLast(isWhole ? GrpcHeaders.trailersOnly(HttpResponseStatus.OK, status) : GrpcHeaders.trailers(status));
-        }
+        writeLast(isWhole ? GrpcHeaders.trailersOnly(HttpResponseStatus.OK, status) : GrpcHeaders.trailers(status));
         if (isPaused) { // the client may still be sending
             connection.channel().eventLoop().execute(() -> connection.returnWindow(stream, takeWindow()));
         }
@@ -509,12 +484,8 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
 
     @Override
     public void abort(Status status) {
-        abort(status, false);
-    }
-
-    private void abort(Status status, boolean isEarlyRefusal) {
         if (!isOver) {
-            fail(status, isEarlyRefusal);
+            endWith(status);
             if (onCancel != null) {
                 onCancel.run();
             }
@@ -527,10 +498,11 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
             return false;
         }
         isOver = true;
-        if (isUploading && (code == Status.Code.CANCELLED || code == Status.Code.DEADLINE_EXCEEDED)) {
-            connection.uploads().onAbandoned(timeoutNs, spentNs(), System.nanoTime());
+        if (isLimited() && hasRequest) {
+            connection.writes().onFinished(this);
+        } else if (isLimited() && connection.writes().onMissed(this, System.nanoTime())) {
+            connection.narrowWindow();
         }
-        endWait();
         route.counts().onHandled(code, startedNs);
         releaseRequest();
         if (unparsed != null) {

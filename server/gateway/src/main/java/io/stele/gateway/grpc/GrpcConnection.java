@@ -23,7 +23,10 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.stele.gateway.call.Traffic;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.protocol.Limit;
+import io.stele.protocol.LimitLog;
 import io.stele.transport.client.ChannelCaller;
+import io.stele.transport.client.ConcurrencyLimit;
+import io.stele.transport.client.LoadShedder;
 import java.io.IOException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -43,19 +46,15 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private final OpenStreams streams;
     private final Keepalive keepalive;
     private final long openedNs = System.nanoTime();
-    private final UploadPace uploads = new UploadPace(System.nanoTime());
+    private final ConcurrencyLimit writes = new ConcurrencyLimit();
     private final Runnable flushTask = this::flushNow;
 
     private ChannelHandlerContext context;
     private PingAcks pingAcks;
-    private ReadPause readPause;
     private Future<?> keepaliveTimer;
     private boolean isFlushDue;
     private int unsentFrameCount;
-    private int pauseCount;
-
-    /** While a {@link ReadPause} lasts; else null. */
-    private Future<?> pauseTimer;
+    private int window = GrpcServer.FLOW_CONTROL_WINDOW;
 
     /** While the first GOAWAY of a graceful shutdown is unconfirmed; else null. */
     private Future<?> shutdownTimer;
@@ -82,63 +81,44 @@ final class GrpcConnection extends Http2ConnectionHandler {
     public void handlerAdded(ChannelHandlerContext added) throws Exception {
         context = added;
         pingAcks = new PingAcks(added.executor(), this::acknowledgePing);
-        readPause = new ReadPause(added.executor().ticker().nanoTime());
         added.pipeline().addBefore(added.name(), null, batch);
         super.handlerAdded(added);
-        resizeWindow(GrpcServer.FLOW_CONTROL_WINDOW);
+        resizeWindow();
         scheduleKeepalive(System.nanoTime());
     }
 
-    /** Sets the connection's window. A smaller one takes effect once the client has used what it was given. */
-    private void resizeWindow(int length) throws Http2Exception {
-        Http2LocalFlowController flow = decoder().flowController();
-        Http2Stream all = connection().connectionStream();
-        if (length != flow.initialWindowSize(all)) {
-            flow.incrementWindowSize(all, length - flow.initialWindowSize(all));
-        }
+    /**
+     * Uploads were shed, so the link is saturated. The headers of new calls wait unseen behind all that the connection's
+     * window has let into the socket. So the window starts again from HTTP/2's default.
+     */
+    void narrowWindow() {
+        window = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext ignored, Object message) throws Exception {
-        if (message instanceof ByteBuf bytes) {
-            uploads.onRead(bytes.readableBytes());
-            readPause.onRead(bytes.readableBytes());
+    /** The unseen wait grows by a tolerable part of the time that passes, whatever the link's speed is. */
+    void widenWindow(int readLength) {
+        window = Math.min(GrpcServer.FLOW_CONTROL_WINDOW, window + readLength / LoadShedder.TOLERANCE);
+    }
+
+    /** A smaller window takes effect once the client has used what it was given. */
+    private void resizeWindow() throws Http2Exception {
+        Http2LocalFlowController flow = decoder().flowController();
+        Http2Stream all = connection().connectionStream();
+        if (window != flow.initialWindowSize(all)) {
+            flow.incrementWindowSize(all, window - flow.initialWindowSize(all));
         }
-        super.channelRead(context, message);
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ignored) throws Exception {
-        long nowNs = System.nanoTime();
-        keepalive.onRead(nowNs);
-        streams.onReadComplete();
-        resizeWindow(uploads.window(nowNs));
-        long pauseNs = readPause.endRound(context.executor().ticker().nanoTime());
-        if (pauseNs > 0 && pauseTimer == null) {
-            pauseReading();
-            pauseTimer = context.executor().schedule(this::endPause, pauseNs, TimeUnit.NANOSECONDS);
-        }
+        keepalive.onRead(System.nanoTime());
+        resizeWindow();
         if (budgets.partial().isBusy()) {
             discardSomeReadBytes();
             flush(context); // Netty's handler would read more although auto-read is off
         } else {
             super.channelReadComplete(context);
         }
-    }
-
-    /** A response that is still unsent afterwards may need a WINDOW_UPDATE, which a pause would leave unread. */
-    @Override
-    public void flush(ChannelHandlerContext ignored) {
-        super.flush(context);
-        if (unsentFrameCount > 0 && pauseTimer != null) {
-            pauseTimer.cancel(false);
-            endPause();
-        }
-    }
-
-    private void endPause() {
-        pauseTimer = null;
-        resumeReading();
     }
 
     @Override
@@ -174,28 +154,12 @@ final class GrpcConnection extends Http2ConnectionHandler {
         return PartialRequests.REFUSAL;
     }
 
-    EarlyRefusals earlyRefusals() {
-        return server.earlyRefusals();
+    ConcurrencyLimit writes() {
+        return writes;
     }
 
-    UploadPace uploads() {
-        return uploads;
-    }
-
-    ReadPause readPause() {
-        return readPause;
-    }
-
-    /** Reads nothing until each pause has had its {@link #resumeReading}. */
-    void pauseReading() {
-        pauseCount++;
-        budgets.partial().busy();
-    }
-
-    void resumeReading() {
-        if (--pauseCount == 0) {
-            budgets.partial().idle();
-        }
+    LimitLog limits() {
+        return server.limits();
     }
 
     MessageDecoder messages() {
@@ -289,26 +253,6 @@ final class GrpcConnection extends Http2ConnectionHandler {
         flushLater();
         keepalive.onResponse();
         closeStream(stream, context.newSucceededFuture());
-    }
-
-    boolean canBatchRefusal() {
-        return batch.acceptsRefusal();
-    }
-
-    /** Refuses a call that has sent nothing, if {@link #canBatchRefusal} holds. */
-    void batchRefusal(Http2Stream stream, boolean hasRequestEnded) {
-        try {
-            batch.addRefusal(stream);
-        } catch (Http2Exception | RuntimeException | Error e) {
-            onBatchLost(e);
-            return;
-        }
-        flushLater();
-        keepalive.onResponse();
-        closeStreamLocal(stream, context.newSucceededFuture());
-        if (!hasRequestEnded) {
-            resetLater(stream);
-        }
     }
 
     /** Earlier responses were lost with the batch, and the client's HPACK table is now behind. */

@@ -49,17 +49,6 @@ final class GrpcHeaders {
 
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
-    /** The whole response to a write that is refused in an overload. */
-    static final Http2Headers OVERLOADED = ReadOnlyHttp2Headers.serverHeaders(
-            false,
-            HttpResponseStatus.OK.codeAsText(),
-            HttpHeaderNames.CONTENT_TYPE,
-            CONTENT_TYPE,
-            STATUS,
-            AsciiString.cached(Integer.toString(EarlyRefusals.REFUSAL.getCode().value())),
-            MESSAGE,
-            AsciiString.cached(encode(EarlyRefusals.REFUSAL.getDescription())));
-
     private GrpcHeaders() {}
 
     /** Accepts subtypes and parameters, as in {@code application/grpc+proto}. */

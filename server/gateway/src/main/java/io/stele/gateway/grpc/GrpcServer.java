@@ -23,7 +23,6 @@ import io.stele.gateway.port.UnreadResponses;
 import io.stele.protocol.LimitLog;
 import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.FrontEndSettings;
-import io.stele.transport.client.OverloadGate;
 import java.util.function.Consumer;
 
 /**
@@ -58,7 +57,6 @@ public final class GrpcServer implements AutoCloseable {
     private final Traffic traffic;
     private final LimitLog limits;
     private final MessageDecoder messages;
-    private final EarlyRefusals earlyRefusals;
     private final ChannelGroup connections;
 
     /** {@code notifier} completes the futures of {@link #close}. */
@@ -66,7 +64,6 @@ public final class GrpcServer implements AutoCloseable {
             MethodTable methods,
             FrontEndSettings settings,
             int messageLengthMax,
-            OverloadGate overload,
             EventExecutor notifier) {
         this.settings = settings;
         routes = new Routes(methods);
@@ -74,7 +71,6 @@ public final class GrpcServer implements AutoCloseable {
         traffic = methods.traffic();
         limits = methods.limits();
         messages = new MessageDecoder(messageLengthMax, traffic, methods.limits());
-        earlyRefusals = new EarlyRefusals(overload, limits);
         connections = new DefaultChannelGroup(notifier, true);
     }
 
@@ -109,10 +105,6 @@ public final class GrpcServer implements AutoCloseable {
 
     Traffic traffic() {
         return traffic;
-    }
-
-    EarlyRefusals earlyRefusals() {
-        return earlyRefusals;
     }
 
     MessageDecoder messages() {

@@ -50,9 +50,6 @@ final class OpenStreams extends Http2EventAdapter {
     private final Http2Connection.PropertyKey key;
     private final GrpcServer.Services services;
 
-    /** The puts and transactions that have begun in this round of reads; null if there are none. */
-    private List<GrpcCall<?, ?>> newUploads;
-
     private boolean isCheckingDeadlines;
     private int abandonedCount;
 
@@ -107,26 +104,10 @@ final class OpenStreams extends Http2EventAdapter {
             return;
         }
         if (timeoutNs != GrpcHeaders.NO_TIMEOUT) {
-            connection.readPause().onCall(timeoutNs);
             checkDeadlinesLater();
         }
         entry.call = new GrpcCall<>(connection, stream, route, headers, timeoutNs);
         entry.call.start();
-        if (EarlyRefusals.isUpload(route.requestType())) {
-            if (newUploads == null) {
-                newUploads = new ArrayList<>();
-            }
-            newUploads.add(entry.call);
-        }
-    }
-
-    /** A client sends the headers of several calls and then their bodies, so only now can a body be missing. */
-    void onReadComplete() {
-        List<GrpcCall<?, ?>> uploads = newUploads;
-        if (uploads != null) {
-            newUploads = null;
-            uploads.forEach(GrpcCall::awaitBody);
-        }
     }
 
     private static long heapBytes(Http2Headers headers, boolean isHttp) {
@@ -208,11 +189,6 @@ final class OpenStreams extends Http2EventAdapter {
     }
 
     @Override
-    public void onSettingsAckRead(ChannelHandlerContext context) {
-        connection.uploads().onSettingsAcknowledged(System.nanoTime());
-    }
-
-    @Override
     public void onPingRead(ChannelHandlerContext context, long data) {
         connection.onPing(data);
     }
@@ -249,13 +225,13 @@ final class OpenStreams extends Http2EventAdapter {
         if (++abandonedCount == 1) {
             connection.channel().eventLoop().schedule(this::forgetAbandoned, 1, TimeUnit.SECONDS);
         } else if (abandonedCount == ABANDONED_MAX) {
-            connection.pauseReading();
+            connection.budgets().partial().busy();
         }
     }
 
     private void forgetAbandoned() {
         if (abandonedCount >= ABANDONED_MAX) {
-            connection.resumeReading();
+            connection.budgets().partial().idle();
         }
         abandonedCount = 0;
     }

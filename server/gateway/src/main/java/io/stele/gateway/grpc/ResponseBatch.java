@@ -19,9 +19,9 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.stele.gateway.wire.WireMessage;
 
 /**
- * Writes short unary responses, each as headers, data and trailers, and the refusals of an overload into one buffer per
- * flush. Netty's encoder would take six buffers and a dozen promises for a response. It also frames the parts of long
- * responses, with one promise for a part, where Netty would take several for each frame.
+ * Writes short unary responses, each as headers, data and trailers, into one buffer per flush. Netty's encoder would
+ * take six buffers and a dozen promises for a response. It also frames the parts of long responses, with one promise
+ * for a part, where Netty would take several for each frame.
  *
  * <p>It sits below Netty's HTTP/2 handler and sends its buffer ahead of anything that handler writes. Frames thus leave
  * in the order in which they were encoded, which the shared HPACK table requires.
@@ -37,9 +37,6 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     private static final int CAPACITY = 16 * 1024;
 
     private static final int FIRST_CAPACITY = 1024;
-
-    /** More than a refusal's headers take in a frame, or of the client's limit for a header list. */
-    private static final int REFUSAL_LENGTH_MAX = 512;
 
     private final Http2ConnectionEncoder encoder;
     private final Http2HeadersEncoder hpack;
@@ -71,13 +68,6 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
                 && hasCredit(stream, length)
                 && !stream.isResetSent()
                 && !encoder.flowController().hasFlowControlled(stream);
-    }
-
-    /** Whether the socket and the client's limit for headers allow {@link #addRefusal}. */
-    boolean acceptsRefusal() {
-        return context.channel().isWritable()
-                && hpack.configuration().maxHeaderListSize() >= REFUSAL_LENGTH_MAX
-                && !encoder.connection().goAwaySent();
     }
 
     private boolean hasCredit(Http2Stream stream, int length) {
@@ -125,17 +115,6 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
         } catch (Http2Exception | RuntimeException | Error e) {
             discard(); // it may end in part of a frame; the caller closes the connection
             WireMessage.release(message);
-            throw e;
-        }
-    }
-
-    /** The whole response of a call that is refused in an overload. The caller closes the stream and flushes. */
-    void addRefusal(Http2Stream stream) throws Http2Exception {
-        try {
-            reserve(REFUSAL_LENGTH_MAX);
-            headers(stream.id(), GrpcHeaders.OVERLOADED, Http2Flags.END_HEADERS | Http2Flags.END_STREAM);
-        } catch (Http2Exception | RuntimeException | Error e) {
-            discard();
             throw e;
         }
     }

@@ -236,7 +236,6 @@ public final class NodeConnection implements LocalHandler {
         view.putBytes(0, head, 0, headLength);
         view.putBytes(headLength, tail, 0, tail.capacity());
         queue.add(new Waiting(call, copy.writerIndex(length)));
-        link.overloadGate().onWaitBegan();
         return true;
     }
 
@@ -337,7 +336,6 @@ public final class NodeConnection implements LocalHandler {
         int length = first.bytes.readableBytes() + first.call.caller.token().length();
         first.bytes.release();
         budget.add(-length);
-        link.overloadGate().onWaitEnded();
     }
 
     @Override
@@ -377,10 +375,7 @@ public final class NodeConnection implements LocalHandler {
     private void take(Pending call, int templateId, DirectBuffer buffer, int offset, int length, boolean partial) {
         if (templateId == ErrorReplyDecoder.TEMPLATE_ID) {
             error.wrapAndApplyHeader(buffer, offset, header);
-            Status status = error.flags().learner()
-                    ? Statuses.REPLICA_BEHIND
-                    : Status.fromCodeValue(error.code().value()).withDescription(error.text());
-            call.handler.onError(status, error.revision(), error.raftTerm());
+            call.handler.onError(errorStatus(), error.revision(), error.raftTerm());
         } else if (templateId == RangeReplyDecoder.TEMPLATE_ID
                 || templateId == SnapshotReplyDecoder.TEMPLATE_ID
                 || (call.pace != null && call.pace.lengths() != null)) {
@@ -393,6 +388,15 @@ public final class NodeConnection implements LocalHandler {
         } else {
             join(call, buffer, offset, length, partial);
         }
+    }
+
+    private Status errorStatus() {
+        if (error.flags().learner()) {
+            return Statuses.REPLICA_BEHIND;
+        }
+        return error.flags().more()
+                ? Statuses.OVERLOADED
+                : Status.fromCodeValue(error.code().value()).withDescription(error.text());
     }
 
     private void join(Pending call, DirectBuffer buffer, int offset, int length, boolean partial) {

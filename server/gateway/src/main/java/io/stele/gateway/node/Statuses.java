@@ -7,6 +7,9 @@ import java.util.List;
 
 /** Maps the node's errors to gRPC statuses. */
 public final class Statuses {
+    /** The one instance for every refusal in an overload, by which a call recognizes it. */
+    public static final Status OVERLOADED = of(ApiError.OVERLOADED);
+
     private static final List<ApiError> AUTH_FAILURES = List.of(
             ApiError.USER_NAME_EMPTY,
             ApiError.INVALID_AUTH_TOKEN,

@@ -23,7 +23,6 @@ import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.transport.client.ClientBudget;
 import io.stele.transport.client.FrontEndSettings;
-import io.stele.transport.client.OverloadGate;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +63,6 @@ final class EmbeddedClient extends Http2FrameAdapter implements AutoCloseable {
     }
 
     final ServerChannel server = new ServerChannel();
-    final OverloadGate overload = new OverloadGate();
     final ClientBudget heap = new ClientBudget(HEAP_BUDGET);
     final List<String> goAways = new ArrayList<>();
     final List<Long> pings = new ArrayList<>();
@@ -84,7 +82,7 @@ final class EmbeddedClient extends Http2FrameAdapter implements AutoCloseable {
         PartialRequests partial = Budgets.open(Budgets.partial(4 * MESSAGE_LENGTH_MAX, MESSAGE_LENGTH_MAX), server);
         GrpcServer.Budgets budgets = new GrpcServer.Budgets(
                 partial, Budgets.unread(1 << 24).open(server), heap.open(null), CallerGate.open(partial));
-        new GrpcServer(methods, FrontEndSettings.DEFAULT, MESSAGE_LENGTH_MAX, overload, server.eventLoop())
+        new GrpcServer(methods, FrontEndSettings.DEFAULT, MESSAGE_LENGTH_MAX, server.eventLoop())
                 .serve(server, budgets, Http2CodecUtil.connectionPrefaceBuf());
         writer.writeSettings(out, new Http2Settings().initialWindowSize(streamWindow), out.newPromise());
         writer.writeSettingsAck(out, out.newPromise());

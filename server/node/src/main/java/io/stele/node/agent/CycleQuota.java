@@ -39,10 +39,10 @@ public final class CycleQuota {
     }
 
     /**
-     * Likewise for applies under overload. They get as much time as the cycle has spent before them, or refusing new
-     * requests would make those late that were accepted.
+     * Likewise for applies. They get as much time as the cycle has spent before them, or receiving the requests of an
+     * overload would make those late that are in the log.
      */
-    public boolean isUsedUpWhenBehind(long beganNs, long nowNs) {
+    public boolean isUsedUpByApplies(long beganNs, long nowNs) {
         return isUsedUp(beganNs, nowNs) && nowNs - beganNs >= Math.min(beganNs - cycleBeganNs, QUOTAS_MAX * quotaNs);
     }
 }

@@ -10,6 +10,7 @@ import io.stele.protocol.TimingsFlag;
 import io.stele.protocol.TraceParent;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.LoadShedder;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -62,8 +63,7 @@ public final class Envelope {
     private long authorizedIndex;
     private Account account;
     private Account addressAccount;
-    private long reservedCost;
-    private boolean isScheduled;
+    private long placeInLog;
     private boolean isValidated;
     private TraceParent parentSpan;
     private TraceParent span;
@@ -79,8 +79,6 @@ public final class Envelope {
         connectionId = connection;
         account = null;
         addressAccount = null;
-        reservedCost = 0;
-        isScheduled = false;
         isValidated = false;
         correlationId = ReplySplitter.correlationId(request, at);
         buffer = request;
@@ -183,18 +181,13 @@ public final class Envelope {
         return addressAccount;
     }
 
-    /** True the first time: a request that is resubmitted has had its turn already. */
-    public boolean markScheduled() {
-        boolean isFirst = !isScheduled;
-        isScheduled = true;
-        return isFirst;
+    /** Sets the number of unapplied entries up to and including this request's. */
+    public void placeInLog(long count) {
+        placeInLog = count;
     }
 
-    /** Sets the request's part of its account's share; returns the previous part. */
-    public long reserve(long cost) {
-        long before = reservedCost;
-        reservedCost = cost;
-        return before;
+    public long placeInLog() {
+        return placeInLog;
     }
 
     public Envelope listener(ReplyListener value) {
@@ -300,23 +293,37 @@ public final class Envelope {
         return this;
     }
 
+    /** Whether its caller has told its timeout, and the request may be refused for that. */
+    public boolean hasDeadline() {
+        return callerTimeoutNs != 0 && !isUrgent();
+    }
+
     public long callerTimeoutNs() {
         return callerTimeoutNs;
     }
 
-    /** How long the caller had waited before the transport read the request. */
-    public long callerSpentNs() {
-        return callerSpentNs;
-    }
-
     /** How much longer a caller with a timeout waits. */
     public long remainingNs(long nowNs) {
-        return callerTimeoutNs - callerSpentNs - ageNs(nowNs);
+        return callerTimeoutNs - callerSpentNs - (nowNs - receivedNs);
     }
 
-    /** The time since the transport read the request. */
-    public long ageNs(long nowNs) {
-        return nowNs - receivedNs;
+    /** Whether it must not be begun, because it has no time left or was shed. */
+    public boolean isLate(long nowNs) {
+        return (remainingNs(nowNs) <= 0 && hasDeadline()) || isShed(nowNs);
+    }
+
+    /** Whether its account's queue has {@linkplain LoadShedder shed} it. */
+    public boolean isShed(long nowNs) {
+        return account != null
+                && account.shedder().hasShed(callerTimeoutNs, remainingNs(nowNs), nowNs)
+                && hasDeadline();
+    }
+
+    /** Its time was up, or its caller gave up, while it waited for its turn. */
+    public void onMissed(long nowNs) {
+        if (account != null && hasDeadline() && !isShed(nowNs)) {
+            account.shedder().onMissed(callerTimeoutNs, remainingNs(nowNs), nowNs);
+        }
     }
 
     /** Copies the request, so that it can be executed later. */

@@ -185,27 +185,24 @@ public final class Responder {
         sendFailure(request, ApiError.TOO_MANY_REQUESTS);
     }
 
-    /** Fails a request that has had no effect, and whose reply would come after its caller's deadline. */
+    /** Fails a request that {@linkplain Envelope#isLate is late}, and has had no effect. */
     public void refuseAsLate(Envelope request, long nowNs) {
         if (request.remainingNs(nowNs) > 0) {
             limits.onReached(Limit.OVERLOAD);
             sendFailure(request, ApiError.OVERLOADED);
         } else {
+            request.onMissed(nowNs);
             sendFailure(request, ApiError.NOT_PROPOSED);
         }
     }
 
-    /** Ends a waiting request if its client has disconnected or cancelled the call. Returns whether it did. */
-    public boolean endIfAbandoned(Envelope request) {
+    /** Whether the client of a waiting request has disconnected or cancelled the call. */
+    public boolean isAbandoned(Envelope request) {
         if (request.origin() != Origin.CLIENT || request.isUrgent()) {
             return false;
         }
         ReplyPace pace = link.pace(request.connectionId(), request.correlationId());
-        boolean isAbandoned = !isConnected(request.connectionId()) || (pace != null && pace.isCancelled());
-        if (isAbandoned) {
-            sendFailure(request, ApiError.CANCELLED);
-        }
-        return isAbandoned;
+        return !isConnected(request.connectionId()) || (pace != null && pace.isCancelled());
     }
 
     /** Ends a reply that may have begun. The error leaves open whether the request, which may be null, was applied. */

@@ -42,7 +42,7 @@ public final class HitReader implements IoReader {
     /**
      * What the readers of a member share.
      *
-     * @param sliceNs how long a turn answers light accounts, and then heavy ones
+     * @param sliceNs how long a thread answers reads before it serves its sockets again
      * @param waitNsMax after this long the node takes over a waiting read, to repeat it or to fail it
      */
     public record Context(
@@ -57,7 +57,6 @@ public final class HitReader implements IoReader {
     private final HeldReadPool pool = new HeldReadPool();
 
     private final ArrayDeque<HeldRead> ready = new ArrayDeque<>();
-    private final ArrayDeque<HeldRead> readyOfHeavy = new ArrayDeque<>();
     private final ArrayDeque<HeldRead> waiting = new ArrayDeque<>();
 
     /** For the node, whose queue was full. */
@@ -153,17 +152,13 @@ public final class HitReader implements IoReader {
         read.needsReadIndex = isLinearizable && !view.standing.isOwnQuorum(context.memberId);
         boolean awaitsCommit = isLinearizable ? !read.needsReadIndex : router.awaitsCommit(frame, offset, length);
         read.awaitedIndex = awaitsCommit ? view.commitIndex() : 0;
-        enqueue(read);
+        ready.add(read);
         return true;
-    }
-
-    private void enqueue(HeldRead read) {
-        (read.permit.isHeavy() ? readyOfHeavy : ready).add(read);
     }
 
     /** Only the node cancels. */
     private void passAheadOfCancel(IoReader.Client client, long correlationId) {
-        for (ArrayDeque<HeldRead> queue : List.of(ready, readyOfHeavy, waiting)) {
+        for (ArrayDeque<HeldRead> queue : List.of(ready, waiting)) {
             for (Iterator<HeldRead> reads = queue.iterator(); reads.hasNext(); ) {
                 HeldRead read = reads.next();
                 if (read.client == client && ReplySplitter.correlationId(read.frame, 0) == correlationId) {
@@ -180,7 +175,7 @@ public final class HitReader implements IoReader {
         while (!returned.isEmpty() && tryPass(returned.peek())) {
             returned.poll();
         }
-        if (!hasReady() && checkedProgress == Long.MAX_VALUE) {
+        if (ready.isEmpty() && checkedProgress == Long.MAX_VALUE) {
             return false;
         }
         nowNs = context.clock.nanoTime();
@@ -189,17 +184,12 @@ public final class HitReader implements IoReader {
             checkWaiting();
         }
         serve(ready);
-        serve(readyOfHeavy);
         if (tickets.request(newestTicket)) {
             wakeNode.run();
         }
         // The node makes progress and then reads this field. This order is the reverse, so no wake-up is lost.
         checkedProgress = waiting.isEmpty() ? Long.MAX_VALUE : progress;
-        return hasReady() || (!waiting.isEmpty() && progress() != progress);
-    }
-
-    private boolean hasReady() {
-        return !ready.isEmpty() || !readyOfHeavy.isEmpty();
+        return !ready.isEmpty() || (!waiting.isEmpty() && progress() != progress);
     }
 
     /** Rises with everything that a read can wait for. */
@@ -212,7 +202,7 @@ public final class HitReader implements IoReader {
             HeldRead read = waiting.poll();
             if (isDue(read)) {
                 read.waitedNs = nowNs - read.waitBeganNs;
-                enqueue(read);
+                ready.add(read);
             } else if (hasWaitedTooLong(read) || (read.needsReadIndex && tickets.hasFailed(read.ticket))) {
                 passToNode(read);
             } else {

@@ -13,7 +13,6 @@ public final class ReadPermit {
     private final Principal principal;
     private final ReadableKeys keys;
     private volatile long expiresNs;
-    private volatile boolean isHeavy;
 
     /** It is not valid before {@link #renew}. */
     public ReadPermit(Caller caller, Principal principal, ReadableKeys keys, long nowNs) {
@@ -31,18 +30,12 @@ public final class ReadPermit {
         return principal;
     }
 
-    /** {@code isAccountHeavy}: whether other callers' reads go first. */
-    public void renew(long untilNs, boolean isAccountHeavy) {
-        isHeavy = isAccountHeavy;
+    public void renew(long untilNs) {
         expiresNs = untilNs;
     }
 
     public boolean isExpired(long nowNs) {
         return nowNs - expiresNs >= 0;
-    }
-
-    boolean isHeavy() {
-        return isHeavy;
     }
 
     ReadableKeys keys() {

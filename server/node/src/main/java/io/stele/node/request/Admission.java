@@ -113,11 +113,6 @@ final class Admission {
                 && router.awaitsCommit(request.buffer(), request.offset(), request.length());
     }
 
-    /** For a request that has not been checked yet. */
-    boolean isWrite(Envelope request) {
-        return unavailability(request) == null && tableRoute(request) == Route.PROPOSE;
-    }
-
     private Route tableRoute(Envelope request) {
         return router.route(request.type(), request.buffer(), request.offset(), request.length());
     }

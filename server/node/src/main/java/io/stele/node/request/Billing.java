@@ -45,12 +45,11 @@ final class Billing {
         return principal.isUser() ? accounts.ofUser(principal.user()) : address;
     }
 
-    /** Adds a caller's hits to its accounts, and returns the payer. The I/O thread counts the prefixes. */
-    Account add(CallerHits hits) {
+    /** Adds a caller's hits to its accounts. The I/O thread counts the prefixes. */
+    void add(CallerHits hits) {
         Account address = accounts.ofAddress(hits.permit().caller().address());
         Account payer = payer(hits.permit().principal(), address);
         add(payer, address, hits.count(), hits.requestBytes() + hits.replyBytes(), hits.executionNs());
-        return payer;
     }
 
     private void add(Account payer, Account address, long count, long bytes, long executionNs) {

@@ -192,7 +192,9 @@ final class CatchUp {
             if (isExpired) {
                 hasTimedOut |= lacksData();
                 responder.fail(oldest, raft.leaderId() == 0 ? leaderless.errorFor(oldest) : ApiError.UNHEALTHY);
-            } else if (!responder.endIfAbandoned(oldest)) {
+            } else if (responder.isAbandoned(oldest)) {
+                responder.fail(oldest, ApiError.CANCELLED);
+            } else {
                 submit.accept(oldest);
             }
         }

@@ -62,9 +62,10 @@ public final class Completions {
 
     /** Sends the reply, after {@link #beforeApply} has returned an encoder. */
     public void afterApply(EntryView entry, long nowNs) {
-        counters.onApplied(pending.oldestAgeNs(nowNs));
+        long waitNs = pending.oldestAgeNs(nowNs);
+        counters.onApplied(waitNs);
         Envelope request = pending.removeOldest();
-        window.onAnswered(request, nowNs);
+        window.onAnswered(request, waitNs, held.hasWaiting());
         pending.onProgress(nowNs);
         held.onProgress(nowNs);
 
@@ -73,11 +74,6 @@ public final class Completions {
         } else {
             delayed.onApplied(request, nowNs);
         }
-    }
-
-    /** Whether writes have had a backlog for some time. */
-    public boolean isBehind() {
-        return window.isBehind();
     }
 
     /** Call for every entry, also if no client of this member waits for it. */

@@ -75,7 +75,6 @@ final class ForwardedRequests {
         private long requestId;
         private Envelope envelope;
         private MemoryAccount account;
-        private long sentNs;
 
         /** When the leader answered it; until then, when it was sent. */
         private long answeredNs;
@@ -104,7 +103,6 @@ final class ForwardedRequests {
     private final PeerConnections connections;
     private final DelayedReplies delayed;
     private final HeldRequests held;
-    private final WriteWindow window;
     private final ReturnedRequests returned;
     private final Long2ObjectHashMap<Waiting> waiting = new Long2ObjectHashMap<>();
     private final ArrayDeque<Waiting> inOrder = new ArrayDeque<>();
@@ -164,7 +162,6 @@ final class ForwardedRequests {
         this.connections = connections;
         this.delayed = delayed;
         this.held = held;
-        window = held.window();
         returned = new ReturnedRequests(connections, responder);
     }
 
@@ -212,11 +209,7 @@ final class ForwardedRequests {
         envelope.enter(Stage.REPLICATION, nowNs);
         added.envelope = isRepeatable(envelope) ? envelope.retain() : envelope.keepHead();
         added.account = account;
-        if (!isRepeatable(envelope)) {
-            window.onForwarded();
-        }
         account.add(envelope.footprint());
-        added.sentNs = nowNs;
         added.answeredNs = nowNs;
         added.leaderId = leaderId;
         added.leaderContactNs = nowNs;
@@ -343,8 +336,14 @@ final class ForwardedRequests {
     private void remove(Waiting request) {
         waiting.remove(request.requestId);
         request.account.add(-request.envelope.footprint());
-        if (!isRepeatable(request.envelope)) {
-            window.onForwardEnded();
+    }
+
+    /** The writes that wait here have the leader's queue still before them, so they share its misses and shedding. */
+    private static void shedIfLate(Envelope write, boolean wasShed, long nowNs) {
+        if (write.hasDeadline() && write.remainingNs(nowNs) <= 0) {
+            write.onMissed(nowNs);
+        } else if (wasShed && write.account() != null && !write.isShed(nowNs)) {
+            write.account().shedder().shed(write.callerTimeoutNs(), nowNs);
         }
     }
 
@@ -424,7 +423,7 @@ final class ForwardedRequests {
         answered.answeredNs = nowNs;
         if (reply.outcome() == 0 && !isRepeatable(answered.envelope) && !answered.envelope.isUrgent()) {
             held.onProgress(nowNs);
-            window.onForwardAnswered(answered.envelope, isOverloaded(source, frameAt), nowNs - answered.sentNs, nowNs);
+            shedIfLate(answered.envelope, isOverloaded(source, frameAt), nowNs);
         }
         if (isWhole && reply.outcome() == 0 && ReplySplitter.isOutline(source, frameAt)) {
             remove(answered);

@@ -37,7 +37,7 @@ final class Handlers {
             HeldRequests held,
             HeldRequests heldChanges,
             AccessControl access,
-            FairShare fairShare,
+            UsageMeter usage,
             LongReplies longReplies,
             LineageRequests lineage) {}
 
@@ -83,7 +83,7 @@ final class Handlers {
             }
             case STATUS -> reports.status(request);
             case AUTHENTICATE -> shared.access.login(request, nowNs);
-            case DIAGNOSTICS -> reports.diagnostics(request, shared.fairShare.accounts(), nowNs);
+            case DIAGNOSTICS -> reports.diagnostics(request, shared.usage.accounts(), nowNs);
             case LINEAGE -> shared.lineage.answer(request, nowNs);
             case METRICS -> reports.metrics(request);
             case DEFRAGMENT -> reports.defragmented(request);
@@ -208,9 +208,6 @@ final class Handlers {
         }
         if (found == null) {
             found = shared.heldChanges.remove(connectionId, correlationId);
-        }
-        if (found == null) {
-            found = shared.fairShare.remove(connectionId, correlationId);
         }
         if (found != null) {
             responder.fail(found, ApiError.CANCELLED);

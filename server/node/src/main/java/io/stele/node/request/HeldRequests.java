@@ -11,7 +11,7 @@ import io.stele.transport.client.MemoryAccount;
 import java.util.function.Consumer;
 
 /**
- * Requests that cannot reach the leader's log yet and have had no effect, in order of arrival. {@linkplain
+ * Requests that cannot reach the leader's log yet and have had no effect, in a {@link FairQueue}. {@linkplain
  * Envelope#isUrgent Urgent} ones have a line of their own.
  *
  * <pre>
@@ -42,9 +42,8 @@ final class HeldRequests {
 
     private static final class Line {
         private final MemoryAccount account = new MemoryAccount(Long.MAX_VALUE);
-        private final RequestQueue<Envelope> requests = RequestQueue.of(account);
+        private final FairQueue requests = new FairQueue(account);
         private long forwardedBytes;
-        private int forwardedCount;
         private Wait wait = Wait.LEADER;
 
         boolean isFullForClients() {
@@ -54,7 +53,6 @@ final class HeldRequests {
         Envelope counted(Envelope request, int sign) {
             if (request.origin() == Origin.FORWARDED) {
                 forwardedBytes += (long) sign * request.footprint();
-                forwardedCount += sign;
             }
             return request;
         }
@@ -82,11 +80,6 @@ final class HeldRequests {
         this.responder = responder;
         this.resubmit = resubmit;
         leaderless = new LeaderlessErrors(responder);
-    }
-
-    /** The window that the writes wait for. */
-    WriteWindow window() {
-        return window;
     }
 
     private Line lineOf(Envelope request) {
@@ -144,16 +137,8 @@ final class HeldRequests {
         return lineOf(request).wait == Wait.CAPACITY;
     }
 
-    /** Tells the window which ordinary requests wait for it. */
-    void afterApply(long nowNs) {
-        window.afterApply(ordinary.wait == Wait.CAPACITY, ordinary.requests.count(), ordinary.forwardedCount, nowNs);
-    }
-
-    /** Whether a write, with the requests that wait here, would miss its deadline. */
-    boolean isTooLate(Envelope write, long nowNs) {
-        return write == retried
-                ? window.refusesOldest(write, nowNs)
-                : window.refusesNew(write, ordinary.requests.count(), ordinary.forwardedCount, nowNs);
+    boolean hasWaiting() {
+        return !ordinary.requests.isEmpty();
     }
 
     /** Whether the clients have to keep their requests. */
@@ -190,7 +175,6 @@ final class HeldRequests {
             return 0;
         }
         line.forwardedBytes = 0;
-        line.forwardedCount = 0;
         return line.requests.removeIf(request -> request.origin() == Origin.FORWARDED, request -> {
             renew(request);
             to.accept(request);
@@ -203,27 +187,53 @@ final class HeldRequests {
         }
     }
 
-    /** Resubmits at most so many requests of each line once they can go on, and fails those that have timed out. */
+    /** Fails the requests that have timed out. */
+    int expire(long nowNs) {
+        return expire(urgent, nowNs) + expire(ordinary, nowNs);
+    }
+
+    private int expire(Line line, long nowNs) {
+        if (line.requests.isEmpty()) {
+            return 0;
+        }
+        return line.requests.removeOldestWhile(
+                request -> hasExpired(request, nowNs), request -> timeOut(line.counted(request, -1)));
+    }
+
+    private boolean hasExpired(Envelope request, long nowNs) {
+        renew(request);
+        return request.isExpired(nowNs);
+    }
+
+    private void timeOut(Envelope request) {
+        responder.fail(request, raft.leaderId() == 0 ? leaderless.errorFor(request) : ApiError.TIMEOUT);
+    }
+
+    /** Resubmits at most so many requests of each line once they can go on. */
     int doWork(int limit, long nowNs) {
         return doWork(urgent, limit, nowNs) + doWork(ordinary, limit, nowNs);
     }
 
     private int doWork(Line line, int limit, long nowNs) {
         line.wait = Wait.LEADER;
-        boolean hasLeader = !line.requests.isEmpty() && isLeaderReachable();
+        if (line.requests.isEmpty() || !isLeaderReachable()) {
+            return 0;
+        }
         int workCount = 0;
         for (; !line.requests.isEmpty(); workCount++) {
-            Envelope oldest = line.requests.peek();
-            renew(oldest);
-            boolean isExpired = oldest.isExpired(nowNs);
-            if (!isExpired && (!hasLeader || workCount >= limit || window.isFullFor(oldest))) {
-                line.wait = hasLeader ? Wait.CAPACITY : Wait.LEADER;
+            Envelope next = line.requests.peek();
+            if (workCount >= limit || (window.isFullFor(next, nowNs) && !next.isShed(nowNs))) {
+                line.wait = Wait.CAPACITY;
                 break;
             }
-            line.counted(line.requests.poll(), -1);
-            if (isExpired) {
-                responder.fail(oldest, raft.leaderId() == 0 ? leaderless.errorFor(oldest) : ApiError.TIMEOUT);
-            } else if (!responder.endIfAbandoned(oldest) && !retry(oldest)) {
+            if (hasExpired(next, nowNs)) {
+                timeOut(line.counted(line.requests.skip(), -1));
+            } else if (next.isLate(nowNs)) {
+                responder.refuseAsLate(line.counted(line.requests.skip(), -1), nowNs);
+            } else if (responder.isAbandoned(next)) {
+                next.onMissed(nowNs);
+                responder.fail(line.counted(line.requests.skip(), -1), ApiError.CANCELLED);
+            } else if (!retry(line.counted(line.requests.poll(), -1))) {
                 break;
             }
         }

@@ -13,7 +13,6 @@ import io.stele.node.read.HitReader;
 import io.stele.node.read.ReadPermit;
 import io.stele.node.read.ViewPublisher;
 import io.stele.node.state.StateView;
-import io.stele.node.usage.Account;
 import io.stele.node.usage.PrefixTable;
 import io.stele.settings.UserLimits;
 import io.stele.transport.client.Caller;
@@ -25,7 +24,7 @@ import java.util.function.Consumer;
 
 /**
  * The node's side of the reads that I/O threads answer. It gives permits by the pipeline's own checks. Once a tick
- * it collects the threads' counts for fair shares, usage, metrics, the slow request log and traces.
+ * it collects the threads' counts for usage, metrics, the slow request log and traces.
  *
  * <p>A caller with a rate limit gets no permit, because its limit must be checked before each read.
  */
@@ -46,7 +45,7 @@ final class IoThreadReads implements IoReader.Factory {
     private final ViewPublisher views;
     private final StateView state;
     private final AccessControl access;
-    private final FairShare fairShare;
+    private final UsageMeter usage;
     private final PeerConnections connections;
     private final Diagnostics diagnostics;
     private final CycleTime time;
@@ -64,21 +63,21 @@ final class IoThreadReads implements IoReader.Factory {
             HitReader.Context context,
             StateView state,
             AccessControl access,
-            FairShare fairShare,
+            UsageMeter usage,
             PeerConnections connections,
             Diagnostics diagnostics,
             CycleTime time) {
         this.context = context;
         this.state = state;
         this.access = access;
-        this.fairShare = fairShare;
+        this.usage = usage;
         this.connections = connections;
         this.diagnostics = diagnostics;
         this.time = time;
         views = context.views();
         limits = access.limits();
         takeStats = hits -> diagnostics.takeHits(hits, connections);
-        takePrefixes = fairShare.accounts()::takePrefixes;
+        takePrefixes = usage.accounts()::takePrefixes;
         sweptNs = time.nanoTime();
         prefixesTakenNs = sweptNs;
         readNs = sweptNs - PERMIT_NS;
@@ -109,7 +108,7 @@ final class IoThreadReads implements IoReader.Factory {
             }
         }
         if (permit != null && permit.isExpired(nowNs)) {
-            renew(permit, read.account(), nowNs);
+            renew(permit, nowNs);
         }
     }
 
@@ -118,9 +117,9 @@ final class IoThreadReads implements IoReader.Factory {
         return nowNs - readNs < PERMIT_NS;
     }
 
-    private void renew(ReadPermit permit, Account account, long nowNs) {
+    private void renew(ReadPermit permit, long nowNs) {
         long validNs = access.remainingNs(permit.caller(), permit.principal(), nowNs);
-        permit.renew(nowNs + Math.min(PERMIT_NS, validNs), fairShare.isHeavy(account));
+        permit.renew(nowNs + Math.min(PERMIT_NS, validNs));
     }
 
     /** Collects the counts of the I/O threads, without waiting for any. */
@@ -159,9 +158,9 @@ final class IoThreadReads implements IoReader.Factory {
 
     private void onCaller(CallerHits hits) {
         readNs = time.nanoTime();
-        Account account = fairShare.onHits(hits, time.nanoTime());
+        usage.onHits(hits);
         if (state.serves()) {
-            renew(hits.permit(), account, time.nanoTime());
+            renew(hits.permit(), time.nanoTime());
         }
     }
 

@@ -21,6 +21,7 @@ import io.stele.protocol.ReaderTimeouts;
 import io.stele.protocol.ReplyLengths;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.codec.ErrorCode;
+import io.stele.transport.client.ConcurrencyLimit;
 import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.client.ReplyPace;
@@ -107,8 +108,13 @@ final class LongReplies {
     private final ArrayDeque<Turn> turns = new ArrayDeque<>();
 
     private final ArrayDeque<Turn> resting = new ArrayDeque<>();
-    private final Pace finishing = new Pace();
-    private long finishedCount;
+
+    /** The reads that have one deadline for their whole reply. The Java client's timeout applies to each chunk. */
+    private final ConcurrencyLimit withDeadline = new ConcurrencyLimit();
+
+    /** Whether the last cycle ended before all clients that had room got a slice. */
+    private boolean lacksTime;
+
     private int openCount;
     private long checkedNs;
     private long checkedAwakeNs;
@@ -193,9 +199,6 @@ final class LongReplies {
             waiting.add(request, need, nowNs);
         } else if (!isLong || slice.isCut()) {
             complete(request, false, nowNs);
-        } else if (hasOneDeadline(request) && finishing.refusesNew(request, openCount, nowNs)) {
-            CloseHelper.close(rest);
-            responder.refuseAsLate(request, nowNs);
         } else {
             LongReply reply = new LongReply(
                     Kind.READ,
@@ -204,14 +207,22 @@ final class LongReplies {
                     rest == null ? reads.holdFinished() : rest,
                     request.footprint());
             reply.sortedBytes = countSortedRows();
-            open(reply, nowNs);
-            onSlice(reply, rest != null);
+            Turn turn = open(reply, nowNs);
+            if (request.hasDeadline() && responder.isLocal(request.connectionId())) {
+                withDeadline.add(reply);
+            }
+            if (!endIfRefused(turn, reply)) {
+                onSlice(reply, rest != null);
+            }
         }
     }
 
-    /** Long reads share the time, and so can all be late. But the Java client's timeout applies to each chunk. */
-    private boolean hasOneDeadline(Envelope read) {
-        return responder.isLocal(read.connectionId());
+    private boolean endIfRefused(Turn turn, LongReply reply) {
+        if (reply.isRefused()) {
+            responder.limits().onReached(Limit.OVERLOAD);
+            end(turn, reply, ApiError.OVERLOADED);
+        }
+        return reply.isRefused();
     }
 
     /** What the read whose first slice is in the responder's encoder has to wait for, or null. */
@@ -285,7 +296,6 @@ final class LongReplies {
                 read,
                 outline.capacity());
         request.enter(Stage.SEND, nowNs);
-        FairShare.settle(request); // it waits for its client
         boolean fits = !heap.isFull();
         Turn turn = open(reply, nowNs);
         if (!fits) {
@@ -362,14 +372,14 @@ final class LongReplies {
     /** Gives each client that has room a slice, as far as the cycle's time allows. */
     int doWork(long nowNs) {
         int workCount = 0;
-        boolean lacksTime = false;
+        boolean isTimeUp = false;
         long beganNs = turns.isEmpty() ? nowNs : clock.nanoTime();
         try {
             for (int i = turns.size(); i > 0 && workCount < SLICES_PER_CYCLE; i--) {
                 int done = takeTurn(nowNs);
                 workCount += done;
                 if (done > 0 && quota.isUsedUp(beganNs, clock.nanoTime())) {
-                    lacksTime = true;
+                    isTimeUp = true;
                     break;
                 }
             }
@@ -378,7 +388,7 @@ final class LongReplies {
                 turns.addFirst(resting.pollLast());
             }
         }
-        finishing.onCycle(lacksTime || workCount >= SLICES_PER_CYCLE, finishedCount, nowNs);
+        lacksTime = isTimeUp || workCount >= SLICES_PER_CYCLE;
         return workCount;
     }
 
@@ -386,10 +396,13 @@ final class LongReplies {
         Turn turn = turns.poll();
         LongReply first = turn.replies.peek();
         turns.add(turn);
-        if (first.kind == Kind.READ && hasOneDeadline(first.request())) {
-            finishing.observe(first.request(), nowNs);
+        if (endIfRefused(turn, first)) {
+            return 1;
         }
         if (first.recipient.hasCancelled()) {
+            if (lacksTime) { // otherwise its own client was too slow
+                withDeadline.onMissed(first, nowNs);
+            }
             end(turn, first, ApiError.CANCELLED);
             return 1;
         }
@@ -436,7 +449,6 @@ final class LongReplies {
             if (isSortRefused) {
                 responder.limits().onReached(Limit.SORTED_KEYS);
             }
-            finishedCount++;
             remove(turn, reply);
         }
         return 1;
@@ -536,6 +548,7 @@ final class LongReplies {
 
     private void remove(Turn turn, LongReply reply) {
         turn.replies.removeLastOccurrence(reply);
+        withDeadline.onFinished(reply);
         reply.close();
         countSortedRows();
         openCount--;

@@ -5,9 +5,10 @@ import io.stele.machine.kv.MeasuredRead;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.node.envelope.Envelope;
 import io.stele.storage.page.io.Fetch;
+import io.stele.transport.client.ConcurrencyLimit;
 
 /** One reply that is being sent in slices. */
-final class LongReply {
+final class LongReply implements ConcurrencyLimit.Request {
     /** Approximate heap bytes of a reply with its scan, without its request. */
     static final int FOOTPRINT_BYTES = 5 * 1024;
 
@@ -49,6 +50,8 @@ final class LongReply {
     private State state = State.PREPARING;
     private SlicedRead read;
     private CutValues values;
+    private final long callerTimeoutNs;
+    private boolean isRefused;
 
     /** {@code keptLength}: the heap bytes of its request or its outline. */
     LongReply(Kind kind, Recipient recipient, Envelope request, SlicedRead read, int keptLength) {
@@ -56,6 +59,7 @@ final class LongReply {
         this.recipient = recipient;
         this.request = request;
         this.read = read;
+        callerTimeoutNs = request == null ? 0 : request.callerTimeoutNs();
         footprint = FOOTPRINT_BYTES + keptLength;
         fetch = Fetch.ofClient(recipient.address(), () -> {});
     }
@@ -63,6 +67,26 @@ final class LongReply {
     Envelope request() {
         assert kind != Kind.SNAPSHOT : "a snapshot outlives its envelope";
         return request;
+    }
+
+    @Override
+    public long remainingNs(long nowNs) {
+        return request.remainingNs(nowNs);
+    }
+
+    @Override
+    public long callerTimeoutNs() {
+        return callerTimeoutNs;
+    }
+
+    /** A reply whose client has got a part of it goes on. */
+    @Override
+    public void refuse() {
+        isRefused = state == State.PREPARING;
+    }
+
+    boolean isRefused() {
+        return isRefused;
     }
 
     State state() {

@@ -1,7 +1,6 @@
 package io.stele.node.request;
 
 import io.stele.node.envelope.Envelope;
-import io.stele.node.envelope.Origin;
 import io.stele.node.envelope.Stage;
 import org.agrona.BitUtil;
 
@@ -21,7 +20,6 @@ final class PendingProposals {
     private long progressNs;
     private long head;
     private long tail;
-    private int forwardedCount;
 
     /** The first proposals that are not known to be durable here, and not known to be committed. */
     private long firstUnsynced;
@@ -43,11 +41,6 @@ final class PendingProposals {
         return (int) (tail - head);
     }
 
-    /** Those of them that followers have forwarded. */
-    int forwardedCount() {
-        return forwardedCount;
-    }
-
     boolean isFull() {
         return count() > mask;
     }
@@ -62,7 +55,6 @@ final class PendingProposals {
         terms[slot] = term;
         proposedNs[slot] = nowNs;
         requests[slot] = request.keepHead();
-        forwardedCount += request.origin() == Origin.FORWARDED ? 1 : 0;
     }
 
     void onDurable(long logIndex, long nowNs) {
@@ -147,7 +139,6 @@ final class PendingProposals {
     private Envelope take(long position) {
         Envelope request = requests[slot(position)];
         requests[slot(position)] = null;
-        forwardedCount -= request.origin() == Origin.FORWARDED ? 1 : 0;
         if (request.stage() == Stage.APPLY) {
             request.reassign(Stage.DISK, diskWaitNs - diskWaitAtCommitNs[slot(position)]);
         }

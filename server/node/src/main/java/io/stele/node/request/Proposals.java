@@ -111,7 +111,7 @@ final class Proposals {
         boolean mustWait = mustWait(request);
         if (awaitsSpace
                 || held.awaitsCapacityBefore(request)
-                || window.isFullFor(request)
+                || window.isFullFor(request, nowNs)
                 || log.isAheadOfCheckpoint()
                 || log.awaitsSegment()
                 || (!mustWait && !reserve(request))) {
@@ -124,6 +124,7 @@ final class Proposals {
         }
         long result = append(request);
         if (result > 0) {
+            window.onProposed(request);
             pending.add(result, raft.term(), request, nowNs);
         } else if (result == ProposeResult.TRANSFERRING) {
             held.hold(request, ApiError.NO_LEADER, nowNs);

@@ -18,8 +18,8 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Begins reads. A short one takes one reply; {@link LongReplies} continues the others.
  *
- * <p>A read that arrives while its connection is full, or after the cycle's time is used up, is deferred and reads a
- * later state, which is still linearizable. One that would miss its deadline is refused: see {@link Pace}.
+ * <p>A read that arrives after the cycle's time is used up waits in a {@link FairQueue}. One whose connection is full
+ * is deferred until its client has read more. Either reads a later state, which is still linearizable.
  *
  * <p>While the store is cold, a read runs only once its blocks are cached. A read that has not begun waits for
  * them among the {@link ColdReads}, and is authorized again.
@@ -27,10 +27,10 @@ import org.agrona.concurrent.NanoClock;
 final class RangeScans {
     private static final int SLICE_BYTES = LongReplies.SLICE_BYTES;
 
-    /** Heap bytes of the deferred reads of all connections. */
+    /** Heap bytes of the queued and deferred reads of all connections. */
     static final int WAITING_BYTES_MAX = 32 * 1024 * 1024;
 
-    /** The reads of one connection that have not started. */
+    /** The deferred reads of one connection. */
     private record ConnectionReads(long connectionId, RequestQueue<Envelope> waiting) {}
 
     private final MemoryAccount account = new MemoryAccount(WAITING_BYTES_MAX);
@@ -45,11 +45,7 @@ final class RangeScans {
     /** Connections with deferred reads, in round-robin order. They come before all slices, as most reads are short. */
     private final ArrayDeque<ConnectionReads> deferring = new ArrayDeque<>();
 
-    /** Whether reads wait for the node's time, so that a new one must not overtake them. */
-    private boolean isBehind;
-
-    private final Pace pace = new Pace();
-    private long begunCount;
+    private final FairQueue queued = new FairQueue(account);
     private long cycleNs;
     private long beganInCycleNs;
     /** When a dry run last missed, which takes time but sends no reply. */
@@ -65,29 +61,34 @@ final class RangeScans {
 
     /** Answers a read or sends its first slice, unless its connection or this cycle has no capacity left. */
     void start(Envelope request, long nowNs) {
-        ConnectionReads reads = byConnection.get(request.connectionId());
-        if (!hasCapacity(request.connectionId())) {
-            defer(request, Stage.SEND, nowNs);
-        } else if (request.isUrgent() || !mustQueue(reads, nowNs)) {
-            begin(request, null, nowNs);
-        } else if (pace.refusesNew(request, countAhead(request, reads), nowNs)) {
-            responder.refuseAsLate(request, nowNs);
+        if (request.isUrgent()) {
+            restart(request, nowNs);
+        } else if (mustQueue(request, nowNs)) {
+            queue(request, nowNs);
+        } else if (mustDefer(request)) {
+            defer(request, nowNs);
         } else {
-            defer(request, Stage.QUEUE, nowNs);
+            begin(request, null, nowNs);
         }
     }
 
-    private boolean mustQueue(ConnectionReads reads, long nowNs) {
-        return (reads != null && !reads.waiting.isEmpty()) || isBehind || isOverForNewReads(nowNs);
+    /** When other accounts have filled the queue, the first read of this one begins at once. */
+    private boolean mustQueue(Envelope request, long nowNs) {
+        return account.isFull() ? queued.hasLineFor(request) : !queued.isEmpty() || isOverForNewReads(nowNs);
     }
 
-    /**
-     * The connections take turns, so each has at most as many reads ahead of this one as its own connection. The total
-     * is estimated from reads that are as long as this one.
-     */
-    private long countAhead(Envelope request, ConnectionReads reads) {
-        long turnCount = 1L + (reads == null ? 0 : reads.waiting.count());
-        return Math.min(turnCount * deferring.size(), account.bytes() / request.footprint());
+    private void queue(Envelope request, long nowNs) {
+        if (account.isFull()) {
+            responder.refuse(request, Limit.DEFERRED_READS);
+        } else {
+            request.enter(Stage.QUEUE, nowNs);
+            queued.add(request.retain());
+        }
+    }
+
+    private boolean mustDefer(Envelope request) {
+        ConnectionReads reads = byConnection.get(request.connectionId());
+        return (reads != null && !reads.waiting.isEmpty()) || !hasCapacity(request.connectionId());
     }
 
     /** Begins a read that has had its turn here, and has then been among the {@link WaitingReads}. */
@@ -95,7 +96,7 @@ final class RangeScans {
         if (hasCapacity(request.connectionId())) {
             begin(request, null, nowNs);
         } else {
-            defer(request, Stage.SEND, nowNs);
+            defer(request, nowNs);
         }
     }
 
@@ -123,11 +124,10 @@ final class RangeScans {
             responder.release(request, ErrorCode.CANCELLED); // a closed connection would apply no back pressure
             return;
         }
-        if (pace.refusesOldest(request, 0, nowNs)) {
+        if (request.isLate(nowNs)) {
             responder.refuseAsLate(request, nowNs);
             return;
         }
-        begunCount++;
         if (state.machine().isCold() && !fetchOrPark(parked == null ? cold.open(request) : parked)) {
             return;
         }
@@ -145,7 +145,6 @@ final class RangeScans {
         missedNs = clock.nanoTime();
         if (cold.park(read)) {
             request.enter(Stage.DISK, missedNs);
-            FairShare.settle(request); // it takes none of the node's time while it waits
         } else {
             read.fetch.cancel();
             responder.refuse(request, Limit.COLD_READS);
@@ -166,21 +165,18 @@ final class RangeScans {
                 read.request.enter(Stage.APPLY, nowNs);
                 resume(read.request, read, nowNs);
             } else {
-                defer(read.request, Stage.SEND, nowNs);
+                defer(read.request, nowNs);
             }
         }
         return workCount;
     }
 
-    private void defer(Envelope request, Stage stage, long nowNs) {
+    private void defer(Envelope request, long nowNs) {
         if (account.isFull()) {
             responder.refuse(request, Limit.DEFERRED_READS);
             return;
         }
-        request.enter(stage, nowNs);
-        if (stage == Stage.SEND) {
-            FairShare.settle(request);
-        }
+        request.enter(Stage.SEND, nowNs);
         of(request.connectionId()).waiting.add(request.retain());
     }
 
@@ -196,12 +192,28 @@ final class RangeScans {
 
     /** Starts the reads that have waited, for each connection that has capacity. */
     int doWork(long nowNs) {
-        return resumeParked(nowNs) + beginAllDeferred(nowNs);
+        return resumeParked(nowNs) + beginAllDeferred(nowNs) + beginQueued(nowNs);
+    }
+
+    private int beginQueued(long nowNs) {
+        int workCount = 0;
+        boolean hasBegun = false;
+        long beganNs = queued.isEmpty() ? nowNs : clock.nanoTime();
+        for (; !queued.isEmpty() && (!hasBegun || !isOver(beganNs)); workCount++) {
+            if (queued.peek().isLate(nowNs)) {
+                responder.refuseAsLate(queued.skip(), nowNs);
+            } else if (mustDefer(queued.peek())) {
+                defer(queued.skip(), nowNs);
+            } else {
+                hasBegun = true;
+                beginDeferred(queued.poll(), nowNs);
+            }
+        }
+        return workCount;
     }
 
     private int beginAllDeferred(long nowNs) {
         int workCount = 0;
-        boolean lacksTime = false;
         int left = deferring.size();
         long beganNs = left == 0 ? nowNs : clock.nanoTime();
         for (; left > 0 && (workCount == 0 || !isOver(beganNs)); left--) {
@@ -217,11 +229,8 @@ final class RangeScans {
                 byConnection.remove(reads.connectionId);
             } else {
                 deferring.add(reads);
-                lacksTime = lacksTime || hasCapacity(reads.connectionId);
             }
         }
-        isBehind = left > 0;
-        pace.onCycle(isBehind || lacksTime, begunCount, nowNs);
         return workCount;
     }
 
@@ -252,12 +261,12 @@ final class RangeScans {
         }
 
         ConnectionReads reads = byConnection.get(connectionId);
-        if (reads == null) {
-            return;
+        Envelope waiting = reads == null ? null : reads.waiting.remove(connectionId, correlationId);
+        if (waiting == null) {
+            waiting = queued.remove(connectionId, correlationId);
         }
-        Envelope waiting = reads.waiting.remove(connectionId, correlationId);
-
         if (waiting != null) {
+            waiting.onMissed(clock.nanoTime());
             responder.fail(waiting, ApiError.CANCELLED);
         }
     }
@@ -276,6 +285,7 @@ final class RangeScans {
     /** Fails all reads, because the state is being replaced. */
     void failAll() {
         cold.remove(request -> true).forEach(request -> responder.fail(request, ApiError.LEADER_CHANGED));
+        queued.removeIf(request -> true, request -> responder.fail(request, ApiError.LEADER_CHANGED));
         for (ConnectionReads reads : deferring) {
             reads.waiting.drain(request -> responder.fail(request, ApiError.LEADER_CHANGED));
         }

@@ -30,7 +30,6 @@ import io.stele.storage.file.StorageException;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.agrona.CloseHelper;
@@ -40,9 +39,9 @@ import org.agrona.DirectBuffer;
  * Owns the client link and every request until its reply. All entry paths end in {@link #submit(Envelope)}:
  *
  * <pre>
- *   envelope → validate → authenticate and authorize → limits and fair share → route
+ *   envelope → validate → authenticate and authorize → rate limits → route
  *       read:   execute, locally or after a read index
- *       write:  forward to the leader, or check the quota → window → WAL → commit → authorize → apply → reply
+ *       write:  forward to the leader, or check the quota → fair queue → WAL → commit → authorize → apply → reply
  * </pre>
  *
  * <p>Once a caller's read has taken that path, the I/O threads answer its hits: see {@link IoThreadReads}.
@@ -80,8 +79,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final HeldRequests heldChanges;
 
     private final FeatureGate gate;
-    private final FairShare fairShare;
-    private final BooleanSupplier hasCapacity = this::hasCapacity;
+    private final UsageMeter usage;
     private final Proposals proposals;
     private final ForwardedRequests forwarded;
     private final Consumer<Envelope> sendBack;
@@ -129,15 +127,15 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         admission = new Admission(raft, state, config.server().maxRequestBytes(), responder, replica, catchUp);
 
         access = new AccessControl(config, clients::onAuthenticated, log, state, responder, time, this::submit);
-        fairShare = new FairShare(connections, responder, access::limits, this::resume, time.nanoTime());
-        responder.meter(fairShare);
+        usage = new UsageMeter(connections, responder, access::limits, time.nanoTime());
+        responder.meter(usage);
         reads = new LinearizableReads(config.bootId());
-        window = new WriteWindow(raft, pending, clients.overloadGate(), config);
+        window = new WriteWindow(raft, pending, config);
         held = new HeldRequests(raft, peers, window, responder, this::submit);
         heldChanges = new HeldRequests(raft, peers, window, responder, this::submit);
         gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder, this::submit);
         proposals = new Proposals(state, pending, window, held, responder, config, log, peers);
-        longReplies = new LongReplies(state, connections, responder, time, fairShare::mustRest);
+        longReplies = new LongReplies(state, connections, responder, time, usage::mustRest);
         delayed = new DelayedReplies(state, responder, longReplies);
         spaceNeeds = new SpaceNeeds(state, proposals.quota(), delayed);
         forwarded = new ForwardedRequests(config, raft, peers, responder, this::onArrival, connections, delayed, held);
@@ -159,7 +157,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                         held,
                         heldChanges,
                         access,
-                        fairShare,
+                        usage,
                         longReplies,
                         new LineageRequests(lineage, responder)),
                 diagnostics.reports(responder, watches.hub(), pending::count, replica::isBehind),
@@ -169,7 +167,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 state,
                 time);
         views = new ViewPublisher(log, state, admission::servesAsFollower);
-        ioThreads = new IoThreadReads(readerContext(config), state, access, fairShare, connections, diagnostics, time);
+        ioThreads = new IoThreadReads(readerContext(config), state, access, usage, connections, diagnostics, time);
         clients.readOnIoThreads(ioThreads);
     }
 
@@ -197,11 +195,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Takes over a new request of a client or a follower. */
     private void onArrival(Envelope request) {
         diagnostics.onArrival(request);
-        if (window.mayRefuse() && admission.isWrite(request) && held.isTooLate(request, time.nanoTime())) {
-            responder.refuseAsLate(request, time.nanoTime()); // before the checks, which cost as much as a small apply
-        } else {
-            submit(request);
-        }
+        submit(request);
     }
 
     /** Takes over an envelope. A request that had to wait for a leader is submitted, and checked, again. */
@@ -218,23 +212,9 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 admission.refuse(request, refusal);
             } else if (access.admit(request, time.nanoTime())) {
                 request.dropUnusedToken();
-                if (fairShare.admit(request, time.nanoTime())) {
+                if (usage.admit(request, time.nanoTime())) {
                     routeIfSupported(request);
                 }
-            }
-        } catch (StorageException e) {
-            throw failOnDamage(request, e);
-        }
-    }
-
-    /** Takes over a request that has waited for its turn. It keeps its principal, and so its place. */
-    private void resume(Envelope request) {
-        try {
-            ApiError refusal = admission.unavailability(request);
-            if (refusal != null) {
-                responder.fail(request, refusal);
-            } else if (request.origin() == Origin.FORWARDED || access.confirm(request)) {
-                routeIfSupported(request);
             }
         } catch (StorageException e) {
             throw failOnDamage(request, e);
@@ -302,7 +282,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 }
             }
             case PROPOSE -> {
-                if (held.isTooLate(request, nowNs)) {
+                if (request.isLate(nowNs)) {
                     responder.refuseAsLate(request, nowNs);
                 } else if (raft.isLeader()) {
                     proposals.propose(request, nowNs);
@@ -370,8 +350,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Polls clients. When the waiting requests fill their memory, all but keep-alives and probes wait there. */
     public int poll(long nowNs) {
-        fairShare.onCycle(nowNs);
-        boolean isFull = !hasCapacity();
+        usage.accounts().onCycle(nowNs);
+        boolean isFull = held.isFull() || heldChanges.isFull();
         boolean isSelective = clients.holdBack(isFull);
         if (isFull && (!isSelective || held.isFullForUrgent() || heldChanges.isFullForUrgent())) {
             return 0;
@@ -379,10 +359,6 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         polledNs = nowNs;
         clients.requireAuthentication(state.machine().auth().isEnabled());
         return clients.poll(ingress, REQUESTS_PER_CYCLE);
-    }
-
-    private boolean hasCapacity() {
-        return !held.isFull() && !heldChanges.isFull();
     }
 
     /** Resubmits waiting requests, and requests one read index for this cycle's linearizable reads. */
@@ -393,7 +369,6 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         }
         workCount += held.doWork(REQUESTS_PER_CYCLE, nowNs) + heldChanges.doWork(REQUESTS_PER_CYCLE, nowNs);
         workCount += access.doWork(nowNs) + leases.doWork(nowNs);
-        workCount += fairShare.doWork(hasCapacity, nowNs);
         ioThreads.collectHalfFull();
         ioThreads.removeOldPermits(nowNs);
         if (committedReads.wantsClosing()) {
@@ -413,7 +388,6 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Acts on what was applied: lease timers, watch events, finished compactions and membership changes. */
     public int afterApply(boolean isNodeBusy, long nowNs) {
-        held.afterApply(nowNs);
         int workCount = delayed.doWork(nowNs)
                 + leaseKeeper.doWork(polledNs, hasKeepAliveFromBefore)
                 + watches.deliver(isNodeBusy, nowNs);
@@ -447,6 +421,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         ioThreads.onTick(nowNs);
         longReplies.giveWay(spaceNeeds, nowNs);
         return completions.expire(nowNs)
+                + held.expire(nowNs)
+                + heldChanges.expire(nowNs)
                 + reads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)
                 + committedReads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)
                 + ioThreads.wakeReaders(true)
@@ -560,7 +536,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Time until batched watch events or the next slice of a resting read are due; 0 if there are none. */
     public long nextOutputDelayNs() {
         long watchNs = watches.restingNs();
-        long readNs = fairShare.delayNs(time.nanoTime());
+        long readNs = usage.delayNs(time.nanoTime());
         return watchNs == 0 || readNs == 0 ? watchNs + readNs : Math.min(watchNs, readNs);
     }
 

@@ -63,7 +63,6 @@ final class WaitingReads {
 
     void add(Envelope request, Need need, long nowNs) {
         request.enter(Stage.QUEUE, nowNs);
-        FairShare.settle(request);
         if (!queues.get(need).offer(request.retain())) {
             responder.refuse(request, Limit.DEFERRED_READS);
         }

@@ -2,20 +2,17 @@ package io.stele.node.request;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.node.envelope.Envelope;
-import io.stele.node.envelope.Origin;
 import io.stele.node.log.RaftSetup;
 import io.stele.node.settings.NodeConfig;
-import io.stele.transport.client.OverloadGate;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Bounds the leader's unapplied entries. A write in the log must be applied even if its caller has left, and later
- * writes and linearizable reads wait for that. So the log takes what the leader applies in an election timeout, besides
- * what is on its way to a quorum. Other writes wait among the {@link HeldRequests}, where they can still be refused.
+ * writes and linearizable reads wait for that. So the log takes only what keeps the cluster busy. Other writes wait
+ * among the {@link HeldRequests}, where they take turns and can still be refused. The window itself refuses nothing.
  *
- * <p>The time of recent applies bounds a sudden burst. Once there is a backlog, its {@link Pace} also counts the waits
- * for the disk and the node's other work. A follower measures the pace of its forwarded writes instead, so that it
- * refuses an overload itself. The leader leaves that to its followers, and refuses a forwarded write only if the
- * backlog grows well beyond what they aim at.
+ * <p>If the node thread is the bottleneck, the time of recent applies sets the window. If a disk, a link or a follower
+ * is, entries stay in the log longer than the round trips and syncs explain, and their rate then sets it.
  */
 final class WriteWindow {
     /** Places that only {@linkplain Envelope#isUrgent urgent} requests take. */
@@ -24,152 +21,67 @@ final class WriteWindow {
     /** One entry is replicated while the other is applied. */
     private static final int COUNT_MIN = 2;
 
-    /** The entries whose apply time is averaged. */
+    /** The entries whose apply time is averaged, so that one pause of the process does not close the window. */
     private static final int AVERAGED_COUNT = 64;
+
+    /** The applies that may wait besides those on their way to a quorum: a few duty cycles, and CoDel's target. */
+    private static final long APPLY_BACKLOG_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final RaftStatus raft;
     private final PendingProposals pending;
-    private final OverloadGate gate;
-    private final long electionTimeoutNs;
-    private final WriteLatency latency;
-    private Pace pace = new Pace();
-    private RecentWork recent = new RecentWork();
-    private SurgeDetector surge = new SurgeDetector();
-    private boolean isLeader;
+    private final long tickNs;
     private long applyNs;
 
-    /** What a commit takes the leader when no entries queue on the peer links. */
-    private long commitNs;
+    /** The entries that the log finishes within Raft's timeout for a reply; no limit unless the log has been slow. */
+    private long countMax = Long.MAX_VALUE;
 
-    // A follower sees the leader's backlog in its own forwarded writes.
-    private long forwardedCount;
-    private long answeredCount;
-    private boolean isLeaderBehind;
-
-    WriteWindow(RaftStatus raft, PendingProposals pending, OverloadGate gate, NodeConfig config) {
+    WriteWindow(RaftStatus raft, PendingProposals pending, NodeConfig config) {
         this.raft = raft;
         this.pending = pending;
-        this.gate = gate;
-        electionTimeoutNs = config.electionTimeoutNs();
-        latency = new WriteLatency(raft, config);
+        tickNs = config.tickNs();
     }
 
-    /** A longer apply than an election timeout says nothing more about the next ones. */
+    /** Any entry has been applied. An apply that fills the window alone says nothing more about the next ones. */
     void onApplied(long durationNs) {
-        applyNs += (Math.min(durationNs, electionTimeoutNs) - applyNs) / AVERAGED_COUNT;
+        applyNs += (Math.min(durationNs, applyHorizonNs()) - applyNs) / AVERAGED_COUNT;
     }
 
-    /** This follower has forwarded a write. */
-    void onForwarded() {
-        forwardedCount++;
+    void onProposed(Envelope write) {
+        write.placeInLog(unappliedCount());
     }
 
-    /** The wait for a forwarded write has ended, with or without a reply. */
-    void onForwardEnded() {
-        forwardedCount--;
+    /**
+     * A write has been applied {@code waitNs} after its proposal. Raft's timeout for a reply is an election timeout and
+     * twice what a write takes in an idle cluster, so a write that took half of it has queued. The limit then follows
+     * the rate at which the entries before it were finished, for as long as writes wait.
+     */
+    void onAnswered(Envelope write, long waitNs, boolean hasWaiting) {
+        long horizonNs = replyTimeoutNs();
+        boolean isSlow = waitNs > horizonNs / 2 && (hasWaiting || pending.count() > 0);
+        boolean isLimited = isSlow || (hasWaiting && countMax != Long.MAX_VALUE);
+        countMax = isLimited ? write.placeInLog() * horizonNs / Math.max(1, waitNs) : Long.MAX_VALUE;
     }
 
-    /** The leader has answered a forwarded write. */
-    void onForwardAnswered(Envelope write, boolean isOverloaded, long waitedNs, long nowNs) {
-        isLeaderBehind = isOverloaded || waitedNs > longWaitNs();
-        if (isOverloaded) {
-            pace.onRefusedByLeader(write, nowNs);
-        } else {
-            answeredCount++;
-            pace.onLatency(latency.ofForwardedNs(waitedNs));
-            pace.observe(write, nowNs);
-        }
-    }
-
-    /** This leader has applied a write. */
-    void onAnswered(Envelope write, long nowNs) {
-        pace.onLatency(commitNs);
-        pace.observe(write, nowNs);
-    }
-
-    /** {@code hasWaiting}: whether writes wait before the log, or before the link to the leader. */
-    void afterApply(boolean hasWaiting, int waitingCount, int waitingForwardedCount, long nowNs) {
-        if (gate.pollRefused()) {
-            pace.onRefusedAtGate(nowNs);
-        }
-        if (raft.isLeader() != isLeader) {
-            isLeader = raft.isLeader();
-            pace = new Pace();
-            recent = new RecentWork();
-            surge = new SurgeDetector();
-        }
-        if (isLeader) {
-            commitNs = latency.ofCommitNs(pending.commitLatencyNs());
-            boolean isSlow = raft.commitIndex() > raft.appliedIndex() || pending.oldestAgeNs(nowNs) > longWaitNs();
-            pace.onCycle(hasWaiting || isSlow, raft.appliedIndex(), nowNs);
-            recent.onCycle(raft.appliedIndex(), nowNs);
-            surge.onCycle(raft.lastIndex() + waitingCount, unappliedCount() + waitingCount, nowNs);
-        } else {
-            pace.onCycle(hasWaiting || (forwardedCount > 0 && isLeaderBehind), answeredCount, nowNs);
-            recent.onCycle(raft.commitIndex(), nowNs);
-            latency.onFollowerCycle(nowNs);
-        }
-        long aheadCount = begunCount() + waitingCount;
-        pace.shareWith(gate, aheadCount, ownCount(aheadCount, waitingForwardedCount), shareCostNs(), nowNs);
-    }
-
-    /** A longer wait shows a backlog. In an overload of hurried callers, none lasts for an election timeout. */
-    private long longWaitNs() {
-        return pace.isOverloaded() ? Math.min(electionTimeoutNs, pace.missedTimeoutNs() / 2) : electionTimeoutNs;
-    }
-
-    /** Two commit latencies, so that the window doubles where it limits the pace itself. False unless this leads. */
-    boolean isFullFor(Envelope request) {
+    /** False unless this member leads. */
+    boolean isFullFor(Envelope request, long nowNs) {
         if (!raft.isLeader()) {
             return false;
         }
-        long horizonNs = electionTimeoutNs + 2 * commitNs;
-        long costNs = Math.max(applyNs, pace.costNs());
-        long count = unappliedCount();
-        boolean isFull = count >= RaftSetup.PENDING_MAX - RESERVED_COUNT
-                || (count - COUNT_MIN) * costNs > horizonNs
+        long count = unappliedCount() - COUNT_MIN;
+        boolean isFull = count >= Math.min(countMax, RaftSetup.PENDING_MAX - RESERVED_COUNT)
+                || count * applyNs > applyHorizonNs()
+                || (count >= 0 && pending.oldestAgeNs(nowNs) > replyTimeoutNs())
                 || raft.uncommittedBytes() > RaftSetup.UNCOMMITTED_BYTES_MAX;
         return pending.isFull() || (isFull && !request.isUrgent());
     }
 
-    /** Whether a backlog has lasted long enough to have a pace. */
-    boolean isBehind() {
-        return pace.costNs() != 0;
+    /** Two commit latencies, because a write may have to wait for the batch before its own. */
+    private long applyHorizonNs() {
+        return APPLY_BACKLOG_NS + 2 * pending.commitLatencyNs();
     }
 
-    /** Whether there is a backlog or an overload. Otherwise only a write whose deadline has passed is late. */
-    boolean mayRefuse() {
-        return isBehind() || pace.isOverloaded();
-    }
-
-    /** See {@link Pace#refusesNew}. The counts are those of the writes that wait before the log. */
-    boolean refusesNew(Envelope request, int waitingCount, int waitingForwardedCount, long nowNs) {
-        long aheadCount = begunCount() + waitingCount;
-        long provenCostNs = recent.provenCostNs(aheadCount);
-        if (isLeader && surge.exceeds(provenCostNs)) {
-            pace.foresee(request, aheadCount, surge.growthCount(aheadCount) * provenCostNs, nowNs);
-        }
-        long ownCount = request.origin() == Origin.FORWARDED ? 0 : ownCount(aheadCount, waitingForwardedCount);
-        return pace.refusesNew(request, aheadCount, ownCount * shareCostNs(), nowNs);
-    }
-
-    /** The writes of this member's own clients among those ahead. */
-    private long ownCount(long aheadCount, int waitingForwardedCount) {
-        return isLeader ? Math.max(0, aheadCount - pending.forwardedCount() - waitingForwardedCount) : aheadCount;
-    }
-
-    /** The time for one write of each voter. */
-    private long shareCostNs() {
-        return raft.membership().voterCount() * (isLeader ? pace.costNs() : recent.lastCostNs());
-    }
-
-    /** See {@link Pace#refusesOldest}. */
-    boolean refusesOldest(Envelope request, long nowNs) {
-        return pace.refusesOldest(request, begunCount(), nowNs);
-    }
-
-    private long begunCount() {
-        return raft.isLeader() ? unappliedCount() : forwardedCount;
+    private long replyTimeoutNs() {
+        return raft.replyTimeoutTicks(raft.memberId()) * tickNs;
     }
 
     private long unappliedCount() {

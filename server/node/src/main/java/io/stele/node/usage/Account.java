@@ -3,12 +3,16 @@ package io.stele.node.usage;
 import io.stele.node.watch.WatchQuota;
 import io.stele.settings.UserLimits;
 import io.stele.settings.UserLimits.Limit;
+import io.stele.transport.client.LoadShedder;
 import java.util.concurrent.TimeUnit;
 
 /** One user, client address or forwarding member: what it has used, and how far it is within its limits. */
 public final class Account {
     /** The fixed cost of a request: to receive, check, log and answer it. */
     private static final long REQUEST_NS = 3_000;
+
+    /** The requests whose execution time is averaged, so that one pause of the process costs an account little. */
+    private static final int AVERAGED_COUNT = 8;
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -21,16 +25,17 @@ public final class Account {
 
     final String name;
     final Usage usage = new Usage();
-    final Share share = new Share();
 
     private final Kind kind;
     private final WatchQuota watches = new WatchQuota();
+    private final LoadShedder shedder = new LoadShedder();
     private UserLimits limits = UserLimits.NONE;
     private Limit limit = Limit.NONE;
     /** The times up to which the requests and the bytes read so far use the allowance. */
     private long requestsPaidNs;
 
     private long bytesPaidNs;
+    private long meanExecutionNs;
 
     Account(Kind kind, String name) {
         this.kind = kind;
@@ -38,12 +43,22 @@ public final class Account {
     }
 
     /** Estimated node time. A byte costs about a nanosecond in copies, checksums and system calls. */
-    public static long cost(long requestCount, long byteCount, long executionNs) {
+    static long cost(long requestCount, long byteCount, long executionNs) {
         return requestCount * REQUEST_NS + byteCount + executionNs;
     }
 
-    public Share share() {
-        return share;
+    /** Likewise for its next request, which takes as long to execute as its last ones. */
+    public long costNs(int requestLength) {
+        return cost(1, requestLength, meanExecutionNs);
+    }
+
+    public void onExecuted(long durationNs, int replyLength) {
+        meanExecutionNs += (cost(0, replyLength, durationNs) - meanExecutionNs) / AVERAGED_COUNT;
+    }
+
+    /** Decides which of its waiting requests are refused. Each account has its own wait, and so its own overload. */
+    public LoadShedder shedder() {
+        return shedder;
     }
 
     public WatchQuota watches() {

@@ -86,9 +86,10 @@ class FairShareTest {
     void shouldLetALightClientOvertakeAHeavyOne(boolean isAtLeader) {
         SimClient heavy = connect(isAtLeader ? leader : cluster.follower(), "10.0.0.1");
         SimClient light = connect(leader, "10.0.0.2");
+        leader.updateNs = 100_000;
         putAfterFlood(heavy, light);
         long ahead = putAfterFlood(heavy, light);
-        assertTrue(ahead < FLOOD / 2, ahead + " writes were ahead");
+        assertTrue(ahead < FLOOD / 4, ahead + " writes were ahead");
     }
 
     @Test

@@ -58,22 +58,4 @@ class AccountsTest {
         assertTrue(alice.admits(limits, false, 3 * SECOND_NS - 1));
         assertTrue(alice.admits(limits, true, 3 * SECOND_NS));
     }
-
-    @Test
-    void shouldCallOnlyTheBusiestOfUnequalAccountsHeavy() {
-        Contention contention = new Contention(0);
-        Share first = new Share();
-        Share second = new Share();
-        contention.onActivity(first, SECOND_NS, 0);
-        assertFalse(contention.isHeavy(first));
-        contention.onActivity(second, SECOND_NS / 2, 0);
-        contention.onCycle(SECOND_NS / 10);
-        assertFalse(contention.isHeavy(first));
-        Share light = new Share();
-        contention.onActivity(light, 1000, SECOND_NS / 10);
-        assertTrue(contention.isHeavy(first) && contention.isHeavy(second) && !contention.isHeavy(light));
-        contention.onActivity(first, SECOND_NS, 2 * SECOND_NS);
-        contention.onCycle(2 * SECOND_NS);
-        assertFalse(contention.isHeavy(first));
-    }
 }

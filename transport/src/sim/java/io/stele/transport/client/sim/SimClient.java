@@ -2,7 +2,6 @@ package io.stele.transport.client.sim;
 
 import io.stele.protocol.codec.GoodbyeReason;
 import io.stele.transport.client.Caller;
-import io.stele.transport.client.OverloadGate;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 
@@ -50,11 +49,6 @@ public final class SimClient {
     public SimClient spentNs(long value) {
         spentNs = value;
         return this;
-    }
-
-    /** What a gateway asks before it sends a write. */
-    public OverloadGate overloadGate() {
-        return link.overloadGate();
     }
 
     /** Sends one request frame; false when the connection has ended. */

@@ -10,7 +10,6 @@ import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.IoReader;
 import io.stele.transport.client.LentValues;
-import io.stele.transport.client.OverloadGate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +43,6 @@ public final class SimClientLink implements ClientLink {
         DISCONNECTED
     }
 
-    private final OverloadGate overloadGate = new OverloadGate();
     private final int inFlightMax;
     private final long queueBytesMax;
     private final ArrayDeque<Event> events = new ArrayDeque<>();
@@ -167,11 +165,6 @@ public final class SimClientLink implements ClientLink {
     @Override
     public long spentNs() {
         return spentNs;
-    }
-
-    @Override
-    public OverloadGate overloadGate() {
-        return overloadGate;
     }
 
     @Override

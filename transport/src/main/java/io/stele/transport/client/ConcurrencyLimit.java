@@ -1,0 +1,109 @@
+package io.stele.transport.client;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Limits the number of requests in progress after a {@linkplain LoadShedder shedding}: a gRPC connection's writes, or a
+ * member's long reads. Uploads and long reads share their resource instead of taking turns, so none is finished in time
+ * if there are too many. And a write that is refused here has not been decoded, which would take the others' time.
+ *
+ * <p>The limit begins at a part of what the shedding has left, and grows as requests are finished. It applies only to
+ * callers that are no more patient than the late one, and ends as soon as none of their requests is in progress.
+ *
+ * <p>One thread owns an instance.
+ */
+public final class ConcurrencyLimit {
+    /**
+     * The limit has one place for this many requests that the shedding has left, or that were finished since. So it
+     * falls quickly and rises slowly, as TCP's window does, and most of the requests that it admits are served.
+     */
+    private static final int REQUESTS_PER_PLACE = 4;
+
+    /** A request whose caller has a deadline. */
+    public interface Request {
+        /** How much longer the caller waits. */
+        long remainingNs(long nowNs);
+
+        /** The whole time that the caller waits. */
+        long callerTimeoutNs();
+
+        /** The request counts no longer. Its owner fails it as overloaded, unless it may have had an effect. */
+        void refuse();
+    }
+
+    private final Set<Request> requests = new LinkedHashSet<>(0);
+    private final LoadShedder shedder = new LoadShedder();
+    private long limitedTimeoutNs;
+    private long limitedCount;
+    private long earnedCount;
+
+    /** Counts the request, or refuses it. */
+    public void add(Request request) {
+        if (isLimited(request) && !hasPlace()) {
+            request.refuse();
+        } else {
+            limitedCount += isLimited(request) ? 1 : 0;
+            requests.add(request);
+        }
+    }
+
+    private boolean isLimited(Request request) {
+        return limitedCount > 0 && request.callerTimeoutNs() <= limitedTimeoutNs;
+    }
+
+    /** The request has ended. This and the next two methods ignore a request that does not count. */
+    public void onFinished(Request request) {
+        earnedCount += remove(request) ? 1 : 0;
+    }
+
+    /** The request has ended unfinished, while it waited for the shared resource. Returns whether that sheds others. */
+    public boolean onMissed(Request request, long nowNs) {
+        boolean sheds =
+                remove(request) && shedder.onMissed(request.callerTimeoutNs(), request.remainingNs(nowNs), nowNs);
+        if (sheds) {
+            limitAfter(request, nowNs);
+        }
+        return sheds;
+    }
+
+    /** A later queue has shed the request. */
+    public void onShed(Request request, long nowNs) {
+        if (remove(request)) {
+            shedder.shed(request.callerTimeoutNs(), nowNs);
+            limitAfter(request, nowNs);
+        }
+    }
+
+    private void limitAfter(Request late, long nowNs) {
+        limitedTimeoutNs = late.callerTimeoutNs() + late.callerTimeoutNs() / LoadShedder.TOLERANCE;
+        List<Request> limited = requests.stream()
+                .filter(each -> each.callerTimeoutNs() <= limitedTimeoutNs)
+                .toList();
+        earnedCount = limited.stream().filter(each -> !isShed(each, nowNs)).count();
+        limitedCount = 0;
+        for (Request each : limited) {
+            if (!isShed(each, nowNs) && hasPlace()) {
+                limitedCount++;
+            } else {
+                requests.remove(each);
+                each.refuse();
+            }
+        }
+    }
+
+    private boolean isShed(Request request, long nowNs) {
+        return shedder.hasShed(request.callerTimeoutNs(), request.remainingNs(nowNs), nowNs);
+    }
+
+    private boolean hasPlace() {
+        return limitedCount * REQUESTS_PER_PLACE < earnedCount;
+    }
+
+    private boolean remove(Request request) {
+        boolean wasCounted = requests.remove(request);
+        limitedCount -= wasCounted && isLimited(request) ? 1 : 0;
+        return wasCounted;
+    }
+}
