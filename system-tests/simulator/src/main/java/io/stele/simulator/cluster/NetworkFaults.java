@@ -30,6 +30,13 @@ final class NetworkFaults implements SimPeerFaults {
     private final long[] clogUntilNs = new long[MEMBERS_MAX * MEMBERS_MAX];
     private final Flap[] flaps = new Flap[MEMBERS_MAX * MEMBERS_MAX];
     private final long[] frameCounts = new long[MEMBERS_MAX * MEMBERS_MAX];
+
+    /** The member whose bulk frames share a narrow link, the time for each frame, and when that link is next free. */
+    private SimMember narrowSender;
+
+    private long narrowFrameNs;
+    private long narrowFreeNs;
+    private long narrowUntilNs;
     private int stormLost;
     private boolean isFair;
     private boolean isRepeat;
@@ -59,6 +66,7 @@ final class NetworkFaults implements SimPeerFaults {
             flaps[link] = null;
         }
         stormLost = 0;
+        narrowUntilNs = 0;
     }
 
     void storm(int lostOfMillion) {
@@ -84,6 +92,12 @@ final class NetworkFaults implements SimPeerFaults {
 
     void clog(SimMember from, SimMember to, long untilNs) {
         clogUntilNs[link(from, to)] = untilNs;
+    }
+
+    void narrow(SimMember sender, long frameNs, long untilNs) {
+        narrowSender = sender;
+        narrowFrameNs = frameNs;
+        narrowUntilNs = untilNs;
     }
 
     void flap(SimMember from, SimMember to, Flap flap) {
@@ -130,6 +144,10 @@ final class NetworkFaults implements SimPeerFaults {
         long nowNs = world.time.nanoTime();
         if (clogUntilNs[link] > nowNs) {
             delayNs += clogUntilNs[link] - nowNs;
+        }
+        if (sender == narrowSender && streamKind == StreamKind.BULK && nowNs < narrowUntilNs) {
+            narrowFreeNs = Math.min(Math.max(narrowFreeNs, nowNs) + narrowFrameNs, narrowUntilNs);
+            delayNs += narrowFreeNs - nowNs;
         }
         world.memberById(to).wake(nowNs + delayNs);
         return delayNs;
