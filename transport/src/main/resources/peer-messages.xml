@@ -189,10 +189,11 @@
         <field name="bootId" id="4" type="int64" description="The sender's boot ID"/>
         <field name="hasPrincipal" id="5" type="uint8" sinceVersion="4" description="1: the frame ends with a principal, see PrincipalEntry"/>
         <field name="expandsOutlines" id="6" type="uint8" sinceVersion="5" description="Always 1: the sender expands the outline of a long reply from its own history"/>
-        <field name="traceIdHigh" id="7" type="int64" sinceVersion="5" description="The sender's span. The block ends here unless the request is sampled or has a timeout"/>
+        <field name="traceIdHigh" id="7" type="int64" sinceVersion="5" description="The sender's span. In release 0.9.0, the block ends here unless the request is sampled or has a timeout"/>
         <field name="traceIdLow" id="8" type="int64" sinceVersion="5"/>
         <field name="spanId" id="9" type="int64" sinceVersion="5"/>
         <field name="timeoutUs" id="10" type="int64" sinceVersion="8" description="How much longer the caller waits; 0: without a limit"/>
+        <field name="addressHash" id="11" type="int64" sinceVersion="8" description="Stands for the client's address, so that the leader lets clients take turns; 0 or absent: unknown"/>
         <data name="frame" id="3" type="varBytes" description="The request, as the client has sent it"/>
     </sbe:message>
 

@@ -63,6 +63,7 @@ public final class Envelope {
     private long authorizedIndex;
     private Account account;
     private Account addressAccount;
+    private long addressHash;
     private long placeInLog;
     private boolean isValidated;
     private TraceParent parentSpan;
@@ -79,6 +80,7 @@ public final class Envelope {
         connectionId = connection;
         account = null;
         addressAccount = null;
+        addressHash = 0;
         isValidated = false;
         correlationId = ReplySplitter.correlationId(request, at);
         buffer = request;
@@ -179,6 +181,15 @@ public final class Envelope {
 
     public Account addressAccount() {
         return addressAccount;
+    }
+
+    /** Sets what stands for the client's address in a forwarded request. It is 0 if the follower has not told it. */
+    public void addressHash(long value) {
+        addressHash = value;
+    }
+
+    public long addressHash() {
+        return addressHash;
     }
 
     /** Sets the number of unapplied entries up to and including this request's. */

@@ -13,6 +13,7 @@ import io.stele.node.envelope.Responder;
 import io.stele.node.envelope.Stage;
 import io.stele.node.member.Peers;
 import io.stele.node.settings.NodeConfig;
+import io.stele.node.usage.Account;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.LongBuffer;
 import io.stele.protocol.MalformedMessageException;
@@ -236,17 +237,14 @@ final class ForwardedRequests {
 
     private void encodeOptionalFields(Envelope envelope, long nowNs) {
         TraceParent span = envelope.span();
-        if (span == null && envelope.callerTimeoutNs() == 0) {
-            headerEncoder.blockLength(SHORT_BLOCK_LENGTH);
-            requestEncoder.limit(MessageHeaderEncoder.ENCODED_LENGTH + SHORT_BLOCK_LENGTH);
-            return;
-        }
+        Account address = envelope.addressAccount();
         long remainingUs = Math.max(1, TimeUnit.NANOSECONDS.toMicros(envelope.remainingNs(nowNs)));
         requestEncoder
                 .traceIdHigh(span == null ? 0 : span.traceIdHigh())
                 .traceIdLow(span == null ? 0 : span.traceIdLow())
                 .spanId(span == null ? 0 : span.spanId())
-                .timeoutUs(envelope.callerTimeoutNs() == 0 ? 0 : remainingUs);
+                .timeoutUs(envelope.callerTimeoutNs() == 0 ? 0 : remainingUs)
+                .addressHash(address == null ? 0 : address.name().hashCode());
     }
 
     /** Sends a request that another member forwarded, and that had no effect, back to that member. */
@@ -381,12 +379,15 @@ final class ForwardedRequests {
         long connectionId = connections.open(memberId, request.bootId(), request.requestId());
         Envelope envelope = responder.open(Origin.FORWARDED, connectionId, source, frameAt, requestLength, nowNs);
         envelope.authenticated(principal);
-        boolean hasOptionalFields = header.blockLength() >= ForwardedRequestDecoder.BLOCK_LENGTH;
+        boolean hasOptionalFields = header.blockLength() >= ForwardedRequestDecoder.addressHashEncodingOffset();
         if (hasOptionalFields) {
             envelope.parentSpan(TraceParent.of(request.traceIdHigh(), request.traceIdLow(), request.spanId(), true));
         }
         if (hasOptionalFields && request.timeoutUs() > 0) {
             envelope.callerWaits(TimeUnit.MICROSECONDS.toNanos(request.timeoutUs()), 0);
+        }
+        if (header.blockLength() >= ForwardedRequestDecoder.BLOCK_LENGTH) {
+            envelope.addressHash(request.addressHash());
         }
         if (isForThisLeader) {
             submit.accept(envelope);

@@ -61,6 +61,10 @@ public final class Account {
         return shedder;
     }
 
+    public String name() {
+        return name;
+    }
+
     public WatchQuota watches() {
         return watches;
     }

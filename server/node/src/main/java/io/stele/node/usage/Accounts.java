@@ -29,11 +29,13 @@ public final class Accounts {
     private final Long2ObjectHashMap<Account> addresses = new Long2ObjectHashMap<>();
 
     private final Long2ObjectHashMap<Account> members = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Account> forwardedAddresses = new Long2ObjectHashMap<>();
     private final PrefixTable prefixes = new PrefixTable();
     private final long startedNs;
     private long period;
     private int usersMax = ACCOUNTS_MAX;
     private int addressesMax = ACCOUNTS_MAX;
+    private int forwardedAddressesMax = ACCOUNTS_MAX;
     private String lastAddress;
     private Account lastAccount;
 
@@ -78,7 +80,18 @@ public final class Accounts {
         return account;
     }
 
-    /** For forwarded requests, which do not carry their client's address. */
+    /** The account of an address whose requests followers forward. It takes turns, but is listed under the member. */
+    public Account ofForwardedAddress(long hash) {
+        Account account = forwardedAddresses.get(hash);
+        if (account == null) {
+            forwardedAddressesMax = evictIdle(forwardedAddresses.values(), forwardedAddressesMax);
+            account = new Account(Account.Kind.ADDRESS, "");
+            forwardedAddresses.put(hash, account);
+        }
+        return account;
+    }
+
+    /** For forwarded requests, which carry only a hash of their client's address. */
     public Account ofMember(long memberId) {
         Account account = members.get(memberId);
         if (account == null) {

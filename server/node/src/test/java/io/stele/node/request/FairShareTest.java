@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A heavy client beside a light one, in simulated time. */
 class FairShareTest {
@@ -81,11 +81,11 @@ class FairShareTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
+    @CsvSource({"true, true", "false, true", "false, false"})
     @Tag("slow")
-    void shouldLetALightClientOvertakeAHeavyOne(boolean isAtLeader) {
-        SimClient heavy = connect(isAtLeader ? leader : cluster.follower(), "10.0.0.1");
-        SimClient light = connect(leader, "10.0.0.2");
+    void shouldLetALightClientOvertakeAHeavyOne(boolean isHeavyAtLeader, boolean isLightAtLeader) {
+        SimClient heavy = connect(isHeavyAtLeader ? leader : cluster.follower(), "10.0.0.1");
+        SimClient light = connect(isLightAtLeader ? leader : cluster.follower(), "10.0.0.2");
         leader.updateNs = 100_000;
         putAfterFlood(heavy, light);
         long ahead = putAfterFlood(heavy, light);
