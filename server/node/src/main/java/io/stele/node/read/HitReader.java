@@ -56,6 +56,9 @@ public final class HitReader implements IoReader {
     private final HitCounter counter;
     private final HeldReadPool pool = new HeldReadPool();
 
+    /** The first read of each run from one caller goes ahead, so that a light caller waits for no other's backlog. */
+    private final ArrayDeque<HeldRead> readyFirst = new ArrayDeque<>();
+
     private final ArrayDeque<HeldRead> ready = new ArrayDeque<>();
     private final ArrayDeque<HeldRead> waiting = new ArrayDeque<>();
 
@@ -70,6 +73,7 @@ public final class HitReader implements IoReader {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private long nowNs;
     private long newestTicket;
+    private ReadPermit lastPermit;
 
     /** The {@link #progress} at which the waiting reads were last checked; {@link Long#MAX_VALUE} if none waits. */
     private volatile long checkedProgress = Long.MAX_VALUE;
@@ -152,13 +156,18 @@ public final class HitReader implements IoReader {
         read.needsReadIndex = isLinearizable && !view.standing.isOwnQuorum(context.memberId);
         boolean awaitsCommit = isLinearizable ? !read.needsReadIndex : router.awaitsCommit(frame, offset, length);
         read.awaitedIndex = awaitsCommit ? view.commitIndex() : 0;
-        ready.add(read);
+        enqueue(read);
         return true;
+    }
+
+    private void enqueue(HeldRead read) {
+        (read.permit == lastPermit ? ready : readyFirst).add(read);
+        lastPermit = read.permit;
     }
 
     /** Only the node cancels. */
     private void passAheadOfCancel(IoReader.Client client, long correlationId) {
-        for (ArrayDeque<HeldRead> queue : List.of(ready, waiting)) {
+        for (ArrayDeque<HeldRead> queue : List.of(readyFirst, ready, waiting)) {
             for (Iterator<HeldRead> reads = queue.iterator(); reads.hasNext(); ) {
                 HeldRead read = reads.next();
                 if (read.client == client && ReplySplitter.correlationId(read.frame, 0) == correlationId) {
@@ -175,7 +184,7 @@ public final class HitReader implements IoReader {
         while (!returned.isEmpty() && tryPass(returned.peek())) {
             returned.poll();
         }
-        if (ready.isEmpty() && checkedProgress == Long.MAX_VALUE) {
+        if (!hasReady() && checkedProgress == Long.MAX_VALUE) {
             return false;
         }
         nowNs = context.clock.nanoTime();
@@ -183,13 +192,18 @@ public final class HitReader implements IoReader {
         if (!waiting.isEmpty() && (progress != checkedProgress || hasWaitedTooLong(waiting.peek()))) {
             checkWaiting();
         }
+        serve(readyFirst);
         serve(ready);
         if (tickets.request(newestTicket)) {
             wakeNode.run();
         }
         // The node makes progress and then reads this field. This order is the reverse, so no wake-up is lost.
         checkedProgress = waiting.isEmpty() ? Long.MAX_VALUE : progress;
-        return !ready.isEmpty() || (!waiting.isEmpty() && progress() != progress);
+        return hasReady() || (!waiting.isEmpty() && progress() != progress);
+    }
+
+    private boolean hasReady() {
+        return !readyFirst.isEmpty() || !ready.isEmpty();
     }
 
     /** Rises with everything that a read can wait for. */
@@ -202,7 +216,7 @@ public final class HitReader implements IoReader {
             HeldRead read = waiting.poll();
             if (isDue(read)) {
                 read.waitedNs = nowNs - read.waitBeganNs;
-                ready.add(read);
+                enqueue(read);
             } else if (hasWaitedTooLong(read) || (read.needsReadIndex && tickets.hasFailed(read.ticket))) {
                 passToNode(read);
             } else {
