@@ -10,7 +10,7 @@ import java.util.Set;
  * if there are too many. And a write that is refused here has not been decoded, which would take the others' time.
  *
  * <p>The limit begins at a part of what the shedding has left, and grows as requests are finished. It applies only to
- * callers that are no more patient than the late one, and ends as soon as none of their requests is in progress.
+ * callers that are no more patient than the late one, and ends as soon as it has refused nothing for a moment.
  *
  * <p>One thread owns an instance.
  */
@@ -20,6 +20,9 @@ public final class ConcurrencyLimit {
      * falls quickly and rises slowly, as TCP's window does, and most of the requests that it admits are served.
      */
     private static final int REQUESTS_PER_PLACE = 4;
+
+    /** The limit ends after this fraction of the timeout without a refusal. The calls of an overload come in clumps. */
+    private static final int QUIET_FRACTION = 8;
 
     /** A request whose caller has a deadline. */
     public interface Request {
@@ -35,13 +38,21 @@ public final class ConcurrencyLimit {
 
     private final Set<Request> requests = new LinkedHashSet<>(0);
     private final LoadShedder shedder = new LoadShedder();
+
+    /** The longest timeout that the limit applies to; 0 without a limit. */
     private long limitedTimeoutNs;
+
+    private long refusedNs;
     private long limitedCount;
     private long earnedCount;
 
     /** Counts the request, or refuses it. */
-    public void add(Request request) {
+    public void add(Request request, long nowNs) {
+        if (nowNs - refusedNs > limitedTimeoutNs / QUIET_FRACTION) {
+            limitedTimeoutNs = 0;
+        }
         if (isLimited(request) && !hasPlace()) {
+            refusedNs = nowNs;
             request.refuse();
         } else {
             limitedCount += isLimited(request) ? 1 : 0;
@@ -50,7 +61,7 @@ public final class ConcurrencyLimit {
     }
 
     private boolean isLimited(Request request) {
-        return limitedCount > 0 && request.callerTimeoutNs() <= limitedTimeoutNs;
+        return request.callerTimeoutNs() <= limitedTimeoutNs;
     }
 
     /** The request has ended. This and the next two methods ignore a request that does not count. */
@@ -83,6 +94,7 @@ public final class ConcurrencyLimit {
                 .toList();
         earnedCount = limited.stream().filter(each -> !isShed(each, nowNs)).count();
         limitedCount = 0;
+        refusedNs = nowNs;
         for (Request each : limited) {
             if (!isShed(each, nowNs) && hasPlace()) {
                 limitedCount++;
@@ -98,7 +110,7 @@ public final class ConcurrencyLimit {
     }
 
     private boolean hasPlace() {
-        return limitedCount * REQUESTS_PER_PLACE < earnedCount;
+        return limitedCount * REQUESTS_PER_PLACE <= earnedCount;
     }
 
     private boolean remove(Request request) {

@@ -48,7 +48,7 @@ class ConcurrencyLimitTest {
         for (int i = 0; i < count; i++) {
             Upload upload = new Upload(timeout);
             active.add(upload);
-            queue.add(upload);
+            queue.add(upload, now);
         }
     }
 

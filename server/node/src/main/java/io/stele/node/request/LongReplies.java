@@ -209,7 +209,7 @@ final class LongReplies {
             reply.sortedBytes = countSortedRows();
             Turn turn = open(reply, nowNs);
             if (request.hasDeadline() && responder.isLocal(request.connectionId())) {
-                withDeadline.add(reply);
+                withDeadline.add(reply, nowNs);
             }
             if (!endIfRefused(turn, reply)) {
                 onSlice(reply, rest != null);
