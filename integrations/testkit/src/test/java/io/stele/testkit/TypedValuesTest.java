@@ -77,7 +77,9 @@ final class TypedValuesTest {
         Codec<Duration> codec = Codec.ofText(Duration::toString, Duration::parse);
 
         assertEquals(Bytes.of("PT1M"), codec.toBytes(Duration.ofMinutes(1)));
-        assertEquals(Optional.of(Duration.ofMinutes(1)), Optional.of(Bytes.of("PT1M")).map(codec::fromBytes));
+        assertEquals(
+                Optional.of(Duration.ofMinutes(1)),
+                Optional.of(Bytes.of("PT1M")).map(codec::fromBytes));
         assertThrows(CodecException.class, () -> codec.fromBytes(Bytes.of("soon")));
         assertThrows(CodecException.class, () -> Codec.STRING.fromBytes(Bytes.of(new byte[] {-1})));
         assertThrows(CodecException.class, () -> codec.toBytes(null));

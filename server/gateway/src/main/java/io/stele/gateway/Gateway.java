@@ -102,10 +102,7 @@ final class Gateway implements AutoCloseable {
                 : List.of();
         http = new HttpServer(methods, calls::get, context, more);
         grpc = new GrpcServer(
-                methods,
-                context.settings(),
-                context.requestBytesMax() + MESSAGE_SLACK_BYTES,
-                threads.next());
+                methods, context.settings(), context.requestBytesMax() + MESSAGE_SLACK_BYTES, threads.next());
         threads.forEach(thread -> thread.execute(calls::get));
     }
 

@@ -87,8 +87,8 @@ final class ReplicaBehindTest {
     void shouldSendClientsAwayButKeepServingStaleReads() throws Exception {
         replica.put("k", "v");
         List<Consumer<ManagedChannel>> refusals = List.of(
-                channel ->
-                        assertRefused(BEHIND, () -> KVGrpc.newBlockingStub(channel).range(get("k"))),
+                channel -> assertRefused(
+                        BEHIND, () -> KVGrpc.newBlockingStub(channel).range(get("k"))),
                 channel -> assertRefused(
                         "UNAVAILABLE: etcdserver: unhealthy cluster",
                         () -> KVGrpc.newBlockingStub(channel).put(put("k", ""))),
@@ -142,8 +142,8 @@ final class ReplicaBehindTest {
         repeated.cancel(true);
         startVoter(ports[2]); // the replica does not find it there
         var unusedDeletion = voter.kv()
-                .deleteRange(Rpc.delete("repeated/" + Long.toHexString(holder), "")
-                        .build());
+                .deleteRange(
+                        Rpc.delete("repeated/" + Long.toHexString(holder), "").build());
         var unusedLock = LockGrpc.newBlockingStub(voter.channel()).lock(lock("repeated", waiter));
         assertEquals(2, count("left"));
         voter.close();

@@ -180,7 +180,8 @@ final class AppendedLeavesTest {
         Slice value = new Slice();
         assertTrue(tree.get(new UnsafeBuffer(key(last)), 0, Integer.BYTES, value));
         assertNotSame(store.leaves().bytes(), value.buffer(), "the leaf is still read from its buffer");
-        new UnsafeBuffer(value.buffer()).putByte(value.offset(), (byte) ~value.buffer().getByte(value.offset()));
+        new UnsafeBuffer(value.buffer())
+                .putByte(value.offset(), (byte) ~value.buffer().getByte(value.offset()));
 
         assertEquals(
                 StorageException.Kind.CORRUPT,
@@ -206,7 +207,8 @@ final class AppendedLeavesTest {
     }
 
     private void open() {
-        store = PageStore.open(disk.mount(), Stores.context(BLOCK, 128 * 1024, BLOCK).pageBytes(1, 4 * BLOCK));
+        store = PageStore.open(
+                disk.mount(), Stores.context(BLOCK, 128 * 1024, BLOCK).pageBytes(1, 4 * BLOCK));
         store.useWriterThread(() -> {});
         tree = store.tree(1);
         tree.useExtents((key, value, into) -> 0);

@@ -103,7 +103,9 @@ final class GrpcCall<Q, R> implements ResponseSink<R>, ConcurrencyLimit.Request 
     void start() {
         requests = route.method().opener().apply(this);
         if (isLimited() && !isOver) {
-            connection.writes().add(this, openedNs); // before its body, which a client that waits for flow control keeps
+            connection
+                    .writes()
+                    .add(this, openedNs); // before its body, which a client that waits for flow control keeps
         }
     }
 

@@ -60,11 +60,7 @@ public final class GrpcServer implements AutoCloseable {
     private final ChannelGroup connections;
 
     /** {@code notifier} completes the futures of {@link #close}. */
-    public GrpcServer(
-            MethodTable methods,
-            FrontEndSettings settings,
-            int messageLengthMax,
-            EventExecutor notifier) {
+    public GrpcServer(MethodTable methods, FrontEndSettings settings, int messageLengthMax, EventExecutor notifier) {
         this.settings = settings;
         routes = new Routes(methods);
         isTracing = methods.isTracing();

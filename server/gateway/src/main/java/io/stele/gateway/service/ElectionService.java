@@ -118,7 +118,9 @@ public final class ElectionService {
         }
         new Recipe(calls.get(), sink, sink::fail)
                 .txn(
-                        Recipe.leave(request.getLeader().getKey(), request.getLeader().getRev()),
+                        Recipe.leave(
+                                request.getLeader().getKey(),
+                                request.getLeader().getRev()),
                         done -> sink.reply(ResignResponse.newBuilder()
                                 .setHeader(done.getHeader())
                                 .build()));

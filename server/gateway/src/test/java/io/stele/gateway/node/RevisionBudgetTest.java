@@ -104,9 +104,8 @@ class RevisionBudgetTest {
 
     @Test
     void shouldNotPileUpStalledResponses() {
-        List<Response> slow = Stream.generate(() -> new Response().stallWith(250))
-                .limit(5)
-                .toList();
+        List<Response> slow =
+                Stream.generate(() -> new Response().stallWith(250)).limit(5).toList();
         assertEquals(
                 List.of(false, true, true, true, true),
                 slow.stream().map(response -> response.hasGivenUp).toList());

@@ -36,9 +36,10 @@ final class Billing {
             Account address = request.origin() == Origin.FORWARDED
                     ? accounts.ofMember(connections.forwardedBy(request.connectionId()))
                     : accounts.ofAddress(request.caller().address());
-            Account anonymous = request.addressHash() == 0 || request.principal().isUser()
-                    ? address
-                    : accounts.ofForwardedAddress(request.addressHash());
+            Account anonymous =
+                    request.addressHash() == 0 || request.principal().isUser()
+                            ? address
+                            : accounts.ofForwardedAddress(request.addressHash());
             request.chargeTo(payer(request.principal(), anonymous), address);
         }
         return request.account();

@@ -104,7 +104,10 @@ final class FairQueue {
     }
 
     private void schedule(Line line) {
-        line.dueNs = virtualNs + (line.account == null ? 0 : line.account.costNs(line.requests.peek().length()));
+        line.dueNs = virtualNs
+                + (line.account == null
+                        ? 0
+                        : line.account.costNs(line.requests.peek().length()));
         turns.add(line);
     }
 

@@ -187,7 +187,8 @@ class OverloadTest {
         double useful = load.offer(PUT, times, 6, () -> {});
 
         assertTrue(useful > USEFUL_SHARE_MIN, "useful share " + useful);
-        assertTrue(load.drain() <= load.timeoutNs + 20 * COST_NS, "the backlog outlasts a timeout and the log's window");
+        assertTrue(
+                load.drain() <= load.timeoutNs + 20 * COST_NS, "the backlog outlasts a timeout and the log's window");
         cluster.rounds(100);
         assertEquals(revision + load.succeededCount, leader.machine().revision());
     }
