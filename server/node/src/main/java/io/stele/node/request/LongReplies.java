@@ -15,13 +15,13 @@ import io.stele.node.request.LongReply.Kind;
 import io.stele.node.request.LongReply.State;
 import io.stele.node.request.WaitingReads.Need;
 import io.stele.node.state.StateView;
+import io.stele.node.usage.Account;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.Limit;
 import io.stele.protocol.ReaderTimeouts;
 import io.stele.protocol.ReplyLengths;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.codec.ErrorCode;
-import io.stele.transport.client.ConcurrencyLimit;
 import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.client.ReplyPace;
@@ -42,7 +42,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Such a reply is a {@link SlicedRead}, which holds its revision. A slice is read only when the client has room for
  * it, between the node's other work, so a reply of any length delays no write and has only its unsent slices in memory.
- * Native connections take turns. A call of the gateway has its own {@link ReplyPace} and its own turn.
+ * Accounts take turns, and so do the native connections of each. A call of the gateway has its own
+ * {@link ReplyPace} and its own turn.
  *
  * <p>The state machine cuts the reply to a write or a transaction when it gets long, and leaves an outline, which is
  * expanded from the history. A leader sends the outline to the follower that forwarded the request, so a slow client
@@ -86,6 +87,9 @@ final class LongReplies {
     private static final class Turn {
         final ArrayDeque<LongReply> replies = new ArrayDeque<>(2);
 
+        /** That of its first reply. */
+        Account account;
+
         /** When the client last had room. */
         long servedNs;
     }
@@ -104,13 +108,8 @@ final class LongReplies {
     private final ForwardedReplyBudget forwardedBudget;
     private final Long2ObjectHashMap<Turn> byConnection = new Long2ObjectHashMap<>();
 
-    /** In round-robin order; one that is served goes to the back. */
-    private final ArrayDeque<Turn> turns = new ArrayDeque<>();
-
+    private final ReplyTurns<Turn> turns = new ReplyTurns<>();
     private final ArrayDeque<Turn> resting = new ArrayDeque<>();
-
-    /** The reads that have one deadline for their whole reply. The Java client's timeout applies to each chunk. */
-    private final ConcurrencyLimit withDeadline = new ConcurrencyLimit();
 
     /** Whether the last cycle ended before all clients that had room got a slice. */
     private boolean lacksTime;
@@ -175,7 +174,7 @@ final class LongReplies {
     /** A sort that has found no memory tries again when no other is collecting rows, so that one of them finishes. */
     boolean maySortAgain() {
         return sortedRows.bytes() < sortedRows.shareBytes()
-                && turns.stream()
+                && turns.all().stream()
                         .flatMap(turn -> turn.replies.stream())
                         .noneMatch(reply -> reply.sortedBytes > 0 && reply.state() == State.PREPARING);
     }
@@ -208,8 +207,9 @@ final class LongReplies {
                     request.footprint());
             reply.sortedBytes = countSortedRows();
             Turn turn = open(reply, nowNs);
-            if (request.hasDeadline() && responder.isLocal(request.connectionId())) {
-                withDeadline.add(reply, nowNs);
+            // The Java client's timeout applies to each chunk, so only the gateway's reads can all be late.
+            if (request.hasDeadline() && reply.account != null && responder.isLocal(request.connectionId())) {
+                reply.account.longReads().add(reply, nowNs);
             }
             if (!endIfRefused(turn, reply)) {
                 onSlice(reply, rest != null);
@@ -313,7 +313,8 @@ final class LongReplies {
         if (turn == null) {
             turn = new Turn();
             turn.servedNs = nowNs;
-            turns.add(turn);
+            turn.account = reply.account;
+            turns.add(turn.account, turn);
             if (!reply.recipient.hasOwnPace()) {
                 byConnection.put(reply.recipient.connectionId(), turn);
             }
@@ -371,37 +372,41 @@ final class LongReplies {
 
     /** Gives each client that has room a slice, as far as the cycle's time allows. */
     int doWork(long nowNs) {
+        if (turns.isEmpty()) {
+            lacksTime = false;
+            return 0;
+        }
         int workCount = 0;
         boolean isTimeUp = false;
-        long beganNs = turns.isEmpty() ? nowNs : clock.nanoTime();
+        long beganNs = clock.nanoTime();
+        turns.beginCycle();
         try {
-            for (int i = turns.size(); i > 0 && workCount < SLICES_PER_CYCLE; i--) {
-                int done = takeTurn(nowNs);
+            for (Turn turn = turns.next(); turn != null; turn = turns.next()) {
+                int done = takeTurn(turn, nowNs);
                 workCount += done;
-                if (done > 0 && quota.isUsedUp(beganNs, clock.nanoTime())) {
+                if (done > 0 && (workCount >= SLICES_PER_CYCLE || quota.isUsedUp(beganNs, clock.nanoTime()))) {
                     isTimeUp = true;
                     break;
                 }
             }
         } finally {
             while (!resting.isEmpty()) { // they keep their turns
-                turns.addFirst(resting.pollLast());
+                Turn turn = resting.pollLast();
+                turns.moveToFront(turn.account, turn);
             }
         }
-        lacksTime = isTimeUp || workCount >= SLICES_PER_CYCLE;
+        lacksTime = isTimeUp;
         return workCount;
     }
 
-    private int takeTurn(long nowNs) {
-        Turn turn = turns.poll();
+    private int takeTurn(Turn turn, long nowNs) {
         LongReply first = turn.replies.peek();
-        turns.add(turn);
         if (endIfRefused(turn, first)) {
             return 1;
         }
         if (first.recipient.hasCancelled()) {
-            if (lacksTime) { // otherwise its own client was too slow
-                withDeadline.onMissed(first, nowNs);
+            if (lacksTime && first.account != null) { // otherwise its own client was too slow
+                first.account.longReads().onMissed(first, nowNs);
             }
             end(turn, first, ApiError.CANCELLED);
             return 1;
@@ -415,7 +420,7 @@ final class LongReplies {
         }
         turn.servedNs = nowNs;
         if (mustWait(first, nowNs)) {
-            resting.add(turns.pollLast());
+            resting.add(turn);
             return 0;
         }
         for (int i = turn.replies.size(); i > 0; i--) {
@@ -548,13 +553,15 @@ final class LongReplies {
 
     private void remove(Turn turn, LongReply reply) {
         turn.replies.removeLastOccurrence(reply);
-        withDeadline.onFinished(reply);
+        if (reply.account != null) {
+            reply.account.longReads().onFinished(reply);
+        }
         reply.close();
         countSortedRows();
         openCount--;
         heap.add(-reply.footprint);
         if (turn.replies.isEmpty()) {
-            turns.removeLastOccurrence(turn);
+            turns.remove(turn.account, turn);
             if (!reply.recipient.hasOwnPace()) {
                 byConnection.remove(reply.recipient.connectionId());
             }
@@ -592,7 +599,7 @@ final class LongReplies {
     }
 
     private void forEach(BiConsumer<Turn, LongReply> action) {
-        for (Turn turn : List.copyOf(turns)) {
+        for (Turn turn : turns.all()) {
             List.copyOf(turn.replies).forEach(reply -> action.accept(turn, reply));
         }
     }

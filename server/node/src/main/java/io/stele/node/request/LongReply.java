@@ -4,6 +4,7 @@ import io.stele.machine.kv.CutValues;
 import io.stele.machine.kv.MeasuredRead;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.node.envelope.Envelope;
+import io.stele.node.usage.Account;
 import io.stele.storage.page.io.Fetch;
 import io.stele.transport.client.ConcurrencyLimit;
 
@@ -37,6 +38,10 @@ final class LongReply implements ConcurrencyLimit.Request {
 
     final Kind kind;
     final Recipient recipient;
+
+    /** Null for a snapshot, and for a request that is not billed. */
+    final Account account;
+
     final Fetch fetch;
     final int footprint;
 
@@ -59,6 +64,7 @@ final class LongReply implements ConcurrencyLimit.Request {
         this.recipient = recipient;
         this.request = request;
         this.read = read;
+        account = request == null ? null : request.account();
         callerTimeoutNs = request == null ? 0 : request.callerTimeoutNs();
         footprint = FOOTPRINT_BYTES + keptLength;
         fetch = Fetch.ofClient(recipient.address(), () -> {});

@@ -3,6 +3,7 @@ package io.stele.node.usage;
 import io.stele.node.watch.WatchQuota;
 import io.stele.settings.UserLimits;
 import io.stele.settings.UserLimits.Limit;
+import io.stele.transport.client.ConcurrencyLimit;
 import io.stele.transport.client.LoadShedder;
 import java.util.concurrent.TimeUnit;
 
@@ -29,6 +30,7 @@ public final class Account {
     private final Kind kind;
     private final WatchQuota watches = new WatchQuota();
     private final LoadShedder shedder = new LoadShedder();
+    private final ConcurrencyLimit longReads = new ConcurrencyLimit();
     private UserLimits limits = UserLimits.NONE;
     private Limit limit = Limit.NONE;
     /** The times up to which the requests and the bytes read so far use the allowance. */
@@ -59,6 +61,10 @@ public final class Account {
     /** Decides which of its waiting requests are refused. Each account has its own wait, and so its own overload. */
     public LoadShedder shedder() {
         return shedder;
+    }
+
+    public ConcurrencyLimit longReads() {
+        return longReads;
     }
 
     public String name() {
