@@ -10,7 +10,8 @@ import java.util.Set;
  * if there are too many. And a write that is refused here has not been decoded, which would take the others' time.
  *
  * <p>The limit begins at a part of what the shedding has left, and grows as requests are finished. It applies only to
- * callers that are no more patient than the late one, and ends as soon as it has refused nothing for a moment.
+ * callers that are no more patient than the late one. It ends as soon as none of their requests is in progress, or it
+ * has refused nothing for a moment.
  *
  * <p>One thread owns an instance.
  */
@@ -48,7 +49,7 @@ public final class ConcurrencyLimit {
 
     /** Counts the request, or refuses it. */
     public void add(Request request, long nowNs) {
-        if (nowNs - refusedNs > limitedTimeoutNs / QUIET_FRACTION) {
+        if (limitedCount == 0 || nowNs - refusedNs > limitedTimeoutNs / QUIET_FRACTION) {
             limitedTimeoutNs = 0;
         }
         if (isLimited(request) && !hasPlace()) {

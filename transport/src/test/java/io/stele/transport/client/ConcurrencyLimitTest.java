@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -78,6 +79,23 @@ class ConcurrencyLimitTest {
         offer(times, 30 * TIMEOUT, 1);
 
         assertTrue(finishedCount > 10 * TIMEOUT, finishedCount + " were finished");
+    }
+
+    /** The batches come so often that a limit which its own refusals renewed would last. */
+    @Test
+    void shouldRefuseNothingOnceItsUploadsHaveEnded() {
+        while (refusedCount == 0) {
+            offer(3, 1, 0.1);
+        }
+        advance(1000);
+        refusedCount = 0;
+
+        for (int i = 0; i < 5; i++) {
+            start(100, TIMEOUT);
+            advance(1000);
+        }
+
+        assertEquals(0, refusedCount);
     }
 
     /** An upload of a patient caller is in progress all the time. */
