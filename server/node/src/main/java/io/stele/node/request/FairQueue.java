@@ -62,6 +62,7 @@ final class FairQueue {
         if (line == null) {
             line = new Line(request.account(), RequestQueue.of(memory));
             lines.put(line.account, line);
+            count(line, 1);
         }
         return line;
     }
@@ -77,7 +78,7 @@ final class FairQueue {
         virtualNs = line.dueNs;
         Envelope request = line.requests.poll();
         if (line.requests.isEmpty()) {
-            lines.remove(line.account);
+            forget(line);
         } else {
             schedule(line);
         }
@@ -89,7 +90,7 @@ final class FairQueue {
         Line line = turns.element();
         Envelope request = line.requests.poll();
         if (line.requests.isEmpty()) {
-            lines.remove(turns.remove().account);
+            forget(turns.remove());
         }
         return request;
     }
@@ -146,6 +147,22 @@ final class FairQueue {
     }
 
     private void dropEmptyLines() {
-        turns.removeIf(line -> line.requests.isEmpty() && lines.remove(line.account) != null);
+        for (Line line : turns) {
+            if (line.requests.isEmpty()) {
+                forget(line);
+            }
+        }
+        turns.removeIf(line -> line.requests.isEmpty());
+    }
+
+    private void forget(Line line) {
+        lines.remove(line.account);
+        count(line, -1);
+    }
+
+    private static void count(Line line, int change) {
+        if (line.account != null) {
+            line.account.countLine(change);
+        }
     }
 }

@@ -38,6 +38,7 @@ public final class Account {
 
     private long bytesPaidNs;
     private long meanExecutionNs;
+    private int lineCount;
 
     Account(Kind kind, String name) {
         this.kind = kind;
@@ -65,6 +66,16 @@ public final class Account {
 
     public ConcurrencyLimit longReads() {
         return longReads;
+    }
+
+    /** It has got a line of waiting requests, with 1, or has lost one, with -1. */
+    public void countLine(int change) {
+        lineCount += change;
+    }
+
+    /** If so, it must not be evicted. Its successor's requests could overtake those that wait, or exceed its quota. */
+    boolean isInUse() {
+        return lineCount > 0 || watches.count() > 0;
     }
 
     public String name() {

@@ -13,7 +13,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /** The usage of this member by user, address and key prefix, in bounded memory. Only a new account allocates. */
 public final class Accounts {
-    /** The limit for each kind, not counting accounts with watches. Beyond it the less active half is evicted. */
+    /** The limit for each kind, not counting accounts in use. Beyond it the less active half is evicted. */
     static final int ACCOUNTS_MAX = 4096;
 
     /** The number of top rows reported for each of the three measures. */
@@ -157,7 +157,7 @@ public final class Accounts {
             return sizeMax;
         }
         Set<Account> lightest = accounts.stream()
-                .filter(account -> account.watches().count() == 0)
+                .filter(account -> !account.isInUse())
                 .sorted(Comparator.comparingLong(account -> account.usage.weight(period)))
                 .limit(sizeMax / 2)
                 .collect(Collectors.toSet());

@@ -3,6 +3,7 @@ package io.stele.node.usage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.settings.UserLimits;
@@ -42,6 +43,16 @@ class AccountsTest {
         accounts.onCycle(3 * Usage.PERIOD_NS);
         assertEquals(List.of(), accounts.topAddresses());
         assertEquals(List.of(), accounts.topPrefixes());
+    }
+
+    @Test
+    void shouldKeepAnAccountWhoseRequestsWait() {
+        Account waiting = accounts.ofUser("waiting");
+        waiting.countLine(1);
+        for (int i = 0; i < 3 * Accounts.ACCOUNTS_MAX; i++) {
+            accounts.add(accounts.ofUser("user" + i), 1, 0, 1);
+        }
+        assertSame(waiting, accounts.ofUser("waiting"));
     }
 
     @Test
