@@ -202,6 +202,9 @@ final class RangeScans {
         for (; !queued.isEmpty() && (!hasBegun || !isOver(beganNs)); workCount++) {
             if (queued.peek().isLate(nowNs)) {
                 responder.refuseAsLate(queued.skip(), nowNs);
+            } else if (responder.isAbandoned(queued.peek())) {
+                queued.peek().onMissed(nowNs);
+                responder.fail(queued.skip(), ApiError.CANCELLED);
             } else if (mustDefer(queued.peek())) {
                 defer(queued.skip(), nowNs);
             } else {
@@ -262,7 +265,7 @@ final class RangeScans {
 
         ConnectionReads reads = byConnection.get(connectionId);
         Envelope waiting = reads == null ? null : reads.waiting.remove(connectionId, correlationId);
-        if (waiting == null) {
+        if (waiting == null && !responder.isLocal(connectionId)) { // the gateway's are found when their turn comes
             waiting = queued.remove(connectionId, correlationId);
         }
         if (waiting != null) {
