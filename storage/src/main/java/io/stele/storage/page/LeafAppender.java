@@ -57,7 +57,7 @@ final class LeafAppender {
 
     /** Returns false, and changes nothing, unless the key follows all others and an open leaf or path has room. */
     boolean tryAppend(SearchKey key, DirectBuffer value, int offset, int length, int flags) {
-        return pages.isOpenLeaf(root.lastLeaf) && (flags & PageDescriptor.FLAG_COUNTED) == 0
+        return (pages.isOpenLeaf(root.lastLeaf) && (flags & PageDescriptor.FLAG_COUNTED) == 0)
                 ? tryAppendToOpenLeaf(key, value, offset, length, flags)
                 : tryAppendOnPath(key, value, offset, length, flags);
     }

@@ -6,8 +6,8 @@ import java.util.Set;
 
 /**
  * Limits the number of requests in progress after a {@linkplain LoadShedder shedding}: a gRPC connection's writes, or
- * an account's long reads. Uploads and long reads share their resource instead of taking turns, so none is finished in time
- * if there are too many. And a write that is refused here has not been decoded, which would take the others' time.
+ * an account's long reads. Uploads and long reads share their resource instead of taking turns, so none is finished in
+ * time if there are too many. And a write that is refused here has not been decoded, which would take the others' time.
  *
  * <p>The limit begins at a part of what the shedding has left, and grows as requests are finished. It applies only to
  * callers that are no more patient than the late one. It ends as soon as none of their requests is in progress, or it

@@ -25,8 +25,10 @@ public final class LoadShedder {
     private long neededNs;
 
     /**
-     * A request has left the queue unserved, because its time is up or its caller has given up. The caller's clock began
-     * earlier than the member's, so that counts as a miss from half of the timeout on. Returns whether the queue sheds.
+     * A request has left the queue unserved, because its time is up or its caller has given up. The caller's clock
+     * began earlier than the member's, so that counts as a miss from half of the timeout on.
+     *
+     * @return whether the queue sheds now
      */
     public boolean onMissed(long timeoutNs, long remainingNs, long nowNs) {
         if (remainingNs > timeoutNs / 2) {

@@ -88,8 +88,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
     }
 
     /**
-     * Uploads were shed, so the link is saturated. The headers of new calls wait unseen behind all that the connection's
-     * window has let into the socket. So the window starts again from HTTP/2's default.
+     * Uploads were shed, so the link is saturated. The headers of new calls wait unseen behind all that the
+     * connection's window has let into the socket. So the window starts again from HTTP/2's default.
      */
     void narrowWindow() {
         window = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
