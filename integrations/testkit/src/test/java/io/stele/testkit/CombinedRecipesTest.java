@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(120)
 @ExtendWith(SteleExtension.class)
 final class CombinedRecipesTest {
-    private static final Duration TTL = Duration.ofSeconds(600);
+    private static final Duration TTL = Duration.ofMinutes(10);
 
     private ClientView client;
 

@@ -84,7 +84,7 @@ final class ConnectionLimit {
             refusal = "the limit of " + perAddressMax + " connections for one address is reached";
             evicted = oldest(share.evictable.get(slot.host));
         } else {
-            long freeCount = connectionsMax - admittedCount;
+            long freeCount = (long) connectionsMax - admittedCount;
             freeCount = shares.size() == 1 ? freeCount : Budget.room(share.count, freeCount);
             if (Budget.room(ownCount, freeCount) <= 0) {
                 refusal = freeCount <= 0

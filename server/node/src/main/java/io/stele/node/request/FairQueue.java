@@ -4,7 +4,6 @@ import io.stele.node.envelope.Envelope;
 import io.stele.node.usage.Account;
 import io.stele.transport.client.MemoryAccount;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -30,7 +29,7 @@ final class FairQueue {
     private final MemoryAccount memory;
 
     /** No line is empty. The member's own requests have the line of the key null. */
-    private final Map<Account, Line> lines = new IdentityHashMap<>();
+    private final IdentityHashMap<Account, Line> lines = new IdentityHashMap<>();
 
     private final PriorityQueue<Line> turns = new PriorityQueue<>((a, b) -> Long.signum(a.dueNs - b.dueNs));
     private long virtualNs;

@@ -4,7 +4,6 @@ import io.stele.node.usage.Account;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The order in which long replies get their slices. The accounts take turns, and so do the replies of each account. A
@@ -21,7 +20,7 @@ final class ReplyTurns<T> {
     }
 
     /** Replies without an account have the line of the key null. */
-    private final Map<Account, Line<T>> lines = new IdentityHashMap<>();
+    private final IdentityHashMap<Account, Line<T>> lines = new IdentityHashMap<>();
 
     private final ArrayDeque<Line<T>> order = new ArrayDeque<>();
     private final ArrayDeque<Line<T>> due = new ArrayDeque<>();

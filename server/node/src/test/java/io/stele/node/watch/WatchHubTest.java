@@ -575,7 +575,7 @@ class WatchHubTest {
         WatchFixture.Connection closed = fixture.connection(1);
         closed.takesFrame = () -> fail("a closed connection was sent events");
         for (int i = 1; i <= 3 * WatchHub.DROPS_MAX; i++) {
-            fixture.create(1, i, "k", "", i % 2 * 2);
+            fixture.create(1, i, "k", "", i % 2 * 2L);
         }
         fixture.hub.onDisconnected(1);
         closed.hasCapacity = false;
