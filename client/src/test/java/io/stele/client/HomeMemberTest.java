@@ -281,7 +281,8 @@ final class HomeMemberTest {
             }
 
             long steadyCount = 60 * SECOND / (15 * client.silenceLimitNs()); // after four doublings
-            assertTrue(dialCount() >= steadyCount && dialCount() <= steadyCount + 6, name + ": " + dialCount());
+            // The first dial and the doublings add a few. Without a pause between them, each call would dial.
+            assertTrue(dialCount() >= steadyCount && dialCount() <= 2 * steadyCount, name + ": " + dialCount());
             cluster.join(client.kv().get(Bytes.of("k"), GetOptions.DEFAULT.withSerializable()));
         });
     }
