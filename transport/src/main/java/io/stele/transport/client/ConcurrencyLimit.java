@@ -10,8 +10,8 @@ import java.util.Set;
  * time if there are too many. And a write that is refused here has not been decoded, which would take the others' time.
  *
  * <p>The limit begins at a part of what the shedding has left, and grows as requests are finished. It applies only to
- * callers that are no more patient than the late one. It ends as soon as none of their requests is in progress, or it
- * has refused nothing for a moment.
+ * callers that are no more patient than the late one. It refuses only while the oldest of their requests has had to
+ * wait, so an idle member serves every burst. It ends when it has refused nothing for a whole timeout.
  *
  * <p>One thread owns an instance.
  */
@@ -21,9 +21,6 @@ public final class ConcurrencyLimit {
      * falls quickly and rises slowly, as TCP's window does, and most of the requests that it admits are served.
      */
     private static final int REQUESTS_PER_PLACE = 4;
-
-    /** The limit ends after this fraction of the timeout without a refusal. The calls of an overload come in clumps. */
-    private static final int QUIET_FRACTION = 8;
 
     /** A request whose caller has a deadline. */
     public interface Request {
@@ -38,27 +35,36 @@ public final class ConcurrencyLimit {
     }
 
     private final Set<Request> requests = new LinkedHashSet<>(0);
+
+    /** Those of the requests that the limit applies to, the oldest first. */
+    private final Set<Request> limited = new LinkedHashSet<>(0);
+
     private final LoadShedder shedder = new LoadShedder();
 
     /** The longest timeout that the limit applies to; 0 without a limit. */
     private long limitedTimeoutNs;
 
     private long refusedNs;
-    private long limitedCount;
     private long earnedCount;
 
     /** Counts the request, or refuses it. */
     public void add(Request request, long nowNs) {
-        if (limitedCount == 0 || nowNs - refusedNs > limitedTimeoutNs / QUIET_FRACTION) {
+        if (limitedTimeoutNs != 0 && nowNs - refusedNs > limitedTimeoutNs) {
             limitedTimeoutNs = 0;
+            limited.clear();
         }
-        if (isLimited(request) && !hasPlace()) {
-            refusedNs = nowNs;
-            request.refuse();
-        } else {
-            limitedCount += isLimited(request) ? 1 : 0;
-            requests.add(request);
+        requests.add(request);
+        if (isLimited(request)) {
+            limited.add(request);
+            if (limited.size() > placeCount() && hasWaited(limited.iterator().next(), nowNs)) {
+                refuse(request, nowNs);
+                refuseExcess(nowNs);
+            }
         }
+    }
+
+    private boolean hasWaited(Request request, long nowNs) {
+        return request.callerTimeoutNs() - request.remainingNs(nowNs) > limitedTimeoutNs / LoadShedder.TOLERANCE;
     }
 
     private boolean isLimited(Request request) {
@@ -90,33 +96,41 @@ public final class ConcurrencyLimit {
 
     private void limitAfter(Request late, long nowNs) {
         limitedTimeoutNs = late.callerTimeoutNs() + late.callerTimeoutNs() / LoadShedder.TOLERANCE;
-        List<Request> limited = requests.stream()
-                .filter(each -> each.callerTimeoutNs() <= limitedTimeoutNs)
-                .toList();
-        earnedCount = limited.stream().filter(each -> !isShed(each, nowNs)).count();
-        limitedCount = 0;
         refusedNs = nowNs;
-        for (Request each : limited) {
-            if (!isShed(each, nowNs) && hasPlace()) {
-                limitedCount++;
-            } else {
-                requests.remove(each);
-                each.refuse();
+        limited.clear();
+        for (Request each : List.copyOf(requests)) {
+            if (isLimited(each) && isShed(each, nowNs)) {
+                refuse(each, nowNs);
+            } else if (isLimited(each)) {
+                limited.add(each);
             }
         }
+        earnedCount = limited.size();
+        refuseExcess(nowNs);
+    }
+
+    private void refuseExcess(long nowNs) {
+        if (limited.size() > placeCount()) {
+            limited.stream().skip(placeCount()).toList().forEach(each -> refuse(each, nowNs));
+        }
+    }
+
+    private void refuse(Request request, long nowNs) {
+        remove(request);
+        refusedNs = nowNs;
+        request.refuse();
     }
 
     private boolean isShed(Request request, long nowNs) {
         return shedder.hasShed(request.callerTimeoutNs(), request.remainingNs(nowNs), nowNs);
     }
 
-    private boolean hasPlace() {
-        return limitedCount * REQUESTS_PER_PLACE <= earnedCount;
+    private long placeCount() {
+        return earnedCount / REQUESTS_PER_PLACE + 1;
     }
 
     private boolean remove(Request request) {
-        boolean wasCounted = requests.remove(request);
-        limitedCount -= wasCounted && isLimited(request) ? 1 : 0;
-        return wasCounted;
+        limited.remove(request);
+        return requests.remove(request);
     }
 }

@@ -81,6 +81,17 @@ class ConcurrencyLimitTest {
         assertTrue(finishedCount > 10 * TIMEOUT, finishedCount + " were finished");
     }
 
+    /** A client that spreads its calls over several connections may give each of them bursts. */
+    @Test
+    void shouldFinishAThirdOfTheCapacityInAnOverloadWithIdleGaps() {
+        for (int i = 0; i < 60; i++) {
+            offer(6, TIMEOUT / 4, 1);
+            offer(0, TIMEOUT / 4, 1);
+        }
+
+        assertTrue(finishedCount > 10 * TIMEOUT, finishedCount + " were finished");
+    }
+
     /** The batches come so often that a limit which its own refusals renewed would last. */
     @Test
     void shouldRefuseNothingOnceItsUploadsHaveEnded() {
