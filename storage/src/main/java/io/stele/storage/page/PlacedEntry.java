@@ -42,14 +42,15 @@ final class PlacedEntry {
         this.writer = writer;
     }
 
-    /** Whether the key is at a known place; if so, its value. A dry run has to meet every page, so it knows none. */
+    /** Whether the key is at a known place; if so, its value. */
     boolean find(SearchKey key, Slice into) {
         hash = key.hash();
-        place = pages.residency().isDryRun() ? EntryPlaces.NONE : places.find(root.treeId, hash);
+        place = places.find(root.treeId, hash);
         if (place == EntryPlaces.NONE) {
             return false;
         }
         int block = places.block(place);
+        pages.requirePage(block, root.treeId);
         guard = path.leafGuard(block).visitWritableLeaf(block);
         buffer = pages.buffer(block);
         int entry = pages.offset(block) + EntryPlaces.offset(place);

@@ -184,7 +184,7 @@ public final class Prefetcher {
         lastRevisionLeaf();
         KeyRecord older = record;
         long oldLease = 0;
-        if (space.keys.get(key, offset, length, slice)) {
+        if (space.keys.getRecent(key, offset, length, slice)) {
             KeyDescriptor.decode(slice, record);
             oldLease = record.lease;
             if (readsValue) {

@@ -232,7 +232,7 @@ public final class Pages {
     }
 
     /** Ends a dry run's lookup at a page that is not cached. */
-    private void requirePage(int block, int treeId) {
+    public void requirePage(int block, int treeId) {
         if (residency.isDryRun() && !isBuffered(block) && !residency.fetchPage(block, treeId)) {
             throw NotCached.INSTANCE;
         }

@@ -32,7 +32,9 @@ public final class PageCachePolicy {
     /** The kernel evicts the pages that were used longest ago, so one that was used this recently is still cached. */
     private static final long GENERATION_NS = 500_000_000;
 
-    private static final int CACHED_PAGES_MAX = 1024;
+    /** As many as there can be leaves whose entries have remembered places. */
+    private static final int CACHED_PAGES_MAX = 16 * 1024;
+
     /** Short, because the length of a write sets the size of its folios, and a store dirties a whole folio. */
     private static final int ZEROS_BYTES = 8 * 1024;
 
@@ -50,7 +52,7 @@ public final class PageCachePolicy {
     private final BitSet evicted = new BitSet();
     private final DiskReadQueue reads;
     private final ScanBuffers scanBuffers = new ScanBuffers();
-    /** Pages that a dry run has found cached, each with its generation. Saves system calls for the branches. */
+    /** Pages that a dry run has found cached, each with its generation. Saves system calls for busy pages. */
     private final long[] cachedPages = new long[CACHED_PAGES_MAX];
 
     private ByteBuffer zeros;
