@@ -7,6 +7,8 @@
 #
 #   STELE_TRAINING=(ARGUMENT...)   set by a command that wants an AppCDS archive: arguments of a run that loads the
 #                                  start-up classes and exits with 0
+#   stele_collector=(JVM_FLAG...)  set by a command: its collector and the tuning of it, unless the user selects one
+#   stele_heap=(JVM_FLAG...)       set by a command: its heap sizes, unless the user sets one of them
 #   stele_role=command             set by a command that may run beside a member
 #   STELE_JAVA_OPTS                set by the user: more JVM flags, after ours
 #   STELE_COMMAND_JAVA_OPTS        likewise, for a JVM that is no member; see stele_leave_members_options
@@ -25,13 +27,21 @@ stele_root=$(readlink -f "${BASH_SOURCE[0]}")
 stele_root=${stele_root%/*/*}
 stele_root=${stele_root:-/}
 
-# shellcheck disable=SC2034 # bin/stele and bin/stelectl use it
+# shellcheck disable=SC2034 # the commands use it
 # The JVM's counters would be a mapped file in /tmp, and a write to it can stall a collection for a busy disk.
 stele_no_counters=(-XX:-UsePerfData)
 
 stele_die() {
     echo "${0##*/}: $1" >&2
     exit 1
+}
+
+# Sets a variable for the JVM, or without a value unsets it. STELE_CALLER_NAME keeps "=" and the caller's value, or is
+# empty if there was none, so that stelectl can run the user's program in the user's environment.
+stele_set_variable() {
+    local stele_kept=STELE_CALLER_$1
+    [[ -n ${!stele_kept+set} ]] || export "$stele_kept=${!1+=${!1}}"
+    if (($# == 2)); then export "$1=$2"; else unset "$1"; fi
 }
 
 # A runtime has a copy of the list of jars that it came with.
@@ -47,8 +57,10 @@ stele_choose_locale() {
     case $(locale charmap 2>&1) in
         UTF-8 | ISO-8859-[1-9] | ISO-8859-1[356] | KOI8-[RU] | CP1251 | TIS-620) ;;
         EUC-JP | EUC-KR | EUC-TW | SHIFT_JIS | GB2312 | GBK | GB18030 | BIG5 | BIG5-HKSCS) ;;
-        ANSI_X3.4-1968) if [[ -n ${LC_ALL:-} ]]; then export LC_ALL=C.UTF-8; else export LC_CTYPE=C.UTF-8; fi ;;
-        *) export LC_ALL=C.UTF-8 ;;
+        ANSI_X3.4-1968)
+            if [[ -n ${LC_ALL:-} ]]; then stele_set_variable LC_ALL C.UTF-8; else stele_set_variable LC_CTYPE C.UTF-8; fi
+            ;;
+        *) stele_set_variable LC_ALL C.UTF-8 ;;
     esac
 }
 
@@ -68,7 +80,8 @@ stele_find_java() {
         if [[ ${real##*/} == java ]]; then stele_java=$real; fi # not a shim, which depends on its name
     fi
     # Without /proc, the dynamic linker cannot tell where the program is, and so where its libraries are.
-    [[ -e /proc/self/exe ]] || export LD_LIBRARY_PATH=${stele_java%/bin/java}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
+    [[ -e /proc/self/exe ]] ||
+        stele_set_variable LD_LIBRARY_PATH "${stele_java%/bin/java}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
     local key value
     stele_java_version=unknown
     if [[ -r ${stele_java%/bin/java}/release ]]; then
@@ -81,7 +94,7 @@ stele_find_java() {
     fi
 }
 
-# Prints the JVM options in a text, each followed by a null byte, with the contents of the files that they name.
+# Appends the JVM options in a text to stele_given, with the contents of the files that they name.
 stele_split_options() {
     local text=$1 word pattern=$'^[[:space:]]*(([^[:space:]"\']|"[^"]*"|\'[^\']*\')+)' quoted=$'^([^"\']*)("([^"]*)"|\'([^\']*)\')(.*)$' option
     while [[ $text =~ $pattern ]]; do
@@ -91,10 +104,10 @@ stele_split_options() {
         done
         option+=$word
         word=${option/#-XX:VMOptionsFile=/@}
-        if [[ $word == @* && -r ${word#@} && -z ${2:-} ]]; then
+        if [[ $word == @* && -f ${word#@} && -r ${word#@} && -z ${2:-} ]]; then
             stele_split_options "$(sed -E 's/(^|[[:space:]])#.*//' "${word#@}")" nested
         else
-            printf '%s\0' "$option"
+            stele_given+=("$option")
         fi
     done
 }
@@ -104,21 +117,67 @@ stele_split_options() {
 stele_leave_members_options() {
     local name option
     stele_user_flags=()
+    for option in ${stele_given[@]+"${stele_given[@]}"}; do
+        case $option in
+            -javaagent:* | -agentlib:* | -agentpath:* | -Xrun* | -Dcom.sun.management.* | -XX:+ManagementServer) ;;
+            -Xlog:*:stdout* | -Xlog:*:stderr* | -Xlog:*::*) stele_user_flags+=("$option") ;;
+            -Xlog:*:* | -Xloggc:* | -XX:*File=* | -XX:+Log* | -XX:*FlightRecord* | -XX:Flags=* | -XX:On*Error=*) ;;
+            -XX:*HeapDump* | -XX:ArchiveClassesAtExit=* | -XX:AOT*Output=* | -XX:AllocateHeapAt=*) ;;
+            -Dlogback.configurationFile=* | -Djava.util.logging.config.*) ;;
+            -Xms* | -Xmn* | -XX:Initial@(HeapSize|RAM*)=* | -XX:@(MinHeap|New)Size=* | -XX:+AlwaysPreTouch*) ;;
+            -XX:+Use@(LargePages|HugeTLBFS|SHM)) ;;
+            *) stele_user_flags+=("$option") ;;
+        esac
+    done
+    for name in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; do
+        if [[ -n ${!name:-} ]]; then stele_set_variable "$name"; fi # the JVM would read it itself
+    done
+}
+
+# Sets stele_setting to the name of what a JVM option sets.
+stele_name_setting() {
+    case $1 in
+        -XX:+Use@(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC) stele_setting=collector ;;
+        -Xms*) stele_setting=InitialHeapSize ;;
+        -Xmx*) stele_setting=MaxHeapSize ;;
+        -Xmn*) stele_setting=NewSize ;;
+        -Xss*) stele_setting=ThreadStackSize ;;
+        *) stele_setting=${1%%=*} stele_setting=${stele_setting##-XX:?([+-])} ;;
+    esac
+}
+
+# Sets stele_flags to the given flags and the command's collector and heap, and stele_user_flags to the user's. Ours
+# leave out what the user has set: the JVM refuses two collectors, and lets its arguments override JAVA_TOOL_OPTIONS.
+stele_choose_options() {
+    local name option taken=' '
+    local -a more ours=("$@")
+    stele_given=()
     for name in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS STELE_JAVA_OPTS _JAVA_OPTIONS; do
-        [[ -n ${!name:-} ]] || continue
-        while IFS= read -r -d '' option; do
-            case $option in
-                -javaagent:* | -agentlib:* | -agentpath:* | -Xrun* | -Dcom.sun.management.* | -XX:+ManagementServer) ;;
-                -Xlog:*:stdout* | -Xlog:*:stderr* | -Xlog:*::*) stele_user_flags+=("$option") ;;
-                -Xlog:*:* | -Xloggc:* | -XX:*File=* | -XX:+Log* | -XX:*FlightRecord* | -XX:Flags=* | -XX:On*Error=*) ;;
-                -XX:*HeapDump* | -XX:ArchiveClassesAtExit=* | -XX:AOT*Output=* | -XX:AllocateHeapAt=*) ;;
-                -Dlogback.configurationFile=* | -Djava.util.logging.config.*) ;;
-                -Xms* | -Xmn* | -XX:Initial@(HeapSize|RAM*)=* | -XX:@(MinHeap|New)Size=* | -XX:+AlwaysPreTouch*) ;;
-                -XX:+Use@(LargePages|HugeTLBFS|SHM)) ;;
-                *) stele_user_flags+=("$option") ;;
-            esac
-        done < <(stele_split_options "${!name}")
-        [[ $name == STELE_JAVA_OPTS ]] || unset "$name" # the JVM would read it itself
+        stele_split_options "${!name:-}"
+    done
+    if [[ ${stele_role:-} == command ]]; then
+        stele_leave_members_options
+        stele_given=(${stele_user_flags[@]+"${stele_user_flags[@]}"})
+        stele_split_options "${STELE_COMMAND_JAVA_OPTS:-}"
+        name=STELE_COMMAND_JAVA_OPTS
+    else
+        stele_user_flags=()
+        name=STELE_JAVA_OPTS
+    fi
+    option=${!name:-}
+    read -r -a more <<<"${option//$'\n'/ }"
+    stele_user_flags+=(${more[@]+"${more[@]}"})
+
+    for option in ${stele_given[@]+"${stele_given[@]}"}; do
+        stele_name_setting "$option"
+        taken+="$stele_setting "
+    done
+    [[ $taken == *' collector '* ]] || ours+=(${stele_collector[@]+"${stele_collector[@]}"})
+    [[ $taken == *' '@(InitialHeap|MaxHeap|New)'Size '* ]] || ours+=(${stele_heap[@]+"${stele_heap[@]}"})
+    stele_flags=("@$stele_root/config/jvm.flags")
+    for option in "${ours[@]}"; do
+        stele_name_setting "$option"
+        [[ $taken == *" $stele_setting "* ]] || stele_flags+=("$option")
     done
 }
 
@@ -204,36 +263,29 @@ stele_find_archive() {
 }
 
 stele_launch() {
-    local module=$1 main=$2
+    # A local variable would replace an exported one of the same name in the JVM's environment.
+    local stele_module=$1 stele_main=$2
     shift 2
     stele_choose_locale
     stele_find_java
-    stele_flags=("@$stele_root/config/jvm.flags")
-    stele_flags+=(-Dio.netty.leakDetection.level=disabled)
+    local -a stele_own=(-Dio.netty.leakDetection.level=disabled)
     while [[ $# -gt 0 && $1 != -- ]]; do
-        stele_flags+=("$1")
+        stele_own+=("$1")
         shift
     done
     if [[ $# -gt 0 ]]; then shift; fi
-    if [[ ${stele_role:-} == command ]]; then
-        stele_leave_members_options
-        local -a more
-        read -r -a more <<<"${STELE_COMMAND_JAVA_OPTS:-}"
-        stele_user_flags+=(${more[@]+"${more[@]}"})
-    else
-        read -r -a stele_user_flags <<<"${STELE_JAVA_OPTS:-}"
-    fi
+    stele_choose_options "${stele_own[@]}"
     if [[ ! -d $stele_root/lib && -f $stele_root/bin/.checkout.sh ]]; then
         # shellcheck source=.checkout.sh
         source "$stele_root/bin/.checkout.sh"
-        stele_use_checkout "$module" "$main"
+        stele_use_checkout "$stele_module" "$stele_main"
     else
-        stele_use_package "$module" "$main"
+        stele_use_package "$stele_module" "$stele_main"
     fi
     stele_order_classpath
     stele_archive_flags=()
-    if [[ -n ${STELE_TRAINING+set} ]]; then stele_find_archive "$main"; fi
+    if [[ -n ${STELE_TRAINING+set} ]]; then stele_find_archive "$stele_main"; fi
     exec "$stele_java" ${stele_archive_flags[@]+"${stele_archive_flags[@]}"} "${stele_flags[@]}" \
         ${stele_user_flags[@]+"${stele_user_flags[@]}"} -Dstele.home="$stele_root" \
-        ${stele_boot_flag:+"$stele_boot_flag"} -cp "$stele_classpath" "$main" "$@"
+        ${stele_boot_flag:+"$stele_boot_flag"} -cp "$stele_classpath" "$stele_main" "$@"
 }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands of {@code bin/} with a {@code java} that prints its arguments, and gives those to a real JVM. */
@@ -37,7 +38,7 @@ final class LauncherFlagsTest {
     @BeforeEach
     void copyCommands(@TempDir Path directory) throws IOException {
         root = directory.toRealPath().resolve("any name");
-        copy("bin/.launch.sh", "bin/stele", "bin/stelectl", "bin/stele-bench", "config/jvm.flags");
+        copy("bin/.launch.sh", "bin/stele", "bin/stelectl", "bin/stele-bench", "bin/stele-sim", "config/jvm.flags");
         write("tools/bin/java", """
                 #!/bin/sh
                 case $1 in -XX:ArchiveClassesAtExit=*) echo classes >"${1#*=}" && echo training >>calls ;; esac
@@ -119,11 +120,32 @@ final class LauncherFlagsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UseSerialGC", "UseParallelGC"})
-    void shouldLetTheUserChooseTheCollector(String collector) throws Exception {
+    @CsvSource({
+        "stele, STELE_JAVA_OPTS, UseSerialGC",
+        "stele, JAVA_TOOL_OPTIONS, UseParallelGC",
+        "stelectl, JAVA_TOOL_OPTIONS, UseG1GC",
+        "stelectl, STELE_COMMAND_JAVA_OPTS, UseParallelGC",
+        "stele-bench, JDK_JAVA_OPTIONS, UseG1GC",
+        "stele-sim, STELE_JAVA_OPTS, UseSerialGC"
+    })
+    void shouldLetTheUsersOptionsReplaceTheCommandsOwn(String command, String variable, String collector)
+            throws Exception {
         installJars();
-        variables.put("STELE_JAVA_OPTS", "-XX:+" + collector);
-        assertEquals("true", settingsOf(launch("stele")).get(collector));
+        variables.put(variable, "-XX:+" + collector + " -Xmx300m\n-XX:MaxDirectMemorySize=77m -Xss768k");
+        List<String> arguments = launch(command);
+        Map<String, String> settings = settingsOf(arguments);
+        assertEquals("true", settings.get(collector));
+        assertEquals(300 * MIB, Long.parseLong(settings.get("MaxHeapSize")));
+        assertEquals(77 * MIB, Long.parseLong(settings.get("MaxDirectMemorySize")));
+        assertEquals("768", settings.get("ThreadStackSize"));
+    }
+
+    @Test
+    void shouldFindTheUsersCollectorInAFileOfOptions() throws Exception {
+        installJars();
+        write("options", "-XX:+UseParallelGC\n");
+        variables.put("STELE_JAVA_OPTS", "@options");
+        assertEquals("true", settingsOf(launch("stele")).get("UseParallelGC"));
     }
 
     @Test

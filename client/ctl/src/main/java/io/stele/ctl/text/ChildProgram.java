@@ -12,6 +12,9 @@ import java.util.Map;
 public final class ChildProgram {
     private static final int BUFFER_LENGTH = 8192;
 
+    /** Marks the caller's values of the variables that {@code bin/.launch.sh} has changed for this JVM. */
+    private static final String CALLER_PREFIX = "STELE_CALLER_";
+
     private ChildProgram() {}
 
     /** Runs the program and returns its exit code. Processes that it has started may keep running. */
@@ -21,6 +24,7 @@ public final class ChildProgram {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
+        restoreCallersVariables(builder.environment());
         variables.forEach((name, value) -> builder.environment().put(name, Octets.text(value)));
         console.flush();
         try {
@@ -40,6 +44,20 @@ public final class ChildProgram {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CliException(CliException.ERROR, "interrupted");
+        }
+    }
+
+    private static void restoreCallersVariables(Map<String, String> environment) {
+        for (String kept : List.copyOf(environment.keySet())) {
+            if (kept.startsWith(CALLER_PREFIX)) {
+                String name = kept.substring(CALLER_PREFIX.length());
+                String value = environment.remove(kept);
+                if (value.isEmpty()) {
+                    environment.remove(name);
+                } else {
+                    environment.put(name, value.substring("=".length()));
+                }
+            }
         }
     }
 
