@@ -39,7 +39,7 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} cannot reach a peer. Check UDP and TCP on the peer port."
+          summary: "{{ $labels.instance }} cannot reach member {{ $labels.Remote }}. Check UDP and TCP on the peer port."
           runbook_url: "file:///opt/stele/docs/runbook.md#stelepeerunreachable"
 
       - alert: SteleFollowerLagging

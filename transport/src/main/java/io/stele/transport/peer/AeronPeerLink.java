@@ -500,7 +500,7 @@ public final class AeronPeerLink implements PeerLink {
                 ? SendResult.BACK_PRESSURED // until the next tick has moved the buffers
                 : peer.route.stream(streamKind).send(buffer, offset, length);
         if (result == SendResult.QUEUED) {
-            counters.onSent(length);
+            counters.onSent(memberId, length);
             hasUnflushed = true;
         } else if (result == SendResult.BACK_PRESSURED) {
             counters.onBackPressured();

@@ -192,7 +192,7 @@ public final class FrameGate {
         int pieceAt = buffer.getInt(offset + PIECE_OFFSET_OFFSET, LITTLE);
         int pieceLength = length - HEADER_LENGTH;
         if (pieceLength == frameLength) {
-            counters.onReceived(frameLength);
+            counters.onReceived(sender, frameLength);
             handler.onFrame(sender, buffer, offset + HEADER_LENGTH, frameLength);
             return true;
         }
@@ -201,7 +201,7 @@ public final class FrameGate {
             return refuse(PeerRefusal.GAP, sender, identity.clusterId());
         }
         if (assembly.isComplete()) {
-            counters.onReceived(frameLength);
+            counters.onReceived(sender, frameLength);
             handler.onFrame(sender, assembly.frame, 0, frameLength);
             assembly.clear();
             return true;

@@ -12,9 +12,7 @@ public final class PeerCounters {
     private final EnumMap<PeerRefusal, MutableLong> refused = new EnumMap<>(PeerRefusal.class);
     private final Long2ObjectHashMap<OfPeer> peers = new Long2ObjectHashMap<>();
     private long framesReceived;
-    private long bytesReceived;
     private long framesSent;
-    private long bytesSent;
     private long backPressured;
     private long streamResets;
     private final AtomicLong idleReads = new AtomicLong();
@@ -25,14 +23,17 @@ public final class PeerCounters {
         }
     }
 
-    public void onReceived(int length) {
+    void onReceived(long memberId, int length) {
         framesReceived++;
-        bytesReceived += length;
+        OfPeer peer = peers.get(memberId);
+        if (peer != null) { // the handler may have removed it on learning of its restart
+            peer.bytesReceived += length;
+        }
     }
 
-    public void onSent(int length) {
+    public void onSent(long memberId, int length) {
         framesSent++;
-        bytesSent += length;
+        peers.get(memberId).bytesSent += length;
     }
 
     public void onBackPressured() {
@@ -115,16 +116,18 @@ public final class PeerCounters {
         return framesReceived;
     }
 
-    public long bytesReceived() {
-        return bytesReceived;
+    public long bytesReceived(long memberId) {
+        OfPeer peer = peers.get(memberId);
+        return peer == null ? 0 : peer.bytesReceived;
     }
 
     public long framesSent() {
         return framesSent;
     }
 
-    public long bytesSent() {
-        return bytesSent;
+    public long bytesSent(long memberId) {
+        OfPeer peer = peers.get(memberId);
+        return peer == null ? 0 : peer.bytesSent;
     }
 
     public long backPressured() {
@@ -133,6 +136,8 @@ public final class PeerCounters {
 
     private static final class OfPeer {
         private final DatagramCounts datagrams = new DatagramCounts();
+        private long bytesSent;
+        private long bytesReceived;
         private long sendFailures;
         private long rejectedFrames;
     }

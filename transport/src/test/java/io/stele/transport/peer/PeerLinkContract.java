@@ -111,6 +111,9 @@ public abstract class PeerLinkContract {
         assertEquals(List.of("1 restarted", "1: entries"), two.received.events);
         assertEquals(1, one.link.counters().framesSent());
         assertEquals(1, one.link.counters().framesReceived());
+        assertEquals("entries".length(), one.link.counters().bytesSent(2));
+        assertEquals("vote".length(), one.link.counters().bytesReceived(2));
+        assertEquals(0, one.link.counters().bytesSent(3));
     }
 
     @Test

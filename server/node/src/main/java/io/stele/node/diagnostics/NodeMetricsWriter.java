@@ -175,16 +175,20 @@ final class NodeMetricsWriter {
 
     private void network() {
         Membership membership = raft.membership();
-        long known = 0;
-        long active = 0;
+        long self = raft.memberId();
+        page.family("etcd_network_known_peers", "1 for each member, without read replicas.", MetricType.GAUGE);
         for (long memberId : membership.memberIds()) {
-            if (memberId != raft.memberId() && !isReplica(memberId)) {
-                known++;
-                active += peers.isConnected(memberId) ? 1 : 0;
+            if (!isReplica(memberId)) {
+                page.hexLabel("Local", self).hexLabel("Remote", memberId).value(1);
             }
         }
-        page.gauge("etcd_network_known_peers", "Other members, without read replicas.", known);
-        page.gauge("etcd_network_active_peers", "Connected peers, without read replicas.", active);
+        page.family(
+                "etcd_network_active_peers", "Whether a peer is connected, without read replicas.", MetricType.GAUGE);
+        for (long memberId : membership.memberIds()) {
+            if (memberId != self && !isReplica(memberId)) {
+                page.hexLabel("Local", self).hexLabel("Remote", memberId).value(peers.isConnected(memberId) ? 1 : 0);
+            }
+        }
         page.family("stele_replica_connected", "Whether a read replica is connected.", MetricType.GAUGE);
         for (long memberId : membership.learners()) {
             if (memberId != raft.memberId() && isReplica(memberId)) {
@@ -197,11 +201,18 @@ final class NodeMetricsWriter {
                         + " on a member that was declared lost, all its peers.",
                 peers.refusedCount());
         PeerCounters traffic = peers.counters();
-        page.counter("etcd_network_peer_sent_bytes_total", "Bytes sent to other members.", traffic.bytesSent());
-        page.counter(
+        perPeer(
+                "etcd_network_peer_sent_bytes_total",
+                "Bytes sent to a member.",
+                MetricType.COUNTER,
+                "To",
+                traffic::bytesSent);
+        perPeer(
                 "etcd_network_peer_received_bytes_total",
-                "Bytes received from other members.",
-                traffic.bytesReceived());
+                "Bytes received from a member.",
+                MetricType.COUNTER,
+                "From",
+                traffic::bytesReceived);
         page.counter("stele_peer_sent_frames_total", "Frames sent to other members.", traffic.framesSent());
         page.counter(
                 "stele_peer_received_frames_total", "Frames received from other members.", traffic.framesReceived());
@@ -284,7 +295,7 @@ final class NodeMetricsWriter {
         summary("stele_cycle_duration_seconds", "From one duty cycle of the node to the next.", counters.cycles());
     }
 
-    /** etcd's alerts divide the database size by this, so it must be the real limit and never 0. */
+    /** etcd's alerts and scripts divide the database size by this, so it must be the real limit and never 0. */
     long quotaBytes() {
         long quota = config.server().quotaBackendBytes();
         return quota > 0 ? quota : state.fileLength() + Math.min(state.diskFreeBytes(), Long.MAX_VALUE / 2);

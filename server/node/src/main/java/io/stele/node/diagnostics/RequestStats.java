@@ -138,18 +138,23 @@ final class RequestStats {
                             .label("grpc_type", "unary"));
         }
         page.family("etcd_server_request_duration_seconds", "From arrival to reply.", MetricType.HISTOGRAM);
-        for (OfType type : types.values()) {
-            page.label("success", "true").label("type", type.name).histogram(type.succeeded);
-            page.label("success", "false").label("type", type.name).histogram(type.failed);
-        }
+        types.forEach((type, stats) -> {
+            page.label("success", "true").label("type", etcdName(type)).histogram(stats.succeeded);
+            page.label("success", "false").label("type", etcdName(type)).histogram(stats.failed);
+        });
         page.family("etcd_server_apply_duration_seconds", "Time to apply a log entry.", MetricType.HISTOGRAM);
-        applies.forEach((type, durations) -> page.label("op", RequestText.operation(type))
+        applies.forEach((type, durations) -> page.label("op", etcdName(type))
+                .label("success", "true") // an entry's result is only computed where its client waits
                 .label("version", "v3")
                 .histogram(durations));
         page.family("stele_request_stage_duration_seconds", "Time of requests in each stage.", MetricType.HISTOGRAM);
         for (Stage stage : STAGES) {
             page.label("stage", RequestText.name(stage)).histogram(stages[stage.index()]);
         }
+    }
+
+    private static String etcdName(RequestType type) {
+        return type == RequestType.COMPACT ? "Compaction" : RequestText.operation(type);
     }
 
     /** Unavailable is written from 0 on, so that a rate shows the first failures too. */

@@ -21,6 +21,10 @@ import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.agrona.ExpandableArrayBuffer;
@@ -104,6 +108,47 @@ final class DiagnosticsTest {
         assertEquals(1, lines(Level.WARN).size());
         assertMetric(leader, "stele_slow_requests_total 50");
         assertMetric(leader, "stele_requests_total{result=\"OK\",type=\"Put\"} 50");
+    }
+
+    /** The labels are those of etcd 3.7.1, whose other metrics on this page have none. */
+    @Test
+    void shouldLabelEtcdsMetricsAsEtcdDoes() {
+        leader.putNow("key", "value");
+        cluster.rounds(200);
+        Map<String, Set<String>> labels = new TreeMap<>();
+        Pattern label = Pattern.compile("[{,](?!le=)(\\w+)=");
+        metrics(leader).lines().filter(line -> line.startsWith("etcd_")).forEach(line -> {
+            String name = line.replaceFirst("(_bucket|_sum|_count)?[{ ].*", "");
+            label.matcher(line)
+                    .results()
+                    .forEach(found -> labels.computeIfAbsent(name, unused -> new TreeSet<>())
+                            .add(found.group(1)));
+        });
+        assertEquals(
+                Map.of(
+                        "etcd_server_id", Set.of("server_id"),
+                        "etcd_server_request_duration_seconds", Set.of("success", "type"),
+                        "etcd_server_apply_duration_seconds", Set.of("op", "success", "version"),
+                        "etcd_network_known_peers", Set.of("Local", "Remote"),
+                        "etcd_network_active_peers", Set.of("Local", "Remote"),
+                        "etcd_network_peer_sent_bytes_total", Set.of("To"),
+                        "etcd_network_peer_sent_failures_total", Set.of("To"),
+                        "etcd_network_peer_round_trip_time_seconds", Set.of("To"),
+                        "etcd_network_peer_received_bytes_total", Set.of("From"),
+                        "etcd_network_peer_received_failures_total", Set.of("From")),
+                labels);
+    }
+
+    @Test
+    void shouldNameThePeerThatIsGone() {
+        String sample = "etcd_network_%s_peers{Local=\"%x\",Remote=\"%x\"} %d";
+        long goneId = third.id();
+        third.kill();
+        cluster.rounds(200);
+        assertMetric(leader, sample.formatted("active", leader.id(), follower.id(), 1));
+        assertMetric(leader, sample.formatted("active", leader.id(), goneId, 0));
+        assertMetric(leader, sample.formatted("known", leader.id(), goneId, 1));
+        assertMetric(leader, sample.formatted("known", leader.id(), leader.id(), 1));
     }
 
     @Test
@@ -277,15 +322,18 @@ final class DiagnosticsTest {
     }
 
     private void assertMetric(Member member, String sample) {
+        assertTrue(metrics(member).lines().anyMatch(sample::equals), sample);
+    }
+
+    private String metrics(Member member) {
         MetricsRequestEncoder request = new MetricsRequestEncoder()
                 .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
         SimClient client = member.connect();
         client.send(request.buffer(), 0, request.limit());
         cluster.rounds(2);
-        String page = new MetricsReplyDecoder()
+        return new MetricsReplyDecoder()
                 .wrapAndApplyHeader(new UnsafeBuffer(client.receive()), 0, new MessageHeaderDecoder())
                 .page();
-        assertTrue(page.lines().anyMatch(sample::equals), sample);
     }
 
     private String find(Level level, String pattern) {

@@ -167,7 +167,7 @@ public final class SimPeerLink implements PeerLink {
             return SendResult.BACK_PRESSURED;
         }
         sealer.seal(memberId, streamKind, length, 0, buffer, offset, length);
-        counters.onSent(length);
+        counters.onSent(memberId, length);
         DirectBuffer body = new UnsafeBuffer(buffer, offset, length);
         SimEncryption.Datagram sealed = encryption == null
                 ? null
