@@ -2,6 +2,7 @@ package io.stele.server.cli;
 
 import io.stele.protocol.GoDuration;
 import io.stele.server.config.ConfigText;
+import io.stele.server.config.DefaultDataDirectory;
 import io.stele.server.config.EtcdFlags;
 import io.stele.server.config.FlagDefaults;
 import io.stele.server.config.ServerOptions;
@@ -128,10 +129,12 @@ final class HostFile implements SettingsChange.Command {
             if (!path().equals(Path.of(SystemdUnit.CONFIG_FILE))) {
                 return value;
             }
-            return resolve(
-                    SystemdUnit.STATE_DIRECTORY,
-                    nameOf(argument),
-                    value == null && nameOf(argument).equals("data-dir") ? "stele.data" : value);
+            if (nameOf(argument).equals("data-dir") && (value == null || value.isEmpty())) {
+                String name = values.defaultValue(argument.command().findOption("--name"));
+                return DefaultDataDirectory.of(name, SystemdUnit.STATE_DIRECTORY)
+                        .toString();
+            }
+            return resolve(SystemdUnit.STATE_DIRECTORY, nameOf(argument), value);
         });
     }
 

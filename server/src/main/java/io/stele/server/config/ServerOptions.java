@@ -24,13 +24,12 @@ import picocli.CommandLine.Option;
  * The server's flags. {@link FlagDefaults} supplies those that are not on the command line.
  */
 public final class ServerOptions {
-    private static final Path DATA_DIRECTORY_DEFAULT = Path.of("stele.data");
     private static final int ELECTION_TIMEOUT_MS_DEFAULT = 250;
     private static final int ELECTION_TIMEOUT_MS_OF_ETCD = 1000;
 
     @Option(
             names = "--name",
-            defaultValue = "default",
+            defaultValue = DefaultDataDirectory.NAME_DEFAULT,
             paramLabel = "NAME",
             description = "Name of this member, unique in its cluster (default: ${DEFAULT-VALUE}).")
     private String name;
@@ -38,7 +37,8 @@ public final class ServerOptions {
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "Directory for the WAL and the page store (default: stele.data).")
+            description = "Directory for the WAL and the page store (default: stele.data if that exists or the"
+                    + " member has the default name, else NAME.stele).")
     private Path givenDataDirectory;
 
     @Option(
@@ -295,7 +295,7 @@ public final class ServerOptions {
     }
 
     private Path dataDirectory() {
-        return isSet(givenDataDirectory) ? givenDataDirectory : DATA_DIRECTORY_DEFAULT;
+        return isSet(givenDataDirectory) ? givenDataDirectory : DefaultDataDirectory.of(name, Path.of(""));
     }
 
     /**

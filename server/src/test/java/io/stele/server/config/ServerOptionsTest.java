@@ -61,6 +61,14 @@ final class ServerOptionsTest {
     }
 
     @Test
+    void shouldNameTheDataDirectoryAfterTheMember() {
+        assertEquals(Path.of("m1.stele"), parse("--name=m1").dataDirectory());
+        assertEquals(
+                Path.of("stele.data"),
+                parse("--name=m1", "--data-dir=stele.data").dataDirectory());
+    }
+
+    @Test
     void shouldParseTheProgressIntervalAsEtcdDoes() {
         assertEquals(600_000, parse().watchProgressNotifyMs());
         assertEquals(5_000, parse("--watch-progress-notify-interval=5s").watchProgressNotifyMs());
