@@ -470,6 +470,7 @@ public final class SimCluster implements AutoCloseable {
         ClusterConfig cluster = new ClusterConfig(
                 flags.token(),
                 peer,
+                true,
                 peer,
                 flags.members(),
                 flags.existing(),

@@ -12,6 +12,7 @@ import java.util.Set;
  *
  * @param token distinguishes clusters that have members at the same addresses
  * @param listenPeerUrls where this member listens for its peers; always applies
+ * @param expectsPeers whether it listens there even without peers; always applies
  * @param advertisePeerUrls where its peers find it; always applies
  * @param members the initial members, including this one
  * @param existing whether to join a cluster instead of bootstrapping one
@@ -26,6 +27,7 @@ import java.util.Set;
 public record ClusterConfig(
         String token,
         List<ListenUrl> listenPeerUrls,
+        boolean expectsPeers,
         List<ListenUrl> advertisePeerUrls,
         List<InitialMember> members,
         boolean existing,
@@ -62,19 +64,7 @@ public record ClusterConfig(
     /** For the first start of a member that listens at the URLs which it advertises. */
     public static ClusterConfig of(
             String token, List<ListenUrl> peerUrls, List<InitialMember> members, boolean existing, boolean forcesNew) {
-        return new ClusterConfig(
-                token,
-                peerUrls,
-                peerUrls,
-                members,
-                existing,
-                MemberRules.DEFAULT,
-                forcesNew,
-                PeerLinkContext.PATH_MTU_DEFAULT,
-                false,
-                false,
-                List.of(),
-                REVISION_BUMP_DEFAULT);
+        return first(token, peerUrls, true, members, existing, forcesNew);
     }
 
     /** For the bootstrap of a new cluster. */
@@ -85,7 +75,30 @@ public record ClusterConfig(
     /** A single-member cluster, which does not listen for peers while it has none. */
     public static ClusterConfig alone(String name, String token) {
         List<ListenUrl> urls = List.of(new ListenUrl("127.0.0.1", DEFAULT_PORT));
-        return ClusterConfig.of(token, urls, List.of(new InitialMember(name, urls)));
+        return first(token, urls, false, List.of(new InitialMember(name, urls)), false, false);
+    }
+
+    private static ClusterConfig first(
+            String token,
+            List<ListenUrl> peerUrls,
+            boolean expectsPeers,
+            List<InitialMember> members,
+            boolean existing,
+            boolean forcesNew) {
+        return new ClusterConfig(
+                token,
+                peerUrls,
+                expectsPeers,
+                peerUrls,
+                members,
+                existing,
+                MemberRules.DEFAULT,
+                forcesNew,
+                PeerLinkContext.PATH_MTU_DEFAULT,
+                false,
+                false,
+                List.of(),
+                REVISION_BUMP_DEFAULT);
     }
 
     /** The initial member with this name; throws if there is none. */
@@ -108,7 +121,7 @@ public record ClusterConfig(
      * several can run on one machine.
      */
     public boolean isListening() {
-        return hasPeers() || existing || !listenPeerUrls.equals(List.of(new ListenUrl("127.0.0.1", DEFAULT_PORT)));
+        return hasPeers() || existing || expectsPeers;
     }
 
     /** Throws on the first inconsistent setting. */

@@ -16,13 +16,14 @@ final class ClusterOptions {
     /** etcd's default, which its sample files spell out. etcd takes it as unset. */
     private static final String INITIAL_CLUSTER_OF_ETCD = "default=http://localhost:2380";
 
+    private static final String LISTEN_PEER_URL_DEFAULT = "http://127.0.0.1:2380";
+
     @Option(
             names = "--listen-peer-urls",
             paramLabel = "URLS",
-            defaultValue = "http://127.0.0.1:2380",
             description = "Comma-separated URLs to listen on for peer traffic, over both UDP and TCP; https://"
-                    + " encrypts it. A single member must set this before others can be added (default:"
-                    + " ${DEFAULT-VALUE}).")
+                    + " encrypts it. A single member must set this before others can be added (default: "
+                    + LISTEN_PEER_URL_DEFAULT + ").")
     private String listenPeerUrls;
 
     @Option(
@@ -155,7 +156,8 @@ final class ClusterOptions {
             throw new ConfigException(
                     "--initial-cluster-state must be new or existing, got '" + initialClusterState + "'");
         }
-        var listen = ListenUrl.parseList("--listen-peer-urls", listenPeerUrls);
+        var listen = ListenUrl.parseList(
+                "--listen-peer-urls", isSet(listenPeerUrls) ? listenPeerUrls : LISTEN_PEER_URL_DEFAULT);
         boolean isByDns = isSet(discoverySrv);
         boolean isByToken = discovery.token() != null;
         boolean isSample =
@@ -194,6 +196,7 @@ final class ClusterOptions {
         return new ClusterConfig(
                 isByToken ? discovery.token() : clusterToken,
                 listen,
+                isSet(listenPeerUrls),
                 advertise,
                 members,
                 joins || ((isByDns || isByToken) && isBootstrapped),

@@ -100,7 +100,6 @@ public final class EtcdFlags {
     private static final Set<String> DEFAULT_IF_EMPTY = Set.of(
             "--name",
             "--listen-client-urls",
-            "--listen-peer-urls",
             "--log-level",
             "--log-format",
             "--log-outputs",

@@ -69,6 +69,15 @@ final class ServerOptionsTest {
     }
 
     @Test
+    void shouldListenForPeersAtTheDefaultUrlIfThatIsGiven() {
+        String url = "http://127.0.0.1:2380";
+        assertFalse(parse().cluster().isListening());
+        assertEquals(parse().cluster().listenPeerUrls(), ListenUrl.parseList("expected", url));
+        assertTrue(parse("--listen-peer-urls", url).cluster().isListening());
+        assertTrue(parse(Map.of("ETCD_LISTEN_PEER_URLS", url)).cluster().isListening());
+    }
+
+    @Test
     void shouldParseTheProgressIntervalAsEtcdDoes() {
         assertEquals(600_000, parse().watchProgressNotifyMs());
         assertEquals(5_000, parse("--watch-progress-notify-interval=5s").watchProgressNotifyMs());
