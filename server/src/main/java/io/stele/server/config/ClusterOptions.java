@@ -182,7 +182,7 @@ final class ClusterOptions {
             joins |= listed.isEmpty();
             members = listed.isEmpty() ? members : listed;
         } else if (isByDns && !isBootstrapped) {
-            members = new DnsCluster("dns:", SearchList.ofHost()).find(discoverySrv, discoverySrvName, name, advertise);
+            members = DnsCluster.ofHost().find(discoverySrv, discoverySrvName, name, advertise);
         } else if (discovered != null) {
             members = discovered;
         }

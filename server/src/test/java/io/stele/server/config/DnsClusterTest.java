@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.settings.ConfigException;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
+import io.stele.transport.dns.SearchList;
+import io.stele.transport.dns.SrvLookup;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -30,9 +32,9 @@ class DnsClusterTest {
     @BeforeEach
     void serve() throws IOException {
         socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-        dns = new DnsCluster(
+        dns = new DnsCluster(new SrvLookup(
                 "dns://127.0.0.1:" + socket.getLocalPort(),
-                SearchList.parse(List.of("search other example", "options ndots:5")));
+                SearchList.parse(List.of("search other example", "options ndots:5"))));
         Thread server = new Thread(() -> {
             try {
                 while (true) {

@@ -1,27 +1,28 @@
-package io.stele.server.config;
+package io.stele.transport.dns;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.stele.settings.ConfigException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The resolver's search list and {@code ndots}, which the JDK's DNS client does not apply. */
-record SearchList(List<String> domains, int dotsMin) {
+public record SearchList(List<String> domains, int dotsMin) {
     private static final Path FILE = Path.of("/etc/resolv.conf");
 
     static SearchList ofHost() {
         try {
             return parse(Files.exists(FILE) ? Files.readAllLines(FILE, ISO_8859_1) : List.of());
         } catch (IOException e) {
-            throw new ConfigException("--discovery-srv: cannot read " + FILE + ": " + e);
+            throw new UncheckedIOException("cannot read " + FILE + ": " + e, e);
         }
     }
 
-    static SearchList parse(List<String> lines) {
+    /** Reads the lines of a {@code resolv.conf}. */
+    public static SearchList parse(List<String> lines) {
         List<String> domains = List.of();
         int dotsMin = 1;
         for (String line : lines) {
@@ -42,7 +43,7 @@ record SearchList(List<String> domains, int dotsMin) {
     }
 
     /** The names to look up, in order, until one has records. */
-    List<String> candidates(String name) {
+    public List<String> candidates(String name) {
         if (name.endsWith(".")) {
             return List.of(name);
         }

@@ -1,0 +1,2 @@
+/** The lookup of servers in DNS SRV records. */
+package io.stele.transport.dns;
