@@ -59,6 +59,17 @@ final class CommandTable {
                         Flag.bool(CommandLine.HELP, "help for the command").withShorthand('h'))
                 .flags(Security.flags(""))
                 .flags(
+                        Flag.string(Invocation.DISCOVERY_SRV, "", "domain whose DNS SRV records list the endpoints")
+                                .withShorthand('d'),
+                        Flag.string(Invocation.DISCOVERY_SRV_NAME, "", "suffix of the SRV service name"),
+                        Flag.bool(
+                                        Invocation.INSECURE_DISCOVERY,
+                                        "set to false to use only TLS endpoints whose certificates name the domain")
+                                .withDefault("true"))
+                .flags(
+                        Flag.bool("debug", IGNORED),
+                        Flag.number("max-request-bytes", IGNORED),
+                        Flag.number("max-recv-bytes", IGNORED),
                         Flag.duration("keepalive-time", "2s", IGNORED),
                         Flag.duration("keepalive-timeout", "6s", IGNORED))
                 .children(

@@ -28,6 +28,7 @@ public final class ConnectionFlags {
         boolean isOther = !theirs.isEmpty()
                 && !given.getOrDefault(Invocation.ENDPOINTS, theirs).equals(theirs);
         Map<String, String> variables = new HashMap<>(isOther ? onlyContext("none") : environment);
+        variables.keySet().removeIf(name -> name.endsWith("CTL_DISCOVERY_SRV")); // stele-bench needs endpoints
         if (given.containsKey("user") && variables.containsKey(variable("user"))) {
             variables.remove(variable("password"));
         }

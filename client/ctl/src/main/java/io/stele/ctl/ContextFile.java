@@ -55,7 +55,9 @@ final class ContextFile {
                 return true;
             }
         }
-        return values.containsKey("cacert") || values.containsKey("insecure-skip-tls-verify");
+        return !values.getOrDefault(Invocation.DISCOVERY_SRV, "").isEmpty()
+                || values.containsKey("cacert")
+                || values.containsKey("insecure-skip-tls-verify");
     }
 
     private static Path find(String home) {

@@ -23,7 +23,8 @@ final class Environment {
     private static final String PREFIX = "STELECTL_";
 
     private static final String ETCDCTL_PREFIX = "ETCDCTL_";
-    private static final List<String> OUTPUT_FLAGS = List.of(Invocation.WRITE_OUT, Invocation.HEX, CommandLine.HELP);
+    private static final List<String> OUTPUT_FLAGS =
+            List.of(Invocation.WRITE_OUT, Invocation.HEX, CommandLine.HELP, "debug");
     private static final List<String> LOGIN_FLAGS = List.of("user", "password", "auth-jwt-token");
 
     private Environment() {}
@@ -37,7 +38,7 @@ final class Environment {
             }
         });
         for (Flag flag : CommandTable.ROOT.flags()) {
-            String name = variable(PREFIX, flag);
+            String name = variable(PREFIX, flag.name());
             String value = ours.remove(name);
             if (value == null || value.isEmpty()) {
                 continue;
@@ -66,13 +67,18 @@ final class Environment {
     }
 
     /**
-     * etcdctl's variables fill in connection flags that are not set otherwise. If their endpoints are overridden they
-     * describe another cluster, whose credentials must not be sent to this one.
+     * etcdctl's variables fill in connection flags that are not set otherwise. If their endpoints or their domain are
+     * overridden they describe another cluster, whose credentials must not be sent to this one.
      */
     private static void addEtcdctlValues(Map<String, String> environment, Map<String, String> values) {
-        String theirs = environment.getOrDefault(ETCDCTL_PREFIX + "ENDPOINTS", "");
-        if (!theirs.isEmpty()
-                && !values.getOrDefault(Invocation.ENDPOINTS, theirs).equals(theirs)) {
+        boolean isNamed = false;
+        boolean differs = false;
+        for (String flag : List.of(Invocation.ENDPOINTS, Invocation.DISCOVERY_SRV)) {
+            String theirs = environment.getOrDefault(variable(ETCDCTL_PREFIX, flag), "");
+            isNamed |= !theirs.isEmpty();
+            differs |= !values.getOrDefault(flag, theirs).equals(theirs);
+        }
+        if (isNamed && differs) {
             return;
         }
         boolean isOtherUser = values.containsKey("auth-jwt-token")
@@ -80,7 +86,7 @@ final class Environment {
                         && (environment.containsKey(ETCDCTL_PREFIX + "USER")
                                 || environment.containsKey(ETCDCTL_PREFIX + "AUTH_JWT_TOKEN")));
         for (Flag flag : CommandTable.ROOT.flags()) {
-            String name = variable(ETCDCTL_PREFIX, flag);
+            String name = variable(ETCDCTL_PREFIX, flag.name());
             String value = environment.getOrDefault(name, "");
             boolean isSkipped =
                     OUTPUT_FLAGS.contains(flag.name()) || (isOtherUser && LOGIN_FLAGS.contains(flag.name()));
@@ -90,8 +96,8 @@ final class Environment {
         }
     }
 
-    private static String variable(String prefix, Flag flag) {
-        return prefix + flag.name().toUpperCase(Locale.ROOT).replace('-', '_');
+    private static String variable(String prefix, String flag) {
+        return prefix + flag.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
     private static String checked(Flag flag, String name, String value) {

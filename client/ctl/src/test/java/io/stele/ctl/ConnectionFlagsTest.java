@@ -82,6 +82,21 @@ final class ConnectionFlagsTest {
     }
 
     @Test
+    void shouldLetEndpointsOverrideADomainInTheEnvironment() {
+        assertEquals(0, run(Map.of("ETCDCTL_DISCOVERY_SRV", "a:b", "ETCDCTL_USER", "a:b"), "get k --endpoints y:1"));
+        assertEquals(List.of("y:1"), endpoints);
+        assertEquals(Security.NONE, security);
+        assertEquals(0, run(Map.of("STELECTL_DISCOVERY_SRV", "a:b"), "get k --endpoints z:1"));
+        assertEquals(List.of("z:1"), endpoints);
+    }
+
+    @Test
+    void shouldNotFallBackToTheEndpointsIfDiscoveryFails() {
+        assertEquals(CliException.ERROR, run(Map.of("ETCDCTL_DISCOVERY_SRV", "a:b"), "put k v"));
+        assertTrue(out.toString(UTF_8).contains("'_etcd-client._tcp.a:b' is not a DNS name"), out.toString(UTF_8));
+    }
+
+    @Test
     void shouldRejectIncompleteFlags() {
         for (String flags : List.of("--cert c", "--key k", "--cacert=", "--user :p", "--user a --auth-jwt-token t")) {
             assertEquals(CliException.BAD_ARGUMENTS, run(Map.of(), "get k " + flags), flags);

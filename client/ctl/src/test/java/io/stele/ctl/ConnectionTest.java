@@ -74,6 +74,25 @@ final class ConnectionTest {
     }
 
     @Test
+    void shouldDialWithoutADialTimeout() {
+        try (FakeServer server = new FakeServer()) {
+            assertEquals(0, run(server.endpoint(), "", "put", "k", "v", "--dial-timeout=0"), this::err);
+        }
+    }
+
+    @Test
+    void shouldTakeTheShortEndpointsOfGoClients() {
+        try (FakeServer server = new FakeServer()) {
+            String port = server.endpoint().substring(server.endpoint().lastIndexOf(':'));
+            assertEquals(0, run(port, "", "put", "k", "v"), this::err);
+            assertEquals(0, run("http://" + port, "", "put", "k", "v"), this::err);
+        }
+        assertEquals(1, run("unix:absent.sock", "", "get", "k", "--dial-timeout=1ms"));
+        assertTrue(err().startsWith("Error: cannot connect to absent.sock"), err());
+        assertTrue(Security.NONE.isTls("unixs:absent.sock"));
+    }
+
+    @Test
     @Tag("slow")
     void shouldStreamLongRangesInOrder() {
         try (FakeServer server = new FakeServer()) {

@@ -70,7 +70,14 @@ public final class CommandLine {
                 return i;
             }
             Flag flag = word.startsWith("--") ? command.flag(word.substring(2)) : command.flag(word.charAt(1));
-            boolean valueFollows = flag != null && flag.takesValue() && (word.startsWith("--") || word.length() == 2);
+            boolean isAlone = word.startsWith("--") ? !word.contains("=") : word.length() == 2;
+            // A flag that this command lacks may be one of a sub-command's.
+            boolean valueFollows = isAlone
+                    && (flag == null
+                            ? i + 1 < words.size()
+                                    && !words.get(i + 1).startsWith("-")
+                                    && command.child(words.get(i + 1)) == null
+                            : flag.takesValue());
             i += valueFollows ? 1 : 0;
         }
         return -1;

@@ -12,6 +12,9 @@ import java.util.List;
 /** One running command: its arguments, its flag values and its runner. */
 public final class Invocation {
     public static final String ENDPOINTS = "endpoints";
+    public static final String DISCOVERY_SRV = "discovery-srv";
+    public static final String DISCOVERY_SRV_NAME = "discovery-srv-name";
+    public static final String INSECURE_DISCOVERY = "insecure-discovery";
     public static final String WRITE_OUT = "write-out";
     public static final String HEX = "hex";
     public static final String DIAL_TIMEOUT = "dial-timeout";
@@ -19,6 +22,7 @@ public final class Invocation {
 
     private final CommandRunner runner;
     private final CommandLine line;
+    private List<String> discovered;
 
     public Invocation(CommandRunner runner, CommandLine line) {
         this.runner = runner;
@@ -97,7 +101,19 @@ public final class Invocation {
         return ListFormat.of(text(WRITE_OUT), console(), flag(HEX), false);
     }
 
+    /** The domain in which to look the endpoints up, or empty. In a shell, a command's own endpoints override it. */
+    String discoveryDomain() {
+        return line.given(ENDPOINTS) != null && line.given(DISCOVERY_SRV) == null ? "" : text(DISCOVERY_SRV);
+    }
+
     public List<String> endpoints() {
+        if (!discoveryDomain().isEmpty()) {
+            if (discovered == null) {
+                discovered =
+                        SrvDiscovery.endpoints(discoveryDomain(), text(DISCOVERY_SRV_NAME), flag(INSECURE_DISCOVERY));
+            }
+            return discovered;
+        }
         List<String> endpoints = new ArrayList<>();
         for (String endpoint : text(ENDPOINTS).split(",", -1)) {
             if (!endpoint.isBlank()) {
@@ -128,8 +144,10 @@ public final class Invocation {
     }
 
     private Connection connection(List<String> endpoints, Security security, boolean isNumbered) {
-        return runner.connection(
-                endpoints, security, durationNs(DIAL_TIMEOUT), durationNs(COMMAND_TIMEOUT), isNumbered);
+        long dialNs = durationNs(DIAL_TIMEOUT);
+        long commandNs = durationNs(COMMAND_TIMEOUT);
+        // As in etcdctl, a dial timeout of 0 leaves only the command's.
+        return runner.connection(endpoints, security, dialNs == 0 ? commandNs : dialNs, commandNs, isNumbered);
     }
 
     public static CliException badArguments(String text) {

@@ -13,10 +13,11 @@ public record Security(
         String certFile,
         String keyFile,
         boolean skipsVerification,
+        String serverName,
         String user,
         String password,
         String token) {
-    public static final Security NONE = new Security(false, "", "", "", false, "", "", "");
+    public static final Security NONE = new Security(false, "", "", "", false, "", "", "", "");
 
     /** The prefix of make-mirror's flags for the destination cluster. */
     public static final String DESTINATION = "dest-";
@@ -63,8 +64,19 @@ public record Security(
                     : user.substring(colon + 1);
             user = colon < 0 ? user : user.substring(0, colon);
         }
+        boolean verifiesDomain = prefix.isEmpty() && !invocation.flag(Invocation.INSECURE_DISCOVERY);
+        String serverName =
+                verifiesDomain ? Octets.text(invocation.discoveryDomain()).replaceFirst("\\.$", "") : "";
         return new Security(
-                usesTls, ca, cert, key, skips, Octets.text(user), Octets.text(password), Octets.text(token));
+                usesTls,
+                ca,
+                cert,
+                key,
+                skips,
+                serverName,
+                Octets.text(user),
+                Octets.text(password),
+                Octets.text(token));
     }
 
     /** An unset shell variable must not turn TLS off silently. */
@@ -77,7 +89,18 @@ public record Security(
 
     /** As in etcdctl, an endpoint's scheme takes precedence over the flags. */
     public boolean isTls(String endpoint) {
-        return endpoint.contains("://") ? endpoint.startsWith("https://") || endpoint.startsWith("unixs://") : usesTls;
+        String url = normalized(endpoint);
+        return url.contains("://") ? url.startsWith("https://") || url.startsWith("unixs://") : usesTls;
+    }
+
+    /** Go's clients also take {@code :2379} for this host, and {@code unix:path} for a socket. */
+    private static String normalized(String endpoint) {
+        int hostAt = endpoint.contains("://") ? endpoint.indexOf("://") + "://".length() : 0;
+        if (hostAt == 0 && (endpoint.startsWith("unix:") || endpoint.startsWith("unixs:"))) {
+            return endpoint.replaceFirst(":", "://");
+        }
+        boolean lacksHost = endpoint.startsWith(":", hostAt) && !endpoint.startsWith("unix");
+        return lacksHost ? endpoint.substring(0, hostAt) + "localhost" + endpoint.substring(hostAt) : endpoint;
     }
 
     public boolean isAnyTls(List<String> endpoints) {
@@ -90,10 +113,14 @@ public record Security(
     }
 
     ClientContext context(List<String> endpoints) {
-        ClientContext context = new ClientContext().endpoints(Octets.text(String.join(",", endpoints)));
+        ClientContext context = new ClientContext();
+        for (String endpoint : endpoints) {
+            context.endpoints(Octets.text(normalized(endpoint)));
+        }
         if (isAnyTls(endpoints)) {
             ClientTls tls = caFile.isEmpty() ? ClientTls.DEFAULT : ClientTls.DEFAULT.withTrustedCa(Path.of(caFile));
             tls = certFile.isEmpty() ? tls : tls.withCertificate(Path.of(certFile), Path.of(keyFile));
+            tls = serverName.isEmpty() ? tls : tls.withServerName(serverName);
             context.tls(skipsVerification ? tls.withInsecureSkipVerify() : tls);
         }
         if (!user.isEmpty()) {
@@ -106,7 +133,7 @@ public record Security(
 
     /** A map key. A record's generated {@code hashCode} would add tens of milliseconds to every command. */
     List<Object> asKey() {
-        return List.of(usesTls, caFile, certFile, keyFile, skipsVerification, user, password, token);
+        return List.of(usesTls, caFile, certFile, keyFile, skipsVerification, serverName, user, password, token);
     }
 
     @Override
