@@ -857,7 +857,7 @@
         <field name="raftAppliedIndex" id="7" type="int64" description="Last log index executed"/>
         <field name="dbLength" id="8" type="int64" description="Bytes of the page file"/>
         <field name="dbLengthInUse" id="9" type="int64" description="Bytes of it that hold data"/>
-        <field name="dbQuota" id="10" type="int64" description="Bytes allowed; 0: no limit"/>
+        <field name="dbQuota" id="10" type="int64" description="Bytes allowed by the quota, or else by the disk"/>
         <field name="compactRevision" id="11" type="int64" description="Oldest revision that is readable"/>
         <field name="keyCount" id="12" type="int64" description="Live keys"/>
         <field name="downgradeMajor" id="16" type="uint8" description="Major version of a downgrade's target; 0: none"/>

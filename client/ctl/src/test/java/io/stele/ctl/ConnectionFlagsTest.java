@@ -97,6 +97,11 @@ final class ConnectionFlagsTest {
     }
 
     @Test
+    void shouldReportTheDiskAsTheQuotaIfNoneIsSet() {
+        assertTrue(output("endpoint status -w json").matches("(?s).*\"dbSizeQuota\":[1-9].*"));
+    }
+
+    @Test
     void shouldRejectIncompleteFlags() {
         for (String flags : List.of("--cert c", "--key k", "--cacert=", "--user :p", "--user a --auth-jwt-token t")) {
             assertEquals(CliException.BAD_ARGUMENTS, run(Map.of(), "get k " + flags), flags);

@@ -73,7 +73,7 @@ public final class Reports {
                 .raftAppliedIndex(state.machine().appliedIndex())
                 .dbLength(state.fileLength())
                 .dbLengthInUse(state.spaceUsed())
-                .dbQuota(quotaBytes(request))
+                .dbQuota(metrics.quotaBytes())
                 .compactRevision(state.machine().compactRevision())
                 .keyCount(state.machine().keyCount())
                 .downgradeMajor((short) state.machine().downgrade().major())
@@ -105,13 +105,6 @@ public final class Reports {
                 .raftTerm(raft.term());
         reply.flags().clear();
         responder.complete(request, buffer, 0, reply.limit());
-    }
-
-    /** etcd always has a quota, and its clients divide by it. The native protocol reports none as 0. */
-    private long quotaBytes(Envelope request) {
-        return responder.isLocal(request.connectionId())
-                ? metrics.quotaBytes()
-                : Math.max(0, config.server().quotaBackendBytes());
     }
 
     public void metrics(Envelope request) {
