@@ -108,6 +108,21 @@ class HttpGatewayTest {
         }
     }
 
+    @Test
+    void shouldAnswerAProgressRequestAfterTheHistory() throws Exception {
+        String put = "{\"key\":\"" + base64("past") + "\",\"value\":\"" + "AAAA".repeat(100_000) + "\"}";
+        for (int i = 0; i < LONG_EVENTS; i++) {
+            assertEquals(200, node.post("/v3/kv/put", put).statusCode());
+        }
+        String create = "{\"create_request\":{\"key\":\"" + base64("past") + "\",\"start_revision\":1}}";
+        try (Stream<String> lines = node.lines("/v3/watch", create + "{\"progress_request\":{}}")) {
+            long events = lines.takeWhile(line -> !line.contains("\"watch_id\":\"-1\""))
+                    .mapToLong(line -> count(line, "mod_revision"))
+                    .sum();
+            assertEquals(LONG_EVENTS, events);
+        }
+    }
+
     private static String base64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }

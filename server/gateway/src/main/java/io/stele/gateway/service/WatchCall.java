@@ -30,6 +30,7 @@ import io.stele.transport.client.SharedBytes;
 import io.stele.transport.metrics.GrpcCodes;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -53,6 +54,8 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     /** The heap that a buffered fragment takes until it is sent, besides its bytes. */
     private static final int FRAGMENT_OVERHEAD = 1024;
 
+    private static final long PROGRESS_REPEAT_MS = 250;
+
     private final NodeCalls node;
     private final ResponseSink<WireMessage> sink;
     private final boolean requireLeader;
@@ -67,6 +70,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
 
     private int creatingCount;
     private boolean hasHadWatch;
+    private boolean isProgressScheduled;
     /** Whether the stream carries a single watch and ends with it. */
     private boolean isSingleWatch;
     /** Buffered fragments of all watches. A shared fragment counts once for each watch. */
@@ -118,8 +122,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-            case PROGRESS_REQUEST ->
-                dedicated.call(sink.caller(), node.writer().watchProgress(), onReply(this::onProgress));
+            case PROGRESS_REQUEST -> requestProgress();
             case REQUESTUNION_NOT_SET -> {
                 // ignored, as etcd does
             }
@@ -134,6 +137,17 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     /** Watches continue after the client half-closes the stream. */
     @Override
     public void onEnd() {}
+
+    private void requestProgress() {
+        dedicated.call(sink.caller(), node.writer().watchProgress(), onReply(this::onProgress));
+    }
+
+    private void repeatProgressRequest() {
+        isProgressScheduled = false;
+        if (!sink.isOver()) {
+            requestProgress();
+        }
+    }
 
     private void create(WatchCreateRequest request) {
         create(node.writer().watchCreate(request, requireLeader), new Watch(request.getFragment()));
@@ -241,6 +255,11 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         boolean isOfAll = progress.watchId() == NO_WATCH;
         if (!isOfAll || (progress.synced() != 0 && !watches.isEmpty())) {
             send(response(progress.revision(), progress.raftTerm(), progress.watchId()));
+        } else if (sink.isJson() && !watches.isEmpty() && !isProgressScheduled) {
+            // etcd drops a progress request while a watch is behind, but the sender of an HTTP body cannot ask again.
+            isProgressScheduled = true;
+            var unused =
+                    node.eventLoop().schedule(this::repeatProgressRequest, PROGRESS_REPEAT_MS, TimeUnit.MILLISECONDS);
         }
     }
 
