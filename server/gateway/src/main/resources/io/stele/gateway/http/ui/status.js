@@ -1,12 +1,13 @@
 // The Status view: polls /ui/data and renders it.
 
 import {Charts, STAGE_COLORS} from './charts.js';
-import {badge, byId, element, fill as update, muted, table as grid} from './dom.js';
+import {badge, byId, describe, element, fill, muted, table as grid} from './dom.js';
 import {age, bytes, clock, count, duration} from './format.js';
 import {keepCurrent} from './live.js';
 import {asUser, connection, request, withTimeout} from './session.js';
 
 const POLL_MS = 1000;
+const SILENCE_MS_MAX = 2000;
 const TOP_ROWS = 5;
 const BACKUP_LAG_MS_MAX = 10_000;
 const NO_LEADER = '0';
@@ -17,12 +18,6 @@ const ALARM_ADVICE = {
 
 let charts = null;
 let updatedMs = null;
-
-/** Leaves a section alone while it holds text that the user has selected. */
-function fill(id, ...children) {
-  const selection = getSelection();
-  if (selection.isCollapsed || !byId(id).contains(selection.anchorNode)) update(id, children);
-}
 
 const table = (headings, rows) => rows.length === 0 ? muted('None since this member started.') : grid(headings, rows);
 
@@ -134,14 +129,14 @@ function renderSnapshots(data) {
 
 function stageBar(stages) {
   const parts = Object.entries(stages);
-  const describe = ([name, ns]) => `${name} ${duration(ns)}`;
+  const label = ([name, ns]) => `${name} ${duration(ns)}`;
   const bar = element('span', {className: 'stages'}, ...parts.map(([name, ns]) => {
     const part = element('span', {});
     Object.assign(part.style, {flexGrow: ns, background: STAGE_COLORS[name] ?? 'gray'});
     return part;
   }));
   const longest = [...parts].sort((a, b) => b[1] - a[1]).slice(0, 1);
-  return element('span', {title: parts.map(describe).join('\n')}, bar, ...longest.map(describe));
+  return element('span', {title: parts.map(label).join('\n')}, bar, ...longest.map(label));
 }
 
 function renderEvents(data) {
@@ -204,16 +199,26 @@ function showDenied() {
 
 function showFailure(error) {
   const shown = updatedMs ? ` The data below is from ${clock(updatedMs)}.` : '';
-  showHealth('bad', 'Unavailable', [`Cannot get this member's status (${error.message}); retrying.${shown}`]);
+  showHealth('bad', 'Unavailable', [`Cannot get this member's status (${describe(error)}); retrying.${shown}`]);
   byId('dashboard').className = 'stale';
   charts?.add(null);
+}
+
+/** A hung member accepts the request and says nothing. A slow one's answer is still shown when it comes. */
+async function load(signal) {
+  const timer = setTimeout(() => showFailure(new Error('the member does not answer')), SILENCE_MS_MAX);
+  try {
+    return await asUser(async headers => (await request('/ui/data', {headers, signal: withTimeout(signal)})).json());
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 export class StatusView {
   constructor(route, signal) {
     charts?.add(null);
     keepCurrent(signal, {
-      load: () => asUser(async headers => (await request('/ui/data', {headers, signal: withTimeout(signal)})).json()),
+      load: () => load(signal),
       show: render,
       fail: error => error.isDenied ? showDenied() : showFailure(error),
       intervalMs: POLL_MS,
