@@ -13,9 +13,13 @@ export const bytes = orDash(value => scaled(value, 1024, ['B', 'KiB', 'MiB', 'Gi
 export const duration = orDash(ns => scaled(ns, 1000, ['ns', 'µs', 'ms', 's']));
 export const clock = ms => new Date(ms).toLocaleTimeString('en-GB');
 
+/** In its two largest units, such as "2 h 57 min". */
 export function age(ms) {
-  const [length, unit] = [[86400e3, 'd'], [3600e3, 'h'], [60e3, 'min']].find(([min]) => ms >= 2 * min) ?? [1e3, 's'];
-  return `${Math.floor(ms / length)} ${unit}`;
+  const parts = [[86400e3, Infinity, 'd'], [3600e3, 24, 'h'], [60e3, 60, 'min'], [1e3, 60, 's']]
+    .map(([length, limit, unit]) => [Math.floor(ms / length) % limit, unit]);
+  const first = parts.findIndex(([amount]) => amount > 0);
+  if (first < 0) return '0 s';
+  return parts.slice(first, first + 2).filter(([amount]) => amount > 0).flat().join(' ');
 }
 
 export const ttl = lease => lease.ttl < 0 ? 'ended' : `${age(lease.ttl * 1000)} of ${age(lease.granted * 1000)}`;

@@ -1,29 +1,27 @@
 // A key's versions, newest first.
 //
-// A read just before a version's revision finds the version before it. No read leads across a deletion: only a watch
-// finds those, by scanning the history of all keys. So that watch begins a limited number of revisions back.
+// A read just before a version's revision finds the version before it. No read leads across a deletion, so those
+// need a search.
 
-import {RETRY_MS, sleep} from './live.js';
+import {DeletionSearch} from './deletions.js';
+import {integer} from './route.js';
 
 const PAGE_VERSIONS = 15;
 
 export class History {
   #store;
+  #route;
   #key;
-  #until;
-  #depth;
   #onChange;
   /** The reads of the last page by their revision. Only a compaction changes their results. */
   #reads = new Map();
-  #deletions = [];
   #search = null;
 
-  /** `until`: the newest revision to list, or 0n. `depth`: the number of revisions to search for deletions. */
-  constructor(store, key, until, depth, onChange) {
+  /** The route's `until` is the newest revision to list. */
+  constructor(store, route, onChange) {
     this.#store = store;
-    this.#key = key;
-    this.#until = until;
-    this.#depth = depth;
+    this.#route = route;
+    this.#key = route.key;
     this.#onChange = onChange;
   }
 
@@ -36,18 +34,17 @@ export class History {
     known.set(latest.revision, latest.pair);
     this.#reads = new Map();
     const versions = [];
-    let at = this.#until || latest.revision;
+    let at = integer(this.#route, 'until') || latest.revision;
     try {
       for (;;) {
         const pair = known.has(at) ? known.get(at) : (await this.#store.get(this.#key, at)).pair;
         this.#reads.set(at, pair);
         if (versions.length === PAGE_VERSIONS) return {versions, next: at};
-        if (!pair && !this.#search) this.#watchDeletions(latest.revision);
-        const found = pair ?? this.#deletions.findLast(deletion => deletion.modified <= at);
+        const found = pair ?? this.#deletions(latest.revision).find(deletion => deletion.modified <= at);
         if (!found) return {versions, search: this.#search};
         versions.push({...found, at});
         at = found.modified - 1n;
-        if (at === 0n) return {versions, search: {since: 1n}};
+        if (at === 0n) return {versions};
       }
     } catch (error) {
       if (!error.isCompacted) throw error;
@@ -65,29 +62,9 @@ export class History {
     }
   }
 
-  async #watchDeletions(revision) {
-    let start = revision > this.#depth ? revision - this.#depth : 1n;
-    const search = this.#search = {since: start};
-    while (!this.#store.signal.aborted) {
-      try {
-        const options = {start_revision: start, filters: ['NOPUT']};
-        await this.#store.watch([[this.#key, `${this.#key}\0`]], options, events => {
-          search.error = null;
-          if (events.length === 0) return;
-          start = events.at(-1).modified + 1n;
-          const listed = events.filter(event => !this.#until || event.modified <= this.#until);
-          this.#deletions = [...this.#deletions, ...listed].slice(-PAGE_VERSIONS);
-          this.#onChange();
-        });
-      } catch (error) {
-        if (error.compactRevision > start) {
-          start = error.compactRevision;
-          Object.assign(search, {since: start, isCompacted: true});
-        } else {
-          search.error = error;
-          await sleep(RETRY_MS);
-        }
-      }
-    }
+  #deletions(revision) {
+    const ranges = [[this.#key, `${this.#key}\0`]];
+    this.#search ??= new DeletionSearch(this.#store, ranges, this.#route, revision, PAGE_VERSIONS, this.#onChange);
+    return this.#search.found;
   }
 }

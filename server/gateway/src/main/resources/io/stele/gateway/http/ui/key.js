@@ -2,14 +2,13 @@
 
 import {printable} from './bytes.js';
 import {renderDiff} from './diff.js';
-import {badge, code, element, facts, failure, muted, note, pager} from './dom.js';
-import {bytes, count} from './format.js';
+import {badge, code, element, facts, muted, note, pager} from './dom.js';
+import {bytes} from './format.js';
 import {History} from './history.js';
 import {isLockKey, readQueue, renderQueue, timeLeft} from './locks.js';
 import {choice, integer, leaseLink, link} from './route.js';
 import {downloadUrl, formatOf, renderValue} from './value.js';
 
-const SEARCH_REVISIONS = 10_000n;
 const COMPACTED = Symbol('compacted');
 
 export class KeyDetail {
@@ -26,14 +25,10 @@ export class KeyDetail {
     this.#onChange = onChange;
   }
 
-  get #depth() {
-    return integer(this.#route, 'depth') || SEARCH_REVISIONS;
-  }
-
   async render() {
     const {key} = this.#route;
     const revision = integer(this.#route, 'rev');
-    this.#history ??= new History(this.#store, key, integer(this.#route, 'until'), this.#depth, this.#onChange);
+    this.#history ??= new History(this.#store, this.#route, this.#onChange);
     const latest = await this.#store.get(key, 0n);
     const identity = revision || (latest.pair?.modified ?? 0n);
     if (this.#shown?.identity !== identity) this.#shown = {identity, ...await this.#readVersion(revision, latest)};
@@ -92,16 +87,12 @@ export class KeyDetail {
       return choice(modified <= selected && selected <= at, {...route, rev, part: null},
         version ? `Version ${version}` : element('span', {className: 'bad'}, 'Deleted'), muted(`rev ${modified}`));
     });
-    const canSearch = search?.since > 1n && !search.isCompacted;
     return element('div', {id: 'versions'},
       element('h3', {}, 'Versions'),
       element('div', {id: 'version-rows', className: 'rows'}, rows),
-      (isCompacted || search?.isCompacted) && note('Older history has been compacted.'),
-      canSearch && note(`Deleted versions are listed for the last ${count(this.#depth)} revisions.`),
-      search?.error && failure(new Error(`Cannot look for deleted versions (${search.error.message}).`)),
+      isCompacted ? note('Older history has been compacted.') : search?.renderState(),
       pager(
         (route.until || route.rev) && link({...route, until: null, rev: null, part: null}, 'Newest'),
-        next && link({...route, until: next}, 'Older'),
-        canSearch && link({...route, depth: this.#depth * 10n}, 'Search further back')));
+        next && link({...route, until: next}, 'Older')));
   }
 }

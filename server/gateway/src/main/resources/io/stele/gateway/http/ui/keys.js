@@ -1,7 +1,8 @@
 // The Keys view: the tree, and beside it the selected key or else the changes under the prefix.
 
 import {directoryOf, parsePrintable, printable} from './bytes.js';
-import {badge, byId, code, describe, element, failure, fill, note, table} from './dom.js';
+import {DeletedKeys} from './deletions.js';
+import {badge, byId, code, describe, element, failure, fill, note, pager, table} from './dom.js';
 import {clock} from './format.js';
 import {KeyDetail} from './key.js';
 import {follow, keepCurrent} from './live.js';
@@ -71,7 +72,8 @@ export class KeysView {
   select(route, signal) {
     this.#route = route;
     if (this.#tree) this.#showTree(this.#tree);
-    const detail = route.key && new KeyDetail(new Store(signal), route, () => this.#refreshDetail());
+    const Detail = route.key ? KeyDetail : route.deleted && DeletedKeys;
+    const detail = Detail && new Detail(new Store(signal), route, () => this.#refreshDetail());
     const show = (content, error) => {
       this.#timeout = error?.name === 'TimeoutError' ? error : null;
       this.#showBadge();
@@ -133,8 +135,10 @@ export class KeysView {
         : element('div', {id: 'changes', className: 'grid rows'},
           table(['Seen at', 'Revision', 'Change', 'Key'], this.#changes.map(changeRow))),
       this.#hasGaps && note('The watch was interrupted or too busy, so this list may omit changes.'),
-      this.#prefix && first?.key !== this.#prefix
-        && note(link({view: 'keys', key: this.#prefix}, 'Look for a deleted key with exactly this name')),
+      pager(
+        link({view: 'keys', prefix: this.#prefix || null, deleted: 1}, 'List deleted keys'),
+        this.#prefix && first?.key !== this.#prefix
+          && link({view: 'keys', key: this.#prefix}, 'Look for a deleted key with exactly this name')),
     ];
   }
 }
@@ -151,6 +155,17 @@ function search() {
   hasSearched = true;
 }
 
+/** Opens the key with this whole name, if there is one and the user has not moved on. */
+async function openKey(key) {
+  const searched = location.hash;
+  try {
+    const [first] = await new Store(new AbortController().signal).keys(key, key, 1);
+    if (first?.key === key && location.hash === searched) location.replace(url({view: 'keys', prefix: key, key}));
+  } catch (error) {
+    if (location.hash === searched) fill('detail', failure(error));
+  }
+}
+
 byId('prefix').addEventListener('focus', () => hasSearched = false);
 byId('prefix').addEventListener('input', () => {
   clearTimeout(searchTimer);
@@ -159,5 +174,6 @@ byId('prefix').addEventListener('input', () => {
 byId('key-search').addEventListener('submit', event => {
   event.preventDefault();
   search();
+  openKey(parsePrintable(byId('prefix').value));
   byId('tree').focus();
 });

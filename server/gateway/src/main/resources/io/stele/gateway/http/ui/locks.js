@@ -37,12 +37,15 @@ export async function readQueue(store, key) {
   try {
     const reply = await store.keysWithLeases([directories[0], prefixEnd(directories.at(-1))], CONTENDERS_MAX);
     if (reply.count > CONTENDERS_MAX) return hidden(`Its ${count(reply.count)} keys are too many to put in order.`);
-    // Any older key under the prefix blocks a contender, whatever its name.
-    const pairs = reply.pairs.filter(pair => directories.some(directory => pair.key.startsWith(directory)))
+    const contends = pair => isLockKey(pair) && directories.includes(directoryOf(pair.key));
+    const all = reply.pairs.filter(pair => directories.some(directory => pair.key.startsWith(directory)))
       .sort((a, b) => compare(a.created, b.created));
+    // Any older key under the prefix blocks a contender, also one of a nested lock. Newer ones play no part.
+    const pairs = all.slice(0, all.findLastIndex(contends) + 1);
     const writer = pairs.findIndex(pair => pair.key.startsWith(directories.at(-1)));
     const holders = writer < 0 ? pairs.length : Math.max(1, writer);
-    const contenders = pairs.map((pair, i) => ({...pair, place: Math.max(0, i + 1 - holders)}));
+    let waiters = 0;
+    const contenders = pairs.map((pair, i) => ({...pair, place: contends(pair) ? i < holders ? 0 : ++waiters : null}));
     return {prefix, contenders, isReadWrite: directories.length > 1};
   } catch (error) {
     if (!error.isDenied) throw error;
@@ -50,7 +53,11 @@ export async function readQueue(store, key) {
   }
 }
 
-export const placeBadge = ({place}) => place === 0 ? badge('good', 'holds') : badge('warn', `waits #${place}`);
+/** A key without a place is no contender. */
+export function placeBadge({place}) {
+  if (place === null) return badge('bad', 'blocks later keys');
+  return place === 0 ? badge('good', 'holds') : badge('warn', `waits #${place}`);
+}
 
 /** A candidate's value usually names its process. Each version's is read only once. */
 async function preview(store, {key, modified}) {

@@ -162,11 +162,13 @@ export class Store {
   }
 
   /**
-   * Calls `onEvents` for each response, also for the empty one that confirms a watch. Returns when `admits` refuses the
-   * length of a chunk, and throws at any other end, such as the loss of the leader.
+   * Calls `onEvents` for each response, also for the empty one that confirms a watch. With a start revision, its second
+   * argument tells when the history has been sent. Returns when `admits` refuses the length of a chunk, and throws at
+   * any other end, such as the loss of the leader.
    */
   watch(ranges, options, onEvents, admits = () => true) {
     const messages = ranges.map(range => ({create_request: {...bounds(range), ...options}}));
+    if (options.start_revision) messages.push({progress_request: {}});
     return this.#post('watch', messages, this.signal, async response => {
       let rest = '';
       for await (const chunk of chunks(response)) {
@@ -178,7 +180,7 @@ export class Store {
             const reason = error?.message ?? result.cancel_reason ?? 'the revision has been compacted';
             throw Object.assign(new ApiError(reason), {compactRevision: BigInt(result?.compact_revision ?? 0)});
           }
-          onEvents((result.events ?? []).map(event => parsePair({...event.kv, value: ''})));
+          onEvents((result.events ?? []).map(event => parsePair({...event.kv, value: ''})), result.watch_id === '-1');
         }
       }
       throw new Error('the member has ended the watch');
