@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.client.ConnectionRoles.Role;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -8,13 +9,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>In cluster mode, a light client stays at its home member, which forwards what it must. It leaves only a member
  * that is lost or silent, or that makes requests late. A busy client is <em>direct</em>: it follows the leader, and
- * keeps its earlier connection as a spare.
- *
- * <pre>
- *     dialling ----&gt; current ----&gt; retired: takes no new requests, closes after its last reply
- *        ^            |   ^
- *        '-- closed &lt;-'   '--&gt; spare        a replacement can be dialled while the current one is still in use
- * </pre>
+ * keeps its earlier connection as a spare. {@link ConnectionRoles} has the states of the connections.
  */
 final class ConnectionSlot implements ConnectionOwner {
     /** How long a stopping server has to name the new leader, before any other endpoint is dialled. */
@@ -33,6 +28,7 @@ final class ConnectionSlot implements ConnectionOwner {
     private final SteleClient client;
     private final ClientContext context;
     private final Endpoints endpoints;
+    private final ConnectionRoles roles = new ConnectionRoles();
     private final Dials dials;
     private final LeaderLookups lookups;
     private final Activity activity;
@@ -51,29 +47,14 @@ final class ConnectionSlot implements ConnectionOwner {
 
     private int followCount;
 
-    /** The connection for new requests; null while there is no connection. */
-    private volatile MemberConnection connection;
-
-    /** Where a direct client goes when it loses the leader or becomes light; or null. */
-    private volatile MemberConnection spare;
-
-    /** A healthy connection that the current one has replaced, whose writes must not be overtaken; or null. */
+    /** The healthy connection that the current one has replaced, whose writes must not be overtaken; or null. */
     private volatile MemberConnection previous;
-
-    /** The connection that was last found to be the leader's, or null. */
-    private MemberConnection leaders;
-
-    /** The connection whose server is shutting down, or null. It is used until there is another. */
-    private volatile MemberConnection leaving;
-
-    /** The connection that a NAT or a firewall may have forgotten, or null. It is used until another one answers. */
-    private MemberConnection unanswered;
 
     ConnectionSlot(SteleClient client, Connector connector, int index) {
         this.client = client;
         context = client.context;
         endpoints = client.endpoints;
-        dials = new Dials(client, this, index);
+        dials = new Dials(client, this, roles, index);
         lookups = new LeaderLookups(client, this);
         activity = new Activity(nanoTime());
         lateness = new Lateness(nanoTime());
@@ -102,8 +83,9 @@ final class ConnectionSlot implements ConnectionOwner {
         return new MemberConnection(client, owner, endpoint);
     }
 
+    /** The connection for new requests; null while there is none. */
     MemberConnection connection() {
-        return connection;
+        return roles.current();
     }
 
     boolean isDirect() {
@@ -136,7 +118,7 @@ final class ConnectionSlot implements ConnectionOwner {
             return;
         }
         refresh();
-        MemberConnection unused = spare;
+        MemberConnection unused = roles.spare();
         if (unused != null) {
             unused.sendReserved(RequestTimeouts.PING, SteleClient.IGNORE_REPLY);
         }
@@ -144,19 +126,30 @@ final class ConnectionSlot implements ConnectionOwner {
     }
 
     private synchronized void dial() {
-        if (!isClosed && dials.isEmpty() && !hasLastingConnection()) {
+        if (roles.with(Role.DIALLING).isEmpty()) {
+            dialAgain();
+        }
+    }
+
+    /** Also beside a slow handshake, which may never end. */
+    private synchronized void dialAgain() {
+        if (!isClosed && !hasLastingConnection()) {
             dials.dialNext();
         }
     }
 
     private boolean hasLastingConnection() {
-        return connection != null && connection != leaving;
+        Role role = roles.of(connection());
+        return role != Role.NONE && role != Role.STOPPING;
     }
 
     /** Whether to dial another member beside a handshake that has stalled for this long. Call under the lock. */
     boolean needsConnectionSoon(long stalledNs, long nowNs) {
-        return !hasLastingConnection()
-                && (isDirect || !hasConnected || leaving != null || client.dispatcher.hasLateRequest(stalledNs, nowNs));
+        return switch (roles.of(connection())) {
+            case STOPPING -> true;
+            case NONE -> isDirect || !hasConnected || client.dispatcher.hasLateRequest(stalledNs, nowNs);
+            default -> false;
+        };
     }
 
     @Override
@@ -165,7 +158,7 @@ final class ConnectionSlot implements ConnectionOwner {
         synchronized (this) {
             // For one that is still being dialled, closed() then marks the endpoint as failed.
             if (isClosed
-                    || !dials.contains(opened)
+                    || roles.of(opened) != Role.DIALLING
                     || endpoints.isOtherCluster(
                             opened.endpoint(), opened.identity().clusterId())) {
                 opened.close();
@@ -174,20 +167,18 @@ final class ConnectionSlot implements ConnectionOwner {
             dials.onSuccess();
             endpoints.connected(
                     opened.endpoint(), opened.address(), opened.identity().memberId());
-            MemberConnection forgotten = unanswered == connection ? unanswered : null;
-            unanswered = null;
-            if (forgotten != null && !forgotten.isUnanswered()) { // the server was only slow
-                opened.close();
-                return;
-            }
-
             isReconnection = hasConnected;
             hasConnected = true;
-            if (forgotten == null) {
+            MemberConnection before = connection();
+            if (roles.of(before) != Role.UNANSWERED) {
                 moveTo(opened);
-            } else {
+            } else if (before.isUnanswered()) {
                 use(opened, false);
-                forgotten.abandonSoon();
+                before.abandonSoon();
+            } else { // the server was only slow
+                roles.assign(before, Role.SERVING);
+                opened.close();
+                return;
             }
         }
         announce(opened);
@@ -201,12 +192,12 @@ final class ConnectionSlot implements ConnectionOwner {
 
     /** Replaces the current connection, which may have no fault but that of not being the leader's. */
     private void moveTo(MemberConnection next) {
-        MemberConnection before = connection;
+        MemberConnection before = connection();
         boolean isSound = hasLastingConnection() && !lateness.isStuck(nanoTime());
-        boolean keepsSpare = isSound && isDirect && spare == null && !context.alwaysFollowsLeader();
-        use(next, isSound && before != leaders);
+        boolean keepsSpare = isSound && isDirect && roles.spare() == null && !context.alwaysFollowsLeader();
+        use(next, isSound && roles.of(before) != Role.AT_LEADER);
         if (keepsSpare) {
-            spare = before;
+            roles.assign(before, Role.SPARE);
         } else if (before != null) {
             before.retire();
         }
@@ -222,10 +213,8 @@ final class ConnectionSlot implements ConnectionOwner {
             reads.onConnection(next);
         }
         lateness.onNewMember(nanoTime());
-        spare = spare == next ? null : spare;
-        leaving = null;
-        previous = keepsOrder ? connection : null;
-        connection = next;
+        previous = keepsOrder ? connection() : null; // first, so that no write sees the new connection without it
+        roles.assign(next, Role.SERVING);
     }
 
     private void announce(MemberConnection current) {
@@ -243,15 +232,16 @@ final class ConnectionSlot implements ConnectionOwner {
 
     /** Gives up the connection. Returns the spare if that has taken its place, or null. */
     private MemberConnection detach(MemberConnection lost) {
-        MemberConnection substitute = connection == lost && !isClosed ? spare : null;
+        boolean wasCurrent = lost == connection();
+        MemberConnection substitute = wasCurrent && !isClosed ? roles.spare() : null;
         if (substitute != null) {
             use(substitute, false);
-        } else if (connection == lost) {
-            connection = null;
+        }
+        roles.assign(lost, Role.NONE);
+        previous = previous == lost ? null : previous;
+        if (wasCurrent && substitute == null) {
             client.onConnectionChange();
         }
-        spare = spare == lost ? null : spare;
-        previous = previous == lost ? null : previous;
         return substitute;
     }
 
@@ -261,16 +251,16 @@ final class ConnectionSlot implements ConnectionOwner {
         int failureCount = 0;
         boolean isLastDial;
         synchronized (this) {
-            boolean isOurs = dials.remove(closed) || connection == closed;
+            boolean isFailure = !isClosed && (roles.of(closed) == Role.DIALLING || closed == connection());
             substitute = detach(closed);
-            if (isOurs && !isClosed) {
+            if (isFailure) {
                 endpoints.failed(closed.endpoint(), closed.address(), nanoTime());
             }
-            if (isOurs && !isClosed && !hasLastingConnection()) {
+            if (isFailure && !hasLastingConnection()) {
                 failureCount = dials.countFailure();
                 client.schedule(this::dialAgain, Dials.delayNs(failureCount, endpoints.count(), context.scheduler));
             }
-            isLastDial = dials.isEmpty();
+            isLastDial = roles.with(Role.DIALLING).isEmpty();
         }
         announce(substitute);
         if (failureCount > 0) {
@@ -278,23 +268,16 @@ final class ConnectionSlot implements ConnectionOwner {
         }
     }
 
-    /** Also beside a slow handshake, which may never end. */
-    private synchronized void dialAgain() {
-        if (!isClosed && !hasLastingConnection()) {
-            dials.dialNext();
-        }
-    }
-
     /** The server is shutting down. It knows the new leader, and serves until the client has moved. */
     @Override
     public void onServerStopping(MemberConnection left) {
         synchronized (this) {
-            if (connection == left && spare == null && watchesSilence()) {
-                leaving = left;
+            if (left == connection() && roles.spare() == null && watchesSilence()) {
+                roles.assign(left, Role.STOPPING);
                 endpoints.failed(left.endpoint(), left.address(), nanoTime());
             }
         }
-        if (leaving == left) {
+        if (roles.of(left) == Role.STOPPING) {
             lookups.start(left);
             client.schedule(this::dial, SHUTDOWN_LOOKUP_NS);
         } else {
@@ -328,8 +311,8 @@ final class ConnectionSlot implements ConnectionOwner {
         MemberConnection current;
         synchronized (this) {
             isClosed = true;
-            current = connection;
-            dials.close();
+            current = connection();
+            roles.with(Role.DIALLING).forEach(MemberConnection::close);
         }
         if (reads != null) {
             reads.close();
@@ -349,12 +332,12 @@ final class ConnectionSlot implements ConnectionOwner {
     /** A member that is slow for a moment would only get slower if all its light clients dialled the others. */
     @Override
     public synchronized boolean isPatientWith(MemberConnection silent) {
-        return silent == connection && !isDirect && !context.hasAnswerTimeout && !lateness.isStuck(nanoTime());
+        return silent == connection() && !isDirect && !context.hasAnswerTimeout && !lateness.isStuck(nanoTime());
     }
 
     @Override
     public void onSilent(MemberConnection suspect) {
-        if (suspect == connection) {
+        if (suspect == connection()) {
             endpoints.onSuspicion(nanoTime());
         }
         leave(suspect);
@@ -363,8 +346,8 @@ final class ConnectionSlot implements ConnectionOwner {
     /** A second connection to the same server tells a forgotten connection from a slow server. */
     @Override
     public synchronized void onUnanswered(MemberConnection suspect) {
-        if (suspect == connection && !isClosed) {
-            unanswered = suspect;
+        if (suspect == connection() && !isClosed && hasLastingConnection()) {
+            roles.assign(suspect, Role.UNANSWERED);
             dials.dialOnly(suspect.endpoint());
         }
     }
@@ -379,7 +362,7 @@ final class ConnectionSlot implements ConnectionOwner {
     public void onLate(MemberConnection slow, long startNs, long patienceNs) {
         long limitNs = client.silenceLimitNs();
         synchronized (this) {
-            if (slow != connection || isDirect) {
+            if (slow != connection() || isDirect) {
                 return;
             }
             lateness.onLate(startNs, patienceNs, limitNs, nanoTime());
@@ -390,7 +373,7 @@ final class ConnectionSlot implements ConnectionOwner {
     @Override
     public void onWrongMember(MemberConnection wrong) {
         synchronized (this) {
-            if (wrong == connection) {
+            if (wrong == connection()) {
                 lateness.onWrongMember(client.silenceLimitNs(), nanoTime());
             }
         }
@@ -401,7 +384,7 @@ final class ConnectionSlot implements ConnectionOwner {
     void onNoLeader(MemberConnection queried) {
         long limitNs = client.silenceLimitNs();
         synchronized (this) {
-            if (queried != connection || !lateness.leavesLeaderless(limitNs, nanoTime()) || !watchesSilence()) {
+            if (queried != connection() || !lateness.leavesLeaderless(limitNs, nanoTime()) || !watchesSilence()) {
                 return;
             }
             lateness.onLeft();
@@ -414,7 +397,7 @@ final class ConnectionSlot implements ConnectionOwner {
     public void onBehind(MemberConnection behind) {
         long limitNs = client.silenceLimitNs();
         synchronized (this) {
-            if (behind != connection || !lateness.leavesBehind(limitNs, nanoTime())) {
+            if (behind != connection() || !lateness.leavesBehind(limitNs, nanoTime())) {
                 return;
             }
             lateness.onLeft();
@@ -428,14 +411,14 @@ final class ConnectionSlot implements ConnectionOwner {
     /** Called with each reply's Raft term. A new term may have a new leader. */
     @Override
     public void onTerm(MemberConnection source, long term) {
-        if (term > termSeen && source == connection && !client.authenticator().isLoginPending()) {
+        if (term > termSeen && source == connection() && !client.authenticator().isLoginPending()) {
             termSeen = term;
             lookups.start(source);
         }
     }
 
     void refresh() {
-        lookups.start(connection);
+        lookups.start(connection());
     }
 
     /** A lookup has found a leader. */
@@ -450,21 +433,25 @@ final class ConnectionSlot implements ConnectionOwner {
     /** Goes to the leader if there is a reason to. Returns the spare if that is the leader's, or null. */
     private synchronized MemberConnection follow() {
         lateness.onLeader();
-        if (isClosed || connection == null || !(isDirect || lateness.isStuck(nanoTime()))) {
+        MemberConnection current = connection();
+        if (isClosed || current == null || !(isDirect || lateness.isStuck(nanoTime()))) {
             return null;
         }
-        if (endpoints.isLeader(connection.identity().memberId())) {
-            leaders = connection;
+        if (endpoints.isLeader(current.identity().memberId())) {
+            if (roles.of(current) == Role.SERVING) {
+                roles.assign(current, Role.AT_LEADER);
+            }
             followCount = 0;
             return null;
         }
+        MemberConnection spare = roles.spare();
         if (spare != null && endpoints.isLeader(spare.identity().memberId())) {
             moveTo(spare);
-            return connection;
+            return spare;
         }
 
         Endpoint leader = endpoints.leader(nanoTime());
-        if (leader != null && !leader.equals(connection.endpoint())) {
+        if (leader != null && !leader.equals(current.endpoint())) {
             dials.dialOnly(leader);
         }
         if (!isFollowing) {
@@ -511,7 +498,7 @@ final class ConnectionSlot implements ConnectionOwner {
         MemberConnection home;
         synchronized (this) {
             isDirect = false;
-            home = isClosed ? null : spare;
+            home = isClosed ? null : roles.spare();
             if (home != null) {
                 returnTo(home);
             }
@@ -524,16 +511,15 @@ final class ConnectionSlot implements ConnectionOwner {
     }
 
     private void returnTo(MemberConnection home) {
-        MemberConnection before = connection;
+        MemberConnection before = connection();
         use(home, true);
-        leaders = null;
         before.retire();
     }
 
     /** Whether the slot is connected, but has no connection to the client's home member and should have one. */
     boolean isAway() {
-        MemberConnection current = connection;
-        MemberConnection other = spare;
+        MemberConnection current = connection();
+        MemberConnection other = roles.spare();
         return current != null
                 && !context.alwaysFollowsLeader()
                 && !endpoints.isHome(current.endpoint())
@@ -552,10 +538,8 @@ final class ConnectionSlot implements ConnectionOwner {
             if (isUsed) {
                 returnTo(home);
             } else {
-                if (spare != null) {
-                    spare.retire();
-                }
-                spare = home;
+                roles.with(Role.SPARE).forEach(MemberConnection::retire);
+                roles.assign(home, Role.SPARE);
             }
         }
         announce(isUsed ? home : null);

@@ -1,8 +1,8 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.client.ConnectionRoles.Role;
 import io.stele.client.internal.Scheduler;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -17,13 +17,14 @@ final class Dials {
     private final SteleClient client;
     private final ConnectionSlot slot;
     private final Scheduler scheduler;
-    private final List<MemberConnection> opening = new ArrayList<>();
+    private final ConnectionRoles roles;
     private int turn;
     private int failureCount;
 
-    Dials(SteleClient client, ConnectionSlot slot, int index) {
+    Dials(SteleClient client, ConnectionSlot slot, ConnectionRoles roles, int index) {
         this.client = client;
         this.slot = slot;
+        this.roles = roles;
         scheduler = client.context.scheduler;
         turn = index;
     }
@@ -34,18 +35,10 @@ final class Dials {
         return rounds == 0 ? scheduler.random(0, BACKOFF.firstNs()) : BACKOFF.delayNs(rounds - 1, scheduler);
     }
 
-    boolean isEmpty() {
-        return opening.isEmpty();
-    }
-
-    boolean contains(MemberConnection connection) {
-        return opening.contains(connection);
-    }
-
     /** Dials the best endpoint that is not being dialled yet. */
     void dialNext() {
         List<Endpoint> dialled =
-                opening.stream().map(MemberConnection::endpoint).toList();
+                roles.with(Role.DIALLING).stream().map(MemberConnection::endpoint).toList();
         Endpoint next = client.endpoints.next(turn++, slot.isDirect(), dialled, scheduler.nanoTime());
         if (next != null) {
             start(next);
@@ -54,15 +47,19 @@ final class Dials {
 
     /** Dials this endpoint, unless that is under way. Any other connection is closed when it opens. */
     void dialOnly(Endpoint endpoint) {
-        opening.removeIf(other -> !other.endpoint().equals(endpoint));
-        if (opening.isEmpty()) {
+        for (MemberConnection other : roles.with(Role.DIALLING)) {
+            if (!other.endpoint().equals(endpoint)) {
+                roles.assign(other, Role.NONE);
+            }
+        }
+        if (roles.with(Role.DIALLING).isEmpty()) {
             start(endpoint);
         }
     }
 
     private void start(Endpoint endpoint) {
         MemberConnection connection = new MemberConnection(client, slot, endpoint);
-        opening.add(connection);
+        roles.assign(connection, Role.DIALLING);
         client.dial(connection);
         if (client.context.isCluster()) {
             client.schedule(() -> check(connection), limitNs());
@@ -78,7 +75,7 @@ final class Dials {
     /** A paused server accepts connections but never responds. So does, for a while, one with many handshakes to do. */
     private void check(MemberConnection slow) {
         synchronized (slot) {
-            if (!opening.contains(slow) || client.dispatcher.isClosed) {
+            if (roles.of(slow) != Role.DIALLING || client.dispatcher.isClosed) {
                 return;
             }
             long nowNs = scheduler.nanoTime();
@@ -98,21 +95,12 @@ final class Dials {
 
     /** A connection has opened. The others are closed when they do. */
     void onSuccess() {
-        opening.clear();
+        roles.with(Role.DIALLING).forEach(dialled -> roles.assign(dialled, Role.NONE));
         failureCount = 0;
-    }
-
-    /** Returns whether the connection was being dialled. */
-    boolean remove(MemberConnection connection) {
-        return opening.remove(connection);
     }
 
     /** Returns the number of failures in a row. */
     int countFailure() {
         return ++failureCount;
-    }
-
-    void close() {
-        opening.forEach(MemberConnection::close);
     }
 }
