@@ -14,6 +14,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The one queue for capacity, in order of arrival. A blocked thread and a callback wait in it with their request.
@@ -21,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <pre>
  *   arrivals ──────────────────────────────► in flight ──► connection
- *       └──► held, while the consumer's ─────┘    └──► admitted, while the socket is full
+ *       └──► held, while the consumer's ─────┘    └──► admitted, while no connection takes it
  *            account is full
  * </pre>
  *
@@ -114,6 +116,14 @@ final class CapacityQueue {
         return requestCount;
     }
 
+    /** Whether the test holds for the deadline of any request that is not held. */
+    boolean anyRequest(Predicate<Deadline> test) {
+        synchronized (budget) {
+            return Stream.concat(admitted.stream(), arrivals.stream())
+                    .anyMatch(place -> place.request != null && test.test(place.request.deadline));
+        }
+    }
+
     // ---- entering
 
     /** Sends, queues or refuses the request of a future. The calling thread may block until the request has left. */
@@ -197,7 +207,7 @@ final class CapacityQueue {
         }
     }
 
-    /** Within the limits, a request waits only for a socket, for earlier replies or for its consumer. */
+    /** Within the limits, a request waits only for a connection, for earlier replies or for its consumer. */
     private void enqueue(Request request, boolean hasPass, boolean isBehind) {
         boolean mayBlock = !hasPass && !context.failFast && dispatcher.mayBlock();
         if (!mayBlock || budget.futures.isFull()) {
@@ -504,7 +514,7 @@ final class CapacityQueue {
         failures.forEach(Runnable::run);
     }
 
-    /** Without mixed timeouts, the first live request ends the search. */
+    /** Without mixed timeouts, the first live request ends the search, except among retries, which have any age. */
     private void expire(Collection<Place> places, long nowNs, List<Runnable> failures) {
         for (Iterator<Place> all = places.iterator(); all.hasNext(); ) {
             Place place = all.next();
@@ -516,7 +526,7 @@ final class CapacityQueue {
                 if (left != null) {
                     failures.add(left::countDown);
                 }
-            } else if (!hasMixedTimeouts) {
+            } else if (!hasMixedTimeouts && places != admitted) {
                 return;
             }
         }

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Takes each admitted request to a connection: it numbers it, holds it while there is no connection, and retries it.
+ * Takes each admitted request to a connection: it numbers it and retries it. A request that no connection takes waits in
+ * the {@link CapacityQueue}.
  */
 final class Dispatcher {
     private static final String NO_LEADER =
@@ -30,7 +30,7 @@ final class Dispatcher {
     private static final long EXPIRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** The same while all requests wait for a connection, and none of them is due sooner. */
-    private static final long PARKED_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long DISCONNECTED_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final SteleClient client;
     private final ClientContext context;
@@ -42,15 +42,13 @@ final class Dispatcher {
     final CallingThreads callers;
     final AtomicLong retryCount = new AtomicLong();
 
-    /** Requests that are on no connection at the moment: they wait for one, for a session slot or for a retry. */
+    /** Requests that are neither queued nor on a connection: they wait for a session slot, a login or a retry. */
     private final Set<Request> waiting = ConcurrentHashMap.newKeySet();
 
-    /** The waiting requests that need a connection. */
-    private final ConcurrentLinkedQueue<Request> parked = new ConcurrentLinkedQueue<>();
-
     private final AtomicBoolean isWatching = new AtomicBoolean();
-    /** The last timer for parked requests alone. Only that one counts. */
-    private final AtomicLong parkedTimer = new AtomicLong();
+
+    /** The last timer that was set while there was no connection. Only that one counts. */
+    private final AtomicLong slowTimer = new AtomicLong();
 
     volatile boolean isClosed;
 
@@ -74,7 +72,7 @@ final class Dispatcher {
         return client.mayBlock() && !Unblocked.isInside();
     }
 
-    /** Numbers an admitted write if necessary, and sends the request. Returns false if the connections are full. */
+    /** Numbers an admitted write if necessary, and sends the request. Returns false if no connection takes it. */
     boolean dispatch(Request request) {
         if (!isClosed) {
             try {
@@ -108,25 +106,18 @@ final class Dispatcher {
         }
     }
 
-    /** Returns false if the connections are full. Otherwise the request is sent, waits for one or has failed. */
+    /** Returns false if the connections are full or there is none. Otherwise the request is sent or has failed. */
     private boolean send(Request request) {
         if (isClosed) {
             giveUp(request);
             return true;
         }
         int use = request.use();
-        int result = trySend(request);
-        if (result == SendResult.QUEUED) {
-            if (isClosed) { // the network thread may have ended
-                request.fail(use, ErrorCode.CANCELLED, Outcome.UNKNOWN, SteleClient.CLOSED);
-            }
-            return true;
+        boolean isSent = trySend(request);
+        if (isSent && isClosed) { // the network thread may have ended
+            request.fail(use, ErrorCode.CANCELLED, Outcome.UNKNOWN, SteleClient.CLOSED);
         }
-        if (result == SendResult.BACK_PRESSURED) {
-            return false;
-        }
-        park(request);
-        return true;
+        return isSent;
     }
 
     void refuse(Request request, Reason shortage) {
@@ -153,8 +144,7 @@ final class Dispatcher {
         }
     }
 
-    private int trySend(Request request) {
-        int result = SendResult.NOT_CONNECTED;
+    private boolean trySend(Request request) {
         int first = connectionSlots.length == 1 ? 0 : Math.floorMod(request.threadId(), connectionSlots.length);
         for (int i = 0; i < connectionSlots.length; i++) {
             ConnectionSlot slot = connectionSlots[(first + i) % connectionSlots.length];
@@ -166,27 +156,16 @@ final class Dispatcher {
             if (!connection.fits(request)) {
                 ApiError error = ApiError.REQUEST_TOO_LARGE;
                 request.fail(error.code(), Outcome.NOT_APPLIED, error.text());
-                return SendResult.QUEUED;
+                return true;
             }
             if (request.body.isWrite() && !request.is(Trait.PRIORITY) && slot.awaitsEarlierWrites()) {
-                return SendResult.BACK_PRESSURED;
+                return false;
             }
-            result = slot.send(request, connection);
-            if (result == SendResult.QUEUED) {
-                return result;
+            if (slot.send(request, connection) == SendResult.QUEUED) {
+                return true;
             }
         }
-        return result == SendResult.CLOSED ? SendResult.NOT_CONNECTED : result;
-    }
-
-    /** Holds a request until a connection opens. */
-    private void park(Request request) {
-        waiting.add(request);
-        parked.add(request);
-        if (isConnected()) { // a connection opened after the failed attempt
-            sendParked();
-        }
-        watchDeadlines();
+        return false;
     }
 
     boolean isConnected() {
@@ -200,21 +179,8 @@ final class Dispatcher {
 
     /** Whether a request waits for a connection, and its patience is over, counting at most this much of its wait. */
     boolean hasLateRequest(long waitedNsMax, long nowNs) {
-        return parked.stream()
-                .anyMatch(request ->
-                        Math.min(waitedNsMax, request.deadline.timeoutNs() - request.deadline.remainingNs(nowNs))
-                                > context.patienceNs(request.deadline.timeoutNs()));
-    }
-
-    /** Tries each currently parked request once. It may be parked again. */
-    void sendParked() {
-        for (int i = parked.size(); i > 0; i--) {
-            Request request = parked.poll();
-            if (request == null) {
-                return;
-            }
-            submitSoon(request);
-        }
+        return queue.anyRequest(deadline -> Math.min(waitedNsMax, deadline.timeoutNs() - deadline.remainingNs(nowNs))
+                > context.patienceNs(deadline.timeoutNs()));
     }
 
     /** Submits from a later task on a network thread, because the current connection may be closing. */
@@ -224,7 +190,6 @@ final class Dispatcher {
 
     /** Retries a refused request with exponential backoff and jitter. */
     private void retryLater(Request request) {
-
         waiting.add(request);
         long delayNs = RETRY.delayNs(request.attempts.countBackoff(), context.scheduler);
         if (request.deadline.isOwn()) {
@@ -251,11 +216,11 @@ final class Dispatcher {
     }
 
     /** Thousands of clients lose their member together, and need their time for the handshakes. */
-    private void watchParked(long delayNs) {
-        long timer = parkedTimer.incrementAndGet();
+    private void watchSlowly(long delayNs) {
+        long timer = slowTimer.incrementAndGet();
         connector.schedule(
                 () -> {
-                    if (parkedTimer.get() == timer) {
+                    if (slowTimer.get() == timer) {
                         checkDeadlines();
                     }
                 },
@@ -270,30 +235,20 @@ final class Dispatcher {
         long nowNs = context.scheduler.nanoTime();
         List<Request> late = new ArrayList<>();
         boolean mustWatch = dedupSessions.expire(nowNs, late);
-        long parkedNs = PARKED_INTERVAL_NS;
-        for (int i = parked.size(); i > 0; i--) {
-            Request request = parked.poll();
-            if (request != null && request.isOver(nowNs)) {
-                late.add(request);
-            } else if (request != null) {
-                parked.add(request);
-                parkedNs = Math.min(parkedNs, request.deadline.remainingNs(nowNs) + 1);
-            }
-        }
         for (Request request : late) {
             waiting.remove(request);
             giveUp(request);
         }
-        if (!parked.isEmpty() && isConnected()) { // a connection opened during the loop above
-            sendParked();
-        }
         budget.reclaim();
-        queue.drain();
+        if (isConnected() || !queue.hasAdmitted()) { // an attempt in vain would set the fast timer
+            queue.drain();
+        }
         queue.expire(nowNs);
-        if (mustWatch || !queue.isEmpty()) {
+        if (mustWatch || (!queue.isEmpty() && isConnected())) {
             watchDeadlines();
-        } else if (!parked.isEmpty()) {
-            watchParked(Math.max(EXPIRY_INTERVAL_NS, parkedNs));
+        } else if (!queue.isEmpty()) {
+            boolean isSoon = queue.anyRequest(deadline -> deadline.remainingNs(nowNs) < DISCONNECTED_INTERVAL_NS);
+            watchSlowly(isSoon ? EXPIRY_INTERVAL_NS : DISCONNECTED_INTERVAL_NS);
         }
     }
 

@@ -429,7 +429,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         if (!isForStreams) {
             timeline.verify();
         }
-        dispatcher.sendParked();
+        dispatcher.queue.wake();
         watch.onRequestsConnected(handshakeNs);
     }
 
