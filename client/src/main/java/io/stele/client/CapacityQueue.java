@@ -132,7 +132,7 @@ final class CapacityQueue {
         boolean isBehind;
         boolean isAdmitted;
         synchronized (budget) {
-            CallingThreads.Caller caller = dispatcher.callers.current();
+            CallingThreads.Caller caller = dispatcher.callers.ofThread(request.threadId());
             call.startedBy(caller, caller.takeIsBlockingCall());
             request.charge.reset(budget.futures);
             hasPass = !request.is(Trait.PRIORITY) && caller.tryUsePass();
@@ -182,7 +182,7 @@ final class CapacityQueue {
     private boolean isBehind(CallingThreads.Caller caller) {
         return context.callbackExecutor == null
                 && caller.resultCount.get() > 0
-                && (budget.futures.isBacklogged(heldBy(budget.futures).size()) || !budget.futures.isWithinLimit());
+                && (budget.futures.isBacklogged(heldBy(budget.futures).size()) || budget.futures.isAtLimit());
     }
 
     /** The limit that a new request would meet; null if there is none. A closed client fails a request at once. */
@@ -273,6 +273,9 @@ final class CapacityQueue {
     }
 
     private void add(ArrayDeque<Place> places, Place place, boolean isFirst) {
+        if (place.request != null) {
+            place.request.deadline.onDelayed();
+        }
         hasMixedTimeouts = (hasMixedTimeouts && !isEmpty()) || place.request == null || place.request.deadline.isOwn();
         if (isFirst) {
             places.addFirst(place);

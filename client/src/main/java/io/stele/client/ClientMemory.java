@@ -7,6 +7,7 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Counts all that a client holds for its application, against {@link ClientContext#memoryMax}.
@@ -22,6 +23,7 @@ import java.util.Map;
  *
  * <p>Each limit is checked before the charge, so a long request or reply neither starves nor needs a limit that fits
  * it. This object's lock guards the accounts, the charges, the {@link CallingThreads} and the {@link CapacityQueue}.
+ * Methods that only the queue calls do not take it again, because even that costs an atomic instruction.
  */
 final class ClientMemory {
     /** More results would delay the callbacks behind them for too long. */
@@ -36,7 +38,10 @@ final class ClientMemory {
     /** What the client holds for one consumer. */
     final class Account {
         private final boolean countsShortResults;
-        private volatile int resultCount;
+
+        /** Changed only under the lock. */
+        private final AtomicInteger resultCount = new AtomicInteger();
+
         private long replyBytes;
 
         private Account(boolean countsShortResults) {
@@ -44,21 +49,24 @@ final class ClientMemory {
         }
 
         boolean hasResults() {
-            return resultCount > 0;
+            return resultCount.get() > 0;
         }
 
         /** Whether further reads have to wait until the consumer has taken results. */
         boolean isFull() {
+            if (!hasResults()) {
+                return false;
+            }
             synchronized (ClientMemory.this) {
-                return resultCount > 0
+                return hasResults()
                         && bytes() > 0
-                        && (isBacklogged(0) || replyBytes >= inFlightBytesMax || !isWithinShare());
+                        && (isBacklogged(0) || replyBytes >= inFlightBytesMax || bytes() >= free() / 2);
             }
         }
 
         /** Whether the consumer would be too many results behind, with so many more. */
         boolean isBacklogged(int comingCount) {
-            return countsShortResults && resultCount + comingCount >= RESULTS_MAX;
+            return countsShortResults && resultCount.get() + comingCount >= RESULTS_MAX;
         }
 
         boolean isWithinShare() {
@@ -69,18 +77,27 @@ final class ClientMemory {
 
         boolean isWithinLimit() {
             synchronized (ClientMemory.this) {
-                return bytes() == 0 || bytes() < limit(free());
+                return !isAtLimit();
             }
+        }
+
+        /** Call under the lock. */
+        boolean isAtLimit() {
+            return bytes() != 0 && bytes() >= limit(free());
         }
 
         /** Negative numbers free results and bytes. */
         void charge(int results, long bytes) {
             synchronized (ClientMemory.this) {
-                resultBytes -= bytes();
-                resultCount += results;
-                replyBytes += bytes;
-                resultBytes += bytes();
+                add(results, bytes);
             }
+        }
+
+        private void add(int results, long bytes) {
+            resultBytes -= bytes();
+            resultCount.lazySet(resultCount.get() + results);
+            replyBytes += bytes;
+            resultBytes += bytes();
         }
 
         /** The application has taken a result of this {@link Charge#replyBytes}. */
@@ -90,7 +107,7 @@ final class ClientMemory {
         }
 
         private long bytes() {
-            return (countsShortResults ? (long) resultCount * RESULT_BYTES : 0) + replyBytes;
+            return (countsShortResults ? (long) resultCount.get() * RESULT_BYTES : 0) + replyBytes;
         }
     }
 
@@ -164,12 +181,12 @@ final class ClientMemory {
     synchronized void reclaim() {
         for (Reference<?> owner = collectedOwners.poll(); owner != null; owner = collectedOwners.poll()) {
             Account account = accountsByOwner.remove(owner);
-            account.charge(-account.resultCount, -account.replyBytes);
+            account.add(-account.resultCount.get(), -account.replyBytes);
         }
     }
 
     /** The limit that a request behind so many others would meet; null if there is none. */
-    synchronized Reason shortage(int aheadCount, long aheadBytes) {
+    Reason shortage(int aheadCount, long aheadBytes) {
         if (inFlightBytes + aheadBytes >= inFlightBytesMax) {
             return Reason.TOO_MANY_BYTES_IN_FLIGHT;
         }
@@ -187,17 +204,17 @@ final class ClientMemory {
     }
 
     /** Results never take the last quarter of the memory from the queue, because callbacks cannot wait for it. */
-    synchronized boolean mayQueue() {
+    boolean mayQueue() {
         return queuedBytes < Math.max(limit(free()), memoryMax / 4);
     }
 
     /** A negative number frees bytes. */
-    synchronized void chargeQueued(long bytes) {
+    void chargeQueued(long bytes) {
         queuedBytes += bytes;
     }
 
     /** Counts a request as in flight, if the limits allow it. Together, the expected replies have one share. */
-    synchronized boolean tryAcquire(Request request) {
+    boolean tryAcquire(Request request) {
         long knownLength = request.charge.droppedBytes;
         boolean expectsPairs = knownLength > 0 || (request.body.returnsPairs() && !request.is(Trait.STREAMED));
         boolean fits = request.is(Trait.PRIORITY)
@@ -246,7 +263,7 @@ final class ClientMemory {
     }
 
     /** The read's reply was dropped, and it returns to the queue. Its next attempt expects the same length. */
-    synchronized void withdraw(Request read) {
+    void withdraw(Request read) {
         endFlight(read);
         read.charge.droppedBytes = read.charge.receivedBytes;
         discardReply(read.charge);
@@ -260,7 +277,7 @@ final class ClientMemory {
             setReplyBytes(charge, 0);
         }
         if (charge.account != null) {
-            charge.account.charge(1, 0);
+            charge.account.add(1, 0);
         }
     }
 
@@ -291,7 +308,7 @@ final class ClientMemory {
 
     private static void setReplyBytes(Charge charge, long bytes) {
         if (bytes != charge.replyBytes) {
-            charge.account.charge(0, bytes - charge.replyBytes);
+            charge.account.add(0, bytes - charge.replyBytes);
             charge.replyBytes = bytes;
         }
     }

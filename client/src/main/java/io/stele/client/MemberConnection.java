@@ -18,6 +18,7 @@ import io.stele.transport.dial.ServerHandler;
 import io.stele.transport.dial.ServerIdentity;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 
 /**
@@ -58,7 +59,7 @@ final class MemberConnection implements ServerHandler {
     private volatile long roundTripNs;
 
     /** The highest revision in the member's replies. */
-    private volatile long revision;
+    private final AtomicLong revision = new AtomicLong();
 
     private final long dialledNs;
     private volatile long handshakeNs;
@@ -162,7 +163,7 @@ final class MemberConnection implements ServerHandler {
     }
 
     long revision() {
-        return revision;
+        return revision.get();
     }
 
     /** The time until a missing answer of this member is noticed: a round trip, and then a sweep. */
@@ -220,16 +221,15 @@ final class MemberConnection implements ServerHandler {
     private int send(Request call, long probeNumber, boolean needsVerdict, long patienceNs) {
         RequestBody body = call.body;
         call.attempts.begin(identity, client.authenticator().token());
-        Pending pending;
-        synchronized (pendings) { // also guards the flags' encoders
-            pending = pendings.take(body.isWrite(), call.is(Trait.PRIORITY), call, 0);
-            if (pending == null) {
-                return SendResult.BACK_PRESSURED;
-            }
-            pending.probeNumber = probeNumber;
-            pending.needsVerdict = needsVerdict;
-            pending.patienceNs = patienceNs;
-            if (body.isPointRead() && !body.isSerializable()) { // an earlier attempt may have had the other form
+        Pending pending = pendings.take(body.isWrite(), call.is(Trait.PRIORITY), call, 0);
+        if (pending == null) {
+            return SendResult.BACK_PRESSURED;
+        }
+        pending.probeNumber = probeNumber;
+        pending.needsVerdict = needsVerdict;
+        pending.patienceNs = patienceNs;
+        if (body.isPointRead() && !body.isSerializable()) { // an earlier attempt may have had the other form
+            synchronized (readFlags) {
                 readFlags.confirmedByClient(body.frame, needsVerdict);
             }
         }
@@ -273,7 +273,7 @@ final class MemberConnection implements ServerHandler {
         long timeoutNs = client.context.requestTimeoutNs;
         long spentNs = 0;
         if (pending.handler instanceof Request call) {
-            long nowNs = nanoTime();
+            long nowNs = call.deadline.sendingNs(client.context.scheduler);
             timeoutNs = Math.max(0, call.toldTimeoutNs(nowNs));
             spentNs = timeoutNs == Long.MAX_VALUE ? 0 : call.deadline.spentNs(nowNs);
         }
@@ -375,8 +375,8 @@ final class MemberConnection implements ServerHandler {
     @Override
     public void onReply(DirectBuffer buffer, int offset, int length) {
         owner.onTerm(this, ReplyFields.term(buffer, offset));
-        if (ReplyFields.revision(buffer, offset) > revision) {
-            revision = ReplyFields.revision(buffer, offset);
+        if (ReplyFields.revision(buffer, offset) > revision.get()) {
+            revision.lazySet(ReplyFields.revision(buffer, offset));
         }
         long correlationId = ReplySplitter.correlationId(buffer, offset);
         Pending pending = pendings.slot(correlationId);
@@ -409,7 +409,7 @@ final class MemberConnection implements ServerHandler {
     private boolean accepts(Pending pending, Request call, DirectBuffer buffer, int offset, int length) {
         boolean isError = ReplyFields.isError(buffer, offset);
         if (isError && owner.isAuxiliary()) {
-            revision = 0; // it gets no further get before its next answer to a probe
+            revision.set(0); // it gets no further get before its next answer to a probe
             fail(pending, ErrorCode.UNAVAILABLE, "a read failed at " + endpoint);
             return false;
         }

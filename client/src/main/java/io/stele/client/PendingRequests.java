@@ -4,6 +4,7 @@ import io.stele.client.Pending.Kind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.BitUtil;
 
 /**
@@ -30,7 +31,9 @@ final class PendingRequests {
     private int createdCount;
     private int requestCount;
     private int probeCount;
-    private volatile int writeCount;
+
+    /** Changed only under the lock. */
+    private final AtomicInteger writeCount = new AtomicInteger();
 
     // Used only by the network thread:
     private final List<Pending> usedSlots = new ArrayList<>();
@@ -75,13 +78,12 @@ final class PendingRequests {
     }
 
     boolean hasWrites() {
-        return writeCount > 0;
+        return writeCount.get() > 0;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock
     private void countWrite(Pending pending, int change) {
         if (pending.isWrite()) {
-            writeCount += change;
+            writeCount.lazySet(writeCount.get() + change);
         }
     }
 

@@ -37,7 +37,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     private Throwable failure;
 
     /** The account that is charged for the outcome until the stages begin; or null. */
-    private volatile ClientMemory.Account account;
+    private ClientMemory.Account account;
 
     private long replyBytes;
 
@@ -47,7 +47,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     /** Whether this future may be in the callback queue. */
     private volatile boolean isQueued;
 
-    /** Publishes {@link #value} and {@link #failure}. */
+    /** Publishes {@link #value}, {@link #failure} and {@link #account}. */
     private volatile boolean hasOutcome;
 
     /** The blocked caller. When another thread takes it from here, it wakes and completes this future. */
