@@ -37,8 +37,9 @@ final class Dials {
 
     /** Dials the best endpoint that is not being dialled yet. */
     void dialNext() {
-        List<Endpoint> dialled =
-                roles.with(Role.DIALLING).stream().map(MemberConnection::endpoint).toList();
+        List<Endpoint> dialled = roles.with(Role.DIALLING).stream()
+                .map(MemberConnection::endpoint)
+                .toList();
         Endpoint next = client.endpoints.next(turn++, slot.isDirect(), dialled, scheduler.nanoTime());
         if (next != null) {
             start(next);

@@ -277,6 +277,30 @@ class BackPressureTest {
     }
 
     @Test
+    void shouldKeepTheTimeoutsAndTheOrderOfRequestsThatWaitForAConnection() {
+        ModelCluster cluster = new ModelCluster(3, 1);
+        SteleClient modelled = SteleClient.connect(cluster.context());
+        cluster.join(modelled.kv().get("a"));
+        cluster.nodes.forEach(node -> node.isDown = true);
+        cluster.nodes.forEach(cluster::disconnect);
+        cluster.park(100 * ModelCluster.MS);
+        List<CompletableFuture<PutResult>> puts =
+                Stream.generate(() -> modelled.kv().put("a", "1")).limit(20).toList();
+        long startNs = cluster.nanoTime();
+        CompletableFuture<GetResult> hasty =
+                modelled.kv().withTimeout(Duration.ofMillis(1200)).get("a");
+
+        Throwable failure = cluster.join(hasty.handle((result, cause) -> cause));
+
+        assertEquals(Reason.CANNOT_CONNECT, ((SteleException) failure).reason());
+        assertEquals(1200.0, (double) (cluster.nanoTime() - startNs) / ModelCluster.MS, 25.0);
+        cluster.nodes.forEach(node -> node.isDown = false);
+        List<Long> revisions =
+                puts.stream().map(put -> cluster.join(put).header().revision()).toList();
+        assertEquals(revisions.stream().sorted().distinct().toList(), revisions);
+    }
+
+    @Test
     void shouldPassOverWaitsThatWereCancelledAndEndTheOthersWhenClosed() {
         server.readSlowly();
         CompletableFuture<GetResult> slow = client.kv().get("a");
