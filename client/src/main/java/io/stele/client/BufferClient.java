@@ -38,7 +38,7 @@ public final class BufferClient {
     private final ClientMemory.Account replies;
     private final ClientMemory.Account events;
     private final Queue<EventBuffer> starvedWatches = new ConcurrentLinkedQueue<>();
-    private final CapacityQueue.Place ticket = new CapacityQueue.Place(null, this::onTurn, null);
+    private final Runnable onTurn = this::onTurn;
     private final BufferRequest claim;
     private final BufferReply reply;
     private final ArrayDeque<Sent> unused = new ArrayDeque<>();
@@ -51,13 +51,13 @@ public final class BufferClient {
     /** The watches that have something to poll. */
     private final AtomicInteger readyWatchCount = new AtomicInteger();
 
-    /** Whether a refused claim has left the ticket in the queue for capacity. */
+    /** Whether a refused claim waits in the queue for capacity. */
     private volatile boolean isQueued;
 
-    /** Whether the ticket's turn has come since the last claim or wait. */
+    /** Whether its turn has come since the last claim or wait. */
     private volatile boolean hasTurn;
 
-    /** Whether the ticket's turn has come since the last request, which may then exceed the limits. */
+    /** Whether its turn has come since the last request, which may then exceed the limits. */
     private volatile boolean hasPass;
 
     private volatile Thread waiter;
@@ -103,7 +103,7 @@ public final class BufferClient {
         refusal = isFull ? Reason.TOO_MANY_RESULTS : hasPass ? null : queue.shortage();
         if (refusal != null && !isFull) {
             isQueued = true;
-            queue.addTicket(ticket);
+            queue.whenFree(onTurn);
         }
         return refusal == null ? claim.claim() : null;
     }

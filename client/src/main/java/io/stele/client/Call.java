@@ -61,7 +61,6 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
 
     @Override
     final void onWait() {
-
         client.dispatcher.queue.onAwaited(this);
     }
 
@@ -75,7 +74,6 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
         if (answered.client.isForStreams()) {
             answered.client.callbacks().runHandler(() -> read(answered, buffer, offset, length, isLast));
         } else {
-
             read(answered, buffer, offset, length, isLast);
         }
     }

@@ -57,7 +57,7 @@ final class CallingThreads {
     }
 
     /**
-     * One thread. Its waits take turns with one ticket in the {@link CapacityQueue}, so each sees the requests that the
+     * One thread. Only the first of its waits is in the {@link CapacityQueue}, so each sees the requests that the
      * earlier ones have started. A turn gives a <em>pass</em>: the next request is neither refused nor blocked.
      */
     final class Caller {
@@ -69,9 +69,6 @@ final class CallingThreads {
 
         /** What the next request uses: while this thread runs the stages of another's wait, that one's passes. */
         private Passes nextPasses = passes;
-
-        /** Whether the ticket is in the queue, or its callback has not begun yet. */
-        private boolean hasTicket;
 
         private boolean isBlockingCall;
 
@@ -90,15 +87,19 @@ final class CallingThreads {
 
         CompletableFuture<Void> awaitCapacity() {
             CompletableFuture<Void> available;
+            boolean isFirst;
             synchronized (budget) {
-                if (waits.isEmpty() && hasCapacity()) {
+                isFirst = waits.isEmpty();
+                if (isFirst && hasCapacity()) {
                     passes.add();
                     return CompletableFuture.completedFuture(null);
                 }
                 available = client.newCompoundFuture();
                 waits.add(available);
             }
-            takeTicket();
+            if (isFirst) {
+                awaitTurn();
+            }
             return available;
         }
 
@@ -106,18 +107,13 @@ final class CallingThreads {
             return client.dispatcher.isClosed || (queue.shortage() == null && !budget.futures.isFull());
         }
 
-        private void takeTicket() {
-            synchronized (budget) {
-                if (hasTicket || waits.isEmpty()) {
-                    return;
-                }
-                hasTicket = true;
-            }
-            Runnable onTurn = () -> client.callbacks().execute(this::completeNext);
+        /** A turn is a callback, so it also comes after the results that wait for theirs. */
+        private void awaitTurn() {
+            Runnable turn = () -> client.callbacks().execute(this::completeNext);
             if (hasCapacity()) {
-                onTurn.run();
+                turn.run();
             } else {
-                queue.addTicket(new CapacityQueue.Place(null, onTurn, budget.futures));
+                queue.whenFree(turn);
             }
         }
 
@@ -125,8 +121,8 @@ final class CallingThreads {
         private void completeNext() {
             Caller running = current();
             CompletableFuture<Void> next;
+            boolean hasMore;
             synchronized (budget) {
-                hasTicket = false;
                 do {
                     next = waits.poll();
                 } while (next != null && next.isDone());
@@ -134,8 +130,11 @@ final class CallingThreads {
                     return;
                 }
                 passes.add();
+                hasMore = !waits.isEmpty();
             }
-            takeTicket(); // first, because the stages may block
+            if (hasMore) {
+                awaitTurn(); // first, because the stages may block
+            }
             running.nextPasses = passes;
             try {
                 next.complete(null);

@@ -1,11 +1,13 @@
 package io.stele.client;
 
 import io.stele.client.ClientMemory.Account;
+import io.stele.client.Request.Receiver;
 import io.stele.client.Request.Trait;
 import io.stele.client.SteleException.Reason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,10 +18,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.agrona.collections.LongArrayQueue;
 
 /**
- * The one queue for capacity, in order of arrival. A blocked thread and a callback wait in it with their request.
- * {@link SteleClient#awaitCapacity} and a refused claim wait with a <em>ticket</em>.
+ * The requests that cannot be sent yet, in order of arrival. Their bytes count against the {@link ClientMemory}, unless
+ * their thread is blocked, which would hold that memory anyway.
  *
  * <pre>
  *   arrivals ──────────────────────────────► in flight ──► connection
@@ -35,54 +38,24 @@ import java.util.stream.Stream;
  */
 @SuppressWarnings("ReferenceEquality")
 final class CapacityQueue {
-    /** The place of a request, or a ticket. */
-    static final class Place {
-        /** Null for a ticket. */
-        private final Request request;
-
-        private final Runnable onTurn;
-
-        /** The account that holds this place while it is full; null if none does. */
-        private Account account;
-
-        private int footprint;
-
-        /** Opens when the request leaves the queue; null unless its thread is blocked. */
-        private CountDownLatch left;
-
-        /** Whether that thread stays blocked while the place is held. */
-        private boolean isBehind;
-
-        Place(Request request, Runnable onTurn, Account account) {
-            this.request = request;
-            this.onTurn = onTurn;
-            this.account = account;
-        }
-
-        private Object key() {
-            return request == null ? this : request.receiver();
-        }
-
-        private int length() {
-            return request == null ? 0 : request.body.length();
-        }
-
-        private boolean hasPriority() {
-            return request != null && request.is(Trait.PRIORITY);
-        }
-    }
-
     private final Dispatcher dispatcher;
     private final ClientMemory budget;
     private final ClientContext context;
     private final Connector connector;
-    private final ArrayDeque<Place> arrivals = new ArrayDeque<>();
+    private final ArrayDeque<Request> arrivals = new ArrayDeque<>();
 
     /** Requests that count as in flight, such as retries. They go first. */
-    private final ArrayDeque<Place> admitted = new ArrayDeque<>();
+    private final ArrayDeque<Request> admitted = new ArrayDeque<>();
 
-    /** The places that each account holds, in order. */
-    private final Map<Account, Map<Object, Place>> held = new LinkedHashMap<>();
+    private final Map<Account, Map<Receiver, Request>> held = new LinkedHashMap<>();
+
+    /** The requests whose threads are blocked, and what each thread waits on. */
+    private final Map<Request, CountDownLatch> blocked = new HashMap<>();
+
+    /** The tasks of {@link #whenFree}, and when each was added. */
+    private final ArrayDeque<Runnable> waiters = new ArrayDeque<>();
+
+    private final LongArrayQueue waitersSinceNs = new LongArrayQueue();
 
     private final AtomicInteger drainsAsked = new AtomicInteger();
     private final AtomicBoolean isDrainDue = new AtomicBoolean();
@@ -97,8 +70,9 @@ final class CapacityQueue {
 
     private long progressNs;
     private volatile boolean hasProgressed;
-    private volatile int placeCount;
-    private volatile int requestCount;
+
+    /** The requests and the waiters. */
+    private volatile int size;
 
     CapacityQueue(Dispatcher dispatcher, ClientMemory budget, ClientContext context, Connector connector) {
         this.dispatcher = dispatcher;
@@ -109,18 +83,32 @@ final class CapacityQueue {
     }
 
     boolean isEmpty() {
-        return placeCount == 0;
+        return size == 0;
     }
 
     int requestCount() {
-        return requestCount;
+        synchronized (budget) {
+            return size - waiters.size();
+        }
+    }
+
+    boolean hasAdmitted() {
+        synchronized (budget) {
+            return !admitted.isEmpty();
+        }
     }
 
     /** Whether the test holds for the deadline of any request that is not held. */
     boolean anyRequest(Predicate<Deadline> test) {
         synchronized (budget) {
-            return Stream.concat(admitted.stream(), arrivals.stream())
-                    .anyMatch(place -> place.request != null && test.test(place.request.deadline));
+            return Stream.concat(admitted.stream(), arrivals.stream()).anyMatch(request -> test.test(request.deadline));
+        }
+    }
+
+    /** The limit that a new request would meet; null if there is none. A closed client fails a request at once. */
+    Reason shortage() {
+        synchronized (budget) {
+            return dispatcher.isClosed ? null : budget.shortage(arrivals.size() + waiters.size(), arrivalBytes);
         }
     }
 
@@ -129,24 +117,21 @@ final class CapacityQueue {
     /** Sends, queues or refuses the request of a future. The calling thread may block until the request has left. */
     void admit(Request request, Call<?> call) {
         boolean hasPass;
-        boolean isBehind;
         boolean isAdmitted;
         synchronized (budget) {
             CallingThreads.Caller caller = dispatcher.callers.ofThread(request.threadId());
             call.startedBy(caller, caller.takeIsBlockingCall());
             request.charge.reset(budget.futures);
             hasPass = !request.is(Trait.PRIORITY) && caller.tryUsePass();
-            isBehind = !hasPass
-                    && !request.is(Trait.PRIORITY)
-                    && !call.isAwaited()
-                    && isBehind(caller)
-                    && dispatcher.mayBlock();
-            isAdmitted = !isBehind && tryAdmit(request);
+            if (!hasPass && !request.is(Trait.PRIORITY) && !call.isAwaited() && isBehind(caller)) {
+                request.mark(Trait.BEHIND);
+            }
+            isAdmitted = !request.is(Trait.BEHIND) && tryAdmit(request);
         }
         if (isAdmitted) {
             dispatch(request);
         } else {
-            enqueue(request, hasPass, isBehind);
+            enqueue(request, call, hasPass);
         }
     }
 
@@ -157,7 +142,7 @@ final class CapacityQueue {
             request.charge.reset(account);
             isAdmitted = tryAdmit(request);
             if (!isAdmitted) {
-                addArrival(request, null, false);
+                addArrival(request, null);
             }
         }
         if (isAdmitted) {
@@ -172,8 +157,26 @@ final class CapacityQueue {
         read.deadline.onProgress(context.scheduler.nanoTime());
         synchronized (budget) {
             budget.withdraw(read);
-            addArrival(read, null, false);
+            addArrival(read, null);
             hasMixedTimeouts = true;
+        }
+        onAdded();
+    }
+
+    /** Queues a request that counts as in flight, or that needs no capacity. */
+    void addAdmitted(Request request) {
+        synchronized (budget) {
+            add(admitted, request, request.is(Trait.PRIORITY));
+        }
+        onAdded();
+    }
+
+    /** Runs the task once the earlier arrivals have left and there is capacity, or the client is closed. */
+    void whenFree(Runnable task) {
+        synchronized (budget) {
+            waiters.add(task);
+            waitersSinceNs.addLong(context.scheduler.nanoTime());
+            resize(1);
         }
         onAdded();
     }
@@ -182,22 +185,19 @@ final class CapacityQueue {
     private boolean isBehind(CallingThreads.Caller caller) {
         return context.callbackExecutor == null
                 && caller.resultCount.get() > 0
-                && (budget.futures.isBacklogged(heldBy(budget.futures).size()) || budget.futures.isAtLimit());
+                && (budget.futures.isBacklogged(heldFutures().size()) || budget.futures.isAtLimit())
+                && dispatcher.mayBlock();
     }
 
-    /** The limit that a new request would meet; null if there is none. A closed client fails a request at once. */
-    Reason shortage() {
-        synchronized (budget) {
-            return dispatcher.isClosed ? null : budget.shortage(arrivals.size(), arrivalBytes);
-        }
+    private boolean mustHold(Request request) {
+        boolean mayWait = request.mayWaitForConsumer()
+                || (request.is(Trait.BEHIND) && !request.receiver().isAwaited());
+        return mayWait && !dispatcher.isClosed && request.charge.account().isFull();
     }
 
     private boolean tryAdmit(Request request) {
         boolean isNext = request.is(Trait.PRIORITY)
-                || (!isDispatching
-                        && !(request.mayWaitForConsumer()
-                                && request.charge.account().isFull())
-                        && next() == null);
+                || (!isDispatching && !mustHold(request) && (isEmpty() || (waiters.isEmpty() && next() == null)));
         return dispatcher.isClosed || (isNext && budget.tryAcquire(request));
     }
 
@@ -208,7 +208,7 @@ final class CapacityQueue {
     }
 
     /** Within the limits, a request waits only for a connection, for earlier replies or for its consumer. */
-    private void enqueue(Request request, boolean hasPass, boolean isBehind) {
+    private void enqueue(Request request, Call<?> call, boolean hasPass) {
         boolean mayBlock = !hasPass && !context.failFast && dispatcher.mayBlock();
         if (!mayBlock || budget.futures.isFull()) {
             request.body.shrink();
@@ -216,12 +216,12 @@ final class CapacityQueue {
         CountDownLatch left;
         Reason refusal;
         synchronized (budget) {
-            Reason shortage = hasPass ? null : isBehind ? Reason.TOO_MANY_RESULTS : shortage();
+            Reason shortage = hasPass ? null : request.is(Trait.BEHIND) ? Reason.TOO_MANY_RESULTS : shortage();
             Reason full = request.is(Trait.PRIORITY) || budget.mayQueue() ? null : Reason.BACKLOG_FULL;
             left = mayBlock && (shortage != null || full != null) ? new CountDownLatch(1) : null;
             refusal = context.failFast && shortage != null ? shortage : left == null ? full : null;
             if (refusal == null) {
-                addArrival(request, left, isBehind);
+                addArrival(request, left);
             }
         }
         if (refusal != null) {
@@ -230,66 +230,35 @@ final class CapacityQueue {
         }
         onAdded();
         if (left != null) {
-            await(request.place, left);
+            await(call, left);
         }
     }
 
-    /** The request of a blocked thread is not charged: the thread would hold that memory anyway. */
-    private void addArrival(Request request, CountDownLatch left, boolean isBehind) {
-        Place place = request.place;
-        place.account = isBehind || request.mayWaitForConsumer() ? request.charge.account() : null;
-        place.left = left;
-        place.isBehind = isBehind;
+    /** The latch is null unless the calling thread is about to block. */
+    private void addArrival(Request request, CountDownLatch left) {
         if (left == null) {
-            charge(place);
-        }
-        add(arrivals, place, place.hasPriority());
-    }
-
-    private void charge(Place place) {
-        place.footprint = place.request.body.footprint();
-        budget.chargeQueued(place.footprint);
-    }
-
-    /** Queues a request that counts as in flight, or that needs no capacity. */
-    void addAdmitted(Request request) {
-        synchronized (budget) {
-            add(admitted, request.place, request.is(Trait.PRIORITY));
-        }
-        onAdded();
-    }
-
-    boolean hasAdmitted() {
-        synchronized (budget) {
-            return !admitted.isEmpty();
-        }
-    }
-
-    void addTicket(Place ticket) {
-        synchronized (budget) {
-            add(arrivals, ticket, false);
-        }
-        onAdded();
-    }
-
-    private void add(ArrayDeque<Place> places, Place place, boolean isFirst) {
-        if (place.request != null) {
-            place.request.deadline.onDelayed();
-        }
-        hasMixedTimeouts = (hasMixedTimeouts && !isEmpty()) || place.request == null || place.request.deadline.isOwn();
-        if (isFirst) {
-            places.addFirst(place);
+            budget.chargeQueued(request.body.footprint());
         } else {
-            places.addLast(place);
+            blocked.put(request, left);
         }
-        count(places, place, 1);
+        add(arrivals, request, request.is(Trait.PRIORITY));
+    }
+
+    private void add(ArrayDeque<Request> requests, Request request, boolean isFirst) {
+        request.deadline.onDelayed();
+        hasMixedTimeouts = (hasMixedTimeouts && !isEmpty()) || request.deadline.isOwn();
+        if (isFirst) {
+            requests.addFirst(request);
+        } else {
+            requests.addLast(request);
+        }
+        arrivalBytes += requests == arrivals ? request.body.length() : 0;
+        resize(1);
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock
-    private void count(Collection<Place> places, Place place, int change) {
-        placeCount += change;
-        requestCount += place.request == null ? 0 : change;
-        arrivalBytes += places == arrivals ? (long) change * place.length() : 0;
+    private void resize(int change) {
+        size += change;
     }
 
     private void onAdded() {
@@ -301,15 +270,15 @@ final class CapacityQueue {
      * The callbacks may need a lock that this thread has, so it waits for them for one timeout at most. An interrupt
      * ends the wait, and the request stays queued.
      */
-    private void await(Place place, CountDownLatch left) {
+    private void await(Call<?> call, CountDownLatch left) {
         boolean wasInterrupted = Thread.interrupted(); // an earlier interrupt must not switch back pressure off
         try {
             if (!left.await(context.requestTimeoutNs, TimeUnit.NANOSECONDS)) {
-                release(place, left);
+                call.markAwaited();
                 left.await();
             }
         } catch (InterruptedException e) {
-            release(place, left);
+            call.markAwaited();
             wasInterrupted = true;
         }
         if (wasInterrupted) {
@@ -317,37 +286,24 @@ final class CapacityQueue {
         }
     }
 
-    /** A thread has begun to wait for this future, so its read passes a full account. */
+    /** A thread waits for this future, so its request passes a full account. */
     void onAwaited(Call<?> call) {
         if (!isEmpty()) {
             synchronized (budget) {
-                Place place = heldBy(budget.futures).get(call);
-                if (place != null) {
-                    release(place, place.left);
+                Map<Receiver, Request> requests = heldFutures();
+                if (requests.containsKey(call)) {
+                    Request request = requests.remove(call);
+                    request.deadline.onProgress(context.scheduler.nanoTime());
+                    add(arrivals, request, false);
+                    resize(-1);
                 }
             }
             wake();
         }
     }
 
-    /** The place no longer depends on its account, unless its request has left and was reused meanwhile. */
-    private void release(Place place, CountDownLatch left) {
-        synchronized (budget) {
-            if (place.left == left && place.account != null) {
-                Map<Object, Place> places = heldBy(place.account);
-                if (places.containsKey(place.key())) {
-                    places.remove(place.key());
-                    count(places.values(), place, -1);
-                    place.request.deadline.onProgress(context.scheduler.nanoTime());
-                    add(arrivals, place, false);
-                }
-                place.account = null;
-            }
-        }
-    }
-
-    private Map<Object, Place> heldBy(Account account) {
-        return held.getOrDefault(account, Map.of());
+    private Map<Receiver, Request> heldFutures() {
+        return held.getOrDefault(budget.futures, Map.of());
     }
 
     // ---- leaving
@@ -371,7 +327,7 @@ final class CapacityQueue {
         drain();
     }
 
-    /** Serves as many places as there is capacity for, and fails the overdue ones. One thread does it at a time. */
+    /** Sends as many requests as there is capacity for, and fails the overdue ones. One thread does it at a time. */
     void drain() {
         if (isEmpty() || drainsAsked.getAndIncrement() != 0) {
             return;
@@ -380,48 +336,59 @@ final class CapacityQueue {
             for (int asked = 1; asked != 0; asked = drainsAsked.addAndGet(-asked)) {
                 long nowNs = context.scheduler.nanoTime();
                 while (serveNext(nowNs)) {
-                    // each call serves one place
+                    // each call serves one request or waiter
                 }
             }
         } catch (RuntimeException | Error e) {
-            drainsAsked.set(0); // a later call has to reach the other places, if only to fail them
+            drainsAsked.set(0); // a later call has to reach the other requests, if only to fail them
             throw e;
         }
     }
 
     private boolean serveNext(long nowNs) {
-        Place place;
-        Reason refusal;
-        CountDownLatch left;
+        Runnable waiter;
+        Request request = null;
+        Reason refusal = null;
+        CountDownLatch left = null;
         synchronized (budget) {
             isDispatching = false;
-            Collection<Place> places = next();
-            if (places == null) {
-                return false;
+            Collection<Request> requests = next();
+            waiter = pollWaiterAheadOf(requests);
+            if (waiter == null) {
+                if (requests == null) {
+                    return false;
+                }
+                request = requests instanceof ArrayDeque<Request> deque
+                        ? deque.peek()
+                        : requests.iterator().next();
+                refusal = refusal(requests, request, nowNs);
+                if (requests != admitted) {
+                    if (refusal == null && !budget.tryAcquire(request)) {
+                        return false;
+                    }
+                    request.deadline.onAdmitted(nowNs);
+                }
+                requests.remove(request);
+                left = onRemoved(requests, request);
+                isDispatching = true;
             }
-            place = places instanceof ArrayDeque<Place> deque
-                    ? deque.peek()
-                    : places.iterator().next();
-            refusal = refusal(places, place, nowNs);
-            if (refusal == null && places != admitted && !tryAcquire(place)) {
-                return false;
-            }
-            if (places != admitted && place.request != null) {
-                place.request.deadline.onAdmitted(nowNs);
-            }
-            places.remove(place);
-            left = onRemoved(places, place);
-            isDispatching = true;
         }
+        if (waiter != null) {
+            waiter.run();
+            return true;
+        }
+        return serve(request, refusal, left);
+    }
+
+    /** Returns false if no connection takes the request. Its thread goes on only then, and so cannot overtake it. */
+    private boolean serve(Request request, Reason refusal, CountDownLatch left) {
         boolean isServed = true;
-        if (place.request == null) {
-            place.onTurn.run();
-        } else if (refusal != null) {
-            dispatcher.expire(place.request, refusal);
-        } else if (!dispatcher.dispatch(place.request)) {
+        if (refusal != null) {
+            dispatcher.expire(request, refusal);
+        } else if (!dispatcher.dispatch(request)) {
             isServed = false;
             synchronized (budget) {
-                add(admitted, place, true);
+                add(admitted, request, true);
                 isDispatching = false;
             }
             dispatcher.watchDeadlines();
@@ -432,74 +399,80 @@ final class CapacityQueue {
         return isServed;
     }
 
-    private boolean tryAcquire(Place place) {
-        return place.request == null
-                ? dispatcher.isClosed || budget.shortage(0, 0) == null
-                : budget.tryAcquire(place.request);
+    /** Null unless it is a waiter's turn, instead of that of the {@link #next} request. */
+    private Runnable pollWaiterAheadOf(Collection<Request> next) {
+        if (waiters.isEmpty()) {
+            return null;
+        }
+        boolean isFirst = next == null
+                || (next == arrivals && arrivals.peek().deadline.startNs() - waitersSinceNs.peekLong() > 0);
+        if (!isFirst || !(dispatcher.isClosed || budget.shortage(0, 0) == null)) {
+            return null;
+        }
+        waitersSinceNs.pollLong();
+        resize(-1);
+        return waiters.remove();
     }
 
-    /** Where the next place is; null if all places wait for their consumers. */
-    private Collection<Place> next() {
+    /** Where the next request is; null if all wait for their consumers. */
+    private Collection<Request> next() {
         if (!admitted.isEmpty()) {
             return admitted;
         }
-        if (!arrivals.isEmpty() && arrivals.peek().hasPriority()) {
+        if (!arrivals.isEmpty() && arrivals.peek().is(Trait.PRIORITY)) {
             return arrivals;
         }
         if (!held.isEmpty()) {
             held.values().removeIf(Map::isEmpty);
-            for (Map.Entry<Account, Map<Object, Place>> entry : held.entrySet()) {
+            for (Map.Entry<Account, Map<Receiver, Request>> entry : held.entrySet()) {
                 if (dispatcher.isClosed || !entry.getKey().isFull()) {
                     return entry.getValue().values();
                 }
             }
         }
-        for (Place first = arrivals.peek(); first != null; first = arrivals.peek()) {
-            if (dispatcher.isClosed
-                    || first.account == null
-                    || !first.account.isFull()
-                    || (first.request != null && first.request.receiver().isAwaited())) {
-                return arrivals;
-            }
-            held.computeIfAbsent(first.account, full -> new LinkedHashMap<>()).put(first.key(), first);
-            arrivalBytes -= arrivals.remove().length();
-            if (first.left != null && !first.isBehind && budget.mayQueue()) { // its thread may be the consumer
-                first.left.countDown();
-                first.left = null;
-                charge(first);
-            }
+        while (!arrivals.isEmpty() && mustHold(arrivals.peek())) {
+            hold(arrivals.remove());
         }
-        return null;
+        return arrivals.isEmpty() ? null : arrivals;
+    }
+
+    /** The request's thread may be the consumer, so it goes on unless it is the cause of the backlog. */
+    private void hold(Request request) {
+        held.computeIfAbsent(request.charge.account(), full -> new LinkedHashMap<>())
+                .put(request.receiver(), request);
+        arrivalBytes -= request.body.length();
+        if (blocked.containsKey(request) && !request.is(Trait.BEHIND) && budget.mayQueue()) {
+            budget.chargeQueued(request.body.footprint());
+            blocked.remove(request).countDown();
+        }
     }
 
     /** Returns the latch of a blocked thread, or null. */
-    private CountDownLatch onRemoved(Collection<Place> places, Place place) {
-        count(places, place, -1);
-        CountDownLatch left = place.left;
-        budget.chargeQueued(-place.footprint);
-        place.footprint = 0;
-        place.left = null;
+    private CountDownLatch onRemoved(Collection<Request> requests, Request request) {
+        resize(-1);
+        arrivalBytes -= requests == arrivals ? request.body.length() : 0;
+        CountDownLatch left = blocked.remove(request);
+        if (left == null && requests != admitted) {
+            budget.chargeQueued(-request.body.footprint());
+        }
         return left;
     }
 
     /**
-     * What a request that is over has waited for; null for any other place. The client's timeout does not run for a new
+     * What a request that is over has waited for; null for any other. The client's timeout does not run for a new
      * request while those ahead of it succeed, as if the caller had waited for a semaphore. Nor does it run while the
      * request is held: the consumer would not see the failure any sooner than a result.
      */
-    private Reason refusal(Collection<Place> places, Place place, long nowNs) {
-        if (place.request == null) {
-            return null;
-        }
+    private Reason refusal(Collection<Request> requests, Request request, long nowNs) {
         if (hasProgressed) {
             hasProgressed = false;
             progressNs = nowNs;
         }
-        boolean isHeld = places != admitted && places != arrivals;
-        if (places != admitted && !place.hasPriority()) {
-            place.request.deadline.onProgress(isHeld ? nowNs : progressNs);
+        boolean isHeld = requests != admitted && requests != arrivals;
+        if (requests != admitted && !request.is(Trait.PRIORITY)) {
+            request.deadline.onProgress(isHeld ? nowNs : progressNs);
         }
-        if (!dispatcher.isClosed && !place.request.isOver(nowNs)) {
+        if (!dispatcher.isClosed && !request.isOver(nowNs)) {
             return null;
         }
         Reason shortage = isHeld ? Reason.TOO_MANY_RESULTS : budget.shortage(0, 0);
@@ -512,24 +485,21 @@ final class CapacityQueue {
         synchronized (budget) {
             expire(admitted, nowNs, failures);
             expire(arrivals, nowNs, failures);
-            held.values().forEach(places -> expire(places.values(), nowNs, failures));
+            held.values().forEach(requests -> expire(requests.values(), nowNs, failures));
         }
         failures.forEach(Runnable::run);
     }
 
     /** Without mixed timeouts, the first live request ends the search, except among retries, which have any age. */
-    private void expire(Collection<Place> places, long nowNs, List<Runnable> failures) {
-        for (Iterator<Place> all = places.iterator(); all.hasNext(); ) {
-            Place place = all.next();
-            Reason refusal = refusal(places, place, nowNs);
+    private void expire(Collection<Request> requests, long nowNs, List<Runnable> failures) {
+        for (Iterator<Request> all = requests.iterator(); all.hasNext(); ) {
+            Request request = all.next();
+            Reason refusal = refusal(requests, request, nowNs);
             if (refusal != null) {
                 all.remove();
-                CountDownLatch left = onRemoved(places, place);
-                failures.add(() -> dispatcher.expire(place.request, refusal));
-                if (left != null) {
-                    failures.add(left::countDown);
-                }
-            } else if (!hasMixedTimeouts && places != admitted) {
+                CountDownLatch left = onRemoved(requests, request);
+                failures.add(() -> serve(request, refusal, left));
+            } else if (!hasMixedTimeouts && requests != admitted) {
                 return;
             }
         }

@@ -87,6 +87,11 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         return isAwaited;
     }
 
+    final void markAwaited() {
+        isAwaited = true;
+        onWait();
+    }
+
     /** A thread is about to wait for the outcome. */
     void onWait() {}
 
@@ -201,8 +206,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         if (inProducerThread.getAsBoolean()) {
             throw GuardedFuture.selfWait();
         }
-        isAwaited = true;
-        onWait();
+        markAwaited();
         callbacks.queue().endBatch();
         boolean hasStages = getNumberOfDependents() > 0 || waiter != null;
         callbacks.queue().mayAwaitQueue(hasStages || followsHandler);

@@ -43,7 +43,7 @@ final class Request implements ReplyHandler {
         }
     }
 
-    /** What sets a request apart from an application's ordinary one. Traits are given before the start. */
+    /** What sets a request apart from an application's ordinary one. Traits are given before it is queued. */
     enum Trait {
         /** It goes ahead of the queue, and has reserved slots on a full connection. */
         PRIORITY,
@@ -52,6 +52,8 @@ final class Request implements ReplyHandler {
         /** Request listeners and tracers do not see it. */
         UNREPORTED,
         LOGIN,
+        /** Its thread has too many results waiting for their callbacks, and is blocked until they have caught up. */
+        BEHIND,
         /** It only keeps an earlier write in its deduplication slot from being applied. */
         FENCE,
         /** The application gets each chunk as it arrives, and the client keeps none. */
@@ -65,7 +67,6 @@ final class Request implements ReplyHandler {
     final Attempts attempts = new Attempts();
     final DedupSessions.Numbering numbering = new DedupSessions.Numbering();
     final ClientMemory.Charge charge = new ClientMemory.Charge();
-    final CapacityQueue.Place place = new CapacityQueue.Place(this, null, null);
 
     private final EnumSet<Trait> traits = EnumSet.noneOf(Trait.class);
 
