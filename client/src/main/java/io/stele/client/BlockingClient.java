@@ -178,7 +178,7 @@ public final class BlockingClient {
     }
 
     /** Discards the history before the revision, so that reads and watches can no longer start there. */
-    public CompactResult compact(long revision, boolean physical) {
+    public Header compact(long revision, boolean physical) {
         return await(kv().compact(revision, physical));
     }
 

@@ -321,7 +321,7 @@ public sealed class KvClient permits NamespacedKv {
     }
 
     /** Discards the history before this revision. With {@code physical}, completes only when it has been removed. */
-    public CompletableFuture<CompactResult> compact(long revision, boolean physical) {
+    public CompletableFuture<Header> compact(long revision, boolean physical) {
         byte[] request = client.writer().compact(revision, physical);
         return client.start(Call.of(client, request, true, ReplyReader::compact), callOptions);
     }

@@ -36,6 +36,15 @@ public final class MaintenanceClient {
         return client.start(Call.of(client, client.writer().status(), false, ReplyReader::version), callOptions);
     }
 
+    /**
+     * Returns the data of the connected member's status page, as one JSON object. Its fields are for display, and may
+     * change between releases. With authentication enabled, it requires the {@code root} role.
+     */
+    public CompletableFuture<String> diagnostics() {
+        return client.start(
+                Call.of(client, client.writer().diagnostics(), false, ReplyReader::diagnostics), callOptions);
+    }
+
     /** Lists the active alarms of all members. */
     public CompletableFuture<AlarmResult> alarms() {
         return alarm(AlarmAction.LIST, 0, 0);
@@ -64,7 +73,7 @@ public final class MaintenanceClient {
     }
 
     /** Has no effect, because Stele reclaims space continuously. Exists for compatibility with etcd. */
-    public CompletableFuture<DefragmentResult> defragment() {
+    public CompletableFuture<Header> defragment() {
         return client.start(Call.of(client, client.writer().defragment(), false, ReplyReader::defragment), callOptions);
     }
 
@@ -100,7 +109,7 @@ public final class MaintenanceClient {
     }
 
     /** Transfers leadership to another member. Outside cluster mode, the client must be connected to the leader. */
-    public CompletableFuture<MoveLeaderResult> moveLeader(long targetId) {
+    public CompletableFuture<Header> moveLeader(long targetId) {
         return client.start(
                 Call.of(client, client.writer().moveLeader(targetId), true, ReplyReader::moveLeader), callOptions);
     }

@@ -13,6 +13,7 @@ import io.stele.protocol.codec.AuthenticateReplyDecoder;
 import io.stele.protocol.codec.CompactReplyDecoder;
 import io.stele.protocol.codec.DefragmentReplyDecoder;
 import io.stele.protocol.codec.DeleteRangeReplyDecoder;
+import io.stele.protocol.codec.DiagnosticsReplyDecoder;
 import io.stele.protocol.codec.DowngradeReplyDecoder;
 import io.stele.protocol.codec.HashKvReplyDecoder;
 import io.stele.protocol.codec.KeyValueDecoder;
@@ -165,9 +166,9 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
         return (TxnResult) operation(reply, TxnReplyDecoder.TEMPLATE_ID);
     }
 
-    CompactResult compact(MessageSequence reply) {
+    Header compact(MessageSequence reply) {
         var decoder = decode(reply, CompactReplyDecoder.TEMPLATE_ID, new CompactReplyDecoder()::wrap);
-        return new CompactResult(header(decoder.revision(), decoder.raftTerm()));
+        return header(decoder.revision(), decoder.raftTerm());
     }
 
     StatusResult status(MessageSequence reply) {
@@ -225,9 +226,14 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
         return new DowngradeResult(header(decoder.revision(), decoder.raftTerm()), decoder.clusterVersion());
     }
 
-    DefragmentResult defragment(MessageSequence reply) {
+    String diagnostics(MessageSequence reply) {
+        return decode(reply, DiagnosticsReplyDecoder.TEMPLATE_ID, new DiagnosticsReplyDecoder()::wrap)
+                .json();
+    }
+
+    Header defragment(MessageSequence reply) {
         var decoder = decode(reply, DefragmentReplyDecoder.TEMPLATE_ID, new DefragmentReplyDecoder()::wrap);
-        return new DefragmentResult(header(decoder.revision(), decoder.raftTerm()));
+        return header(decoder.revision(), decoder.raftTerm());
     }
 
     HashKvResult hashKv(MessageSequence reply) {
@@ -338,9 +344,9 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
         return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
     }
 
-    MoveLeaderResult moveLeader(MessageSequence reply) {
+    Header moveLeader(MessageSequence reply) {
         var decoder = decode(reply, MoveLeaderReplyDecoder.TEMPLATE_ID, new MoveLeaderReplyDecoder()::wrap);
-        return new MoveLeaderResult(header(decoder.revision(), decoder.raftTerm()));
+        return header(decoder.revision(), decoder.raftTerm());
     }
 
     LeaseGrantResult leaseGrant(MessageSequence reply) {

@@ -61,7 +61,7 @@ final class RequestWriter extends RequestEncoder<byte[]> {
                 .progressNotify(options.progressNotify())
                 .noPut(options.noPut())
                 .noDelete(options.noDelete())
-                .requireLeader(options.requireLeader());
+                .requireLeader(true);
         append(options.start(watch.key).array(), options.end(watch.key).array());
         if (options.selector() != null) {
             append(options.selector().array(), 0, options.selector().length());

@@ -12,7 +12,6 @@ public final class WatchOptions {
     private boolean noPut;
     private boolean noDelete;
     private boolean fragments;
-    private boolean withoutLeader;
     private boolean nonBlocking;
     private Bytes selector;
 
@@ -28,7 +27,6 @@ public final class WatchOptions {
         copy.noPut = noPut;
         copy.noDelete = noDelete;
         copy.fragments = fragments;
-        copy.withoutLeader = withoutLeader;
         copy.nonBlocking = nonBlocking;
         copy.selector = selector;
         return copy;
@@ -103,13 +101,6 @@ public final class WatchOptions {
         return copy;
     }
 
-    /** Stays on a member that has lost its leader, and may be stale, instead of failing over. */
-    public WatchOptions withoutLeader() {
-        WatchOptions copy = copy();
-        copy.withoutLeader = true;
-        return copy;
-    }
-
     /**
      * Promises that the listener never blocks. Such watches, which include those of the recipes, share a separate
      * connection and thread, so other listeners cannot delay them. {@link WatchClient#requestProgress} does not cover
@@ -175,9 +166,5 @@ public final class WatchOptions {
 
     boolean fragments() {
         return fragments;
-    }
-
-    boolean requireLeader() {
-        return !withoutLeader;
     }
 }

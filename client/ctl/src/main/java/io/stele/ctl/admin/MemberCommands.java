@@ -111,7 +111,7 @@ public final class MemberCommands {
             StatusResult status = await(member.status());
             if (status.leaderId() == status.header().memberId()) {
                 format.done(
-                        await(member.moveLeader(target)).header(),
+                        await(member.moveLeader(target)),
                         "Leadership transferred from " + Long.toHexString(status.leaderId()) + " to "
                                 + Long.toHexString(target));
                 return 0;

@@ -7,7 +7,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import io.stele.client.DiagnosticsClient;
 import io.stele.ctl.command.Invocation;
 import io.stele.ctl.format.TableFormat;
 import io.stele.ctl.text.CliException;
@@ -39,9 +38,11 @@ public final class TopCommand {
     public static int run(Invocation invocation) {
         return run(
                 invocation,
-                endpoint -> await(new DiagnosticsClient(
-                                invocation.connection(List.of(endpoint)).client())
-                        .json()));
+                endpoint -> await(invocation
+                        .connection(List.of(endpoint))
+                        .client()
+                        .maintenance()
+                        .diagnostics()));
     }
 
     /** {@code diagnostics} returns an endpoint's status page data. */

@@ -2,7 +2,6 @@ package io.stele.ctl.admin;
 
 import static io.stele.ctl.command.Connection.await;
 
-import io.stele.client.DiagnosticsClient;
 import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
 import io.stele.ctl.command.Connection;
@@ -73,7 +72,7 @@ public final class UsageCommand {
         UsageCommand usage = new UsageCommand(invocation);
         boolean isJson = isJson(invocation);
         Connection connection = invocation.connection();
-        await(new DiagnosticsClient(connection.client()).json()); // refused without root
+        await(connection.client().maintenance().diagnostics()); // refused without root
         connection.stream(Octets.toBytes(usage.prefix), GetOptions.DEFAULT.withPrefix(), usage::add);
         usage.endGroup();
         List<Group> groups =

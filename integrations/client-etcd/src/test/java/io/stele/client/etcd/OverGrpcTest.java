@@ -9,7 +9,6 @@ import io.stele.client.BlockingClient;
 import io.stele.client.Bytes;
 import io.stele.client.ClusterState;
 import io.stele.client.DeleteOptions;
-import io.stele.client.DiagnosticsClient;
 import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
 import io.stele.client.Member;
@@ -91,7 +90,7 @@ final class OverGrpcTest {
                         .created(),
                 client.index().list(),
                 client.cluster().addAutoPromoted(List.of("http://127.0.0.1:1")),
-                new DiagnosticsClient(client).json())) {
+                client.maintenance().diagnostics())) {
             assertEquals(ErrorCode.UNIMPLEMENTED, failure(result).code());
             assertTrue(failure(result).getMessage().startsWith("stele: etcd "));
         }

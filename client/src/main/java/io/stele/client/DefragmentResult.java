@@ -1,4 +1,0 @@
-package io.stele.client;
-
-/** The result of {@link MaintenanceClient#defragment}. */
-public record DefragmentResult(Header header) {}
