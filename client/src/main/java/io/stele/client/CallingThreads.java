@@ -17,11 +17,6 @@ final class CallingThreads {
     private final CapacityQueue queue;
     private final Map<Thread, Caller> threads = new WeakHashMap<>();
 
-    /** The thread that has started the last request, and its ID. */
-    private Caller last;
-
-    private long lastId;
-
     CallingThreads(SteleClient client, ClientContext context, ClientMemory budget, CapacityQueue queue) {
         this.client = client;
         this.context = context;
@@ -38,15 +33,6 @@ final class CallingThreads {
             }
             return caller;
         }
-    }
-
-    /** Like {@link #current}, whose ID this is, but faster for a series of requests. Call under the lock. */
-    Caller ofThread(long id) {
-        if (last == null || id != lastId) {
-            last = current();
-            lastId = id;
-        }
-        return last;
     }
 
     /** The calling thread will wait for its next request. That matters only while results wait for their callbacks. */

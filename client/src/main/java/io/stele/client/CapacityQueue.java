@@ -119,7 +119,7 @@ final class CapacityQueue {
         boolean hasPass;
         boolean isAdmitted;
         synchronized (budget) {
-            CallingThreads.Caller caller = dispatcher.callers.ofThread(request.threadId());
+            CallingThreads.Caller caller = dispatcher.callers.current();
             call.startedBy(caller, caller.takeIsBlockingCall());
             request.charge.reset(budget.futures);
             hasPass = !request.is(Trait.PRIORITY) && caller.tryUsePass();
@@ -245,7 +245,6 @@ final class CapacityQueue {
     }
 
     private void add(ArrayDeque<Request> requests, Request request, boolean isFirst) {
-        request.deadline.onDelayed();
         hasMixedTimeouts = (hasMixedTimeouts && !isEmpty()) || request.deadline.isOwn();
         if (isFirst) {
             requests.addFirst(request);

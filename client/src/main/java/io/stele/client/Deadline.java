@@ -1,7 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.internal.Scheduler;
-
 /** When a {@link Request} began, and when it times out. */
 final class Deadline {
     private long startNs;
@@ -9,13 +7,11 @@ final class Deadline {
     private long atNs;
     private long timeoutNs;
     private boolean isOwn;
-    private boolean isDelayed;
 
     /** The call's own timeout is 0 if the client's applies. */
     void start(long nowNs, long ownTimeoutNs, long clientsTimeoutNs) {
         startNs = nowNs;
         admittedNs = nowNs;
-        isDelayed = false;
         isOwn = ownTimeoutNs != 0;
         timeoutNs = isOwn ? ownTimeoutNs : clientsTimeoutNs;
         atNs = nowNs + timeoutNs;
@@ -31,16 +27,6 @@ final class Deadline {
     /** The request has waited until now for the client's own limits. */
     void onAdmitted(long nowNs) {
         admittedNs = nowNs;
-    }
-
-    /** The request is not sent by the call that has started it. */
-    void onDelayed() {
-        isDelayed = true;
-    }
-
-    /** The time at which the request is being sent. For most, that is their start, which saves reading the clock. */
-    long sendingNs(Scheduler scheduler) {
-        return isDelayed ? scheduler.nanoTime() : startNs;
     }
 
     /** The part of the timeout that the request has spent waiting for the cluster, such as for a session. */

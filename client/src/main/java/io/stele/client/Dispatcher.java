@@ -99,7 +99,6 @@ final class Dispatcher {
     /** Sends a request that was admitted earlier, or queues it ahead of new ones. Never blocks. */
     void submit(Request request) {
         waiting.remove(request); // before sending it, since a failure may add it again
-        request.deadline.onDelayed();
         if (request.isSettled()) { // cancelled: it must not overwrite the caller's later writes
             request.drop(true, request.attempts.isUncertain());
         } else if ((!request.is(Trait.PRIORITY) && queue.hasAdmitted()) || !send(request)) {

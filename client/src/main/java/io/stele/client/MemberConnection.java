@@ -273,7 +273,7 @@ final class MemberConnection implements ServerHandler {
         long timeoutNs = client.context.requestTimeoutNs;
         long spentNs = 0;
         if (pending.handler instanceof Request call) {
-            long nowNs = call.deadline.sendingNs(client.context.scheduler);
+            long nowNs = nanoTime();
             timeoutNs = Math.max(0, call.toldTimeoutNs(nowNs));
             spentNs = timeoutNs == Long.MAX_VALUE ? 0 : call.deadline.spentNs(nowNs);
         }
