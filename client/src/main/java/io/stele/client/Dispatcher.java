@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Takes each admitted request to a connection: it numbers it and retries it. A request that no connection takes waits in
- * the {@link CapacityQueue}.
+ * Takes each admitted request to a connection: it numbers it and retries it. A request that no connection takes waits
+ * in the {@link CapacityQueue}.
  */
 final class Dispatcher {
     private static final String NO_LEADER =
