@@ -281,6 +281,11 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return raw;
     }
 
+    /** Returns the low-level interface of one connection, numbered from 0. */
+    public RawClient raw(int connection) {
+        return new RawClient(new ConnectionSlot[] {connectionSlots[connection]});
+    }
+
     /**
      * Withdraws latches, registrations and pending waits, fails pending requests, ends watches and keep-alives, and
      * closes the connections. Sessions and held locks that were not closed first last until their TTL ends.
