@@ -404,7 +404,8 @@ final class CapacityQueue {
             return null;
         }
         boolean isFirst = next == null
-                || (next == arrivals && arrivals.peek().deadline.startNs() - waitersSinceNs.peekLong() > 0);
+                || ((next == arrivals || !dispatcher.isConnected())
+                        && (arrivals.isEmpty() || arrivals.peek().deadline.startNs() - waitersSinceNs.peekLong() > 0));
         if (!isFirst || !(dispatcher.isClosed || budget.shortage(0, 0) == null)) {
             return null;
         }
@@ -469,7 +470,9 @@ final class CapacityQueue {
         }
         boolean isHeld = requests != admitted && requests != arrivals;
         if (requests != admitted && !request.is(Trait.PRIORITY)) {
-            request.deadline.onProgress(isHeld ? nowNs : progressNs);
+            boolean isPaused = isHeld
+                    && (dispatcher.isConnected() || request.charge.account().isFull());
+            request.deadline.onProgress(isPaused ? nowNs : progressNs);
         }
         if (!dispatcher.isClosed && !request.isOver(nowNs)) {
             return null;
