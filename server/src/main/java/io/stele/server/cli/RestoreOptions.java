@@ -4,6 +4,7 @@ import io.stele.backup.snapshot.RestoreSource;
 import io.stele.node.lineage.Lineage;
 import io.stele.node.snapshot.RevisionJump;
 import io.stele.node.snapshot.SnapshotRestore;
+import io.stele.server.config.DefaultDataDirectory;
 import io.stele.server.directory.FormerLineage;
 import io.stele.server.directory.SetAside;
 import io.stele.server.directory.WalDirectory;
@@ -23,8 +24,8 @@ import picocli.CommandLine.Option;
 final class RestoreOptions {
     @Option(
             names = "--data-dir",
-            defaultValue = "stele.data",
-            description = "Data directory to create; must be empty or absent (default: ${DEFAULT-VALUE}).")
+            description = "Data directory to create; must be empty or absent (default: NAME.stele if that exists,"
+                    + " else stele.data).")
     private Path dataDirectory;
 
     @Option(
@@ -100,6 +101,9 @@ final class RestoreOptions {
 
     /** Creates the data directory. For {@code bump} and {@code ofBackup}, see {@link RevisionJump.Restore}. */
     SnapshotRestore.Result restore(RestoreSource source, Long bump, long ofBackup) throws IOException {
+        if (dataDirectory == null) {
+            dataDirectory = DefaultDataDirectory.forRestore(name, Path.of(""));
+        }
         try (FileAccess data = FileAccess.to(dataDirectory);
                 FileAccess wal = FileAccess.to(hasWalDirectory() ? walDirectory : dataDirectory)) {
             Owner account = data.account().isOther() ? data.account() : wal.account();

@@ -33,4 +33,10 @@ public final class DefaultDataDirectory {
         }
         return common;
     }
+
+    /** A restore writes to {@code stele.data}, unless the member has data elsewhere, which the restore has to check. */
+    public static Path forRestore(String name, Path workingDirectory) {
+        Path used = of(name, workingDirectory);
+        return Files.exists(used, NOFOLLOW_LINKS) ? used : of(NAME_DEFAULT, workingDirectory);
+    }
 }

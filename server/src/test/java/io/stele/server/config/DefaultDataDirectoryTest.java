@@ -37,6 +37,13 @@ final class DefaultDataDirectoryTest {
     }
 
     @Test
+    void shouldRestoreWhereTheMemberHasItsData() throws IOException {
+        Path own = Files.createDirectory(here.resolve("m1.stele"));
+        assertEquals(own, DefaultDataDirectory.forRestore("m1", here));
+        assertEquals(here.resolve("stele.data"), DefaultDataDirectory.forRestore("m2", here));
+    }
+
+    @Test
     void shouldNotGuessBetweenTwoDirectories() throws IOException {
         Files.createDirectory(here.resolve("stele.data"));
         Files.createDirectory(here.resolve("m1.stele"));
