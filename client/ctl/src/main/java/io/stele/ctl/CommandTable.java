@@ -77,9 +77,7 @@ final class CommandTable {
                         auth(),
                         compaction(),
                         Completion.command(),
-                        new Command("defrag", "Succeeds without effect: Stele reclaims space continuously")
-                                .flags(Flag.bool("cluster", "use all endpoints from the cluster member list"))
-                                .does(MaintenanceCommands::defrag),
+                        defrag(),
                         del(),
                         downgrade(),
                         elect(),
@@ -101,17 +99,26 @@ final class CommandTable {
                         top(),
                         txn(),
                         UndeleteCommand.command(),
-                        new Command("usage [prefix]", "Shows which keys take the space")
-                                .flags(
-                                        Flag.number("depth", "segments after the prefix by which keys are grouped")
-                                                .withDefault("1"),
-                                        Flag.string("separator", "/", "what ends a segment"),
-                                        Flag.number("limit", "rows to show; 0 for all")
-                                                .withDefault("50"))
-                                .does(UsageCommand::run),
+                        usage(),
                         user(),
                         new Command("version", "Prints the version of stelectl").does(CommandTable::version),
                         watch());
+    }
+
+    private static Command defrag() {
+        return new Command("defrag", "Succeeds without effect: Stele reclaims space continuously")
+                .flags(Flag.bool("cluster", "use all endpoints from the cluster member list"))
+                .does(MaintenanceCommands::defrag);
+    }
+
+    private static Command usage() {
+        return new Command("usage [prefix]", "Shows which keys take the space")
+                .flags(
+                        Flag.number("depth", "segments after the prefix by which keys are grouped")
+                                .withDefault("1"),
+                        Flag.string("separator", "/", "what ends a segment"),
+                        Flag.number("limit", "rows to show; 0 for all").withDefault("50"))
+                .does(UsageCommand::run);
     }
 
     private static int version(Invocation invocation) {
