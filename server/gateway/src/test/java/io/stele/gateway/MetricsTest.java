@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 @TestInstance(Lifecycle.PER_CLASS)
 class MetricsTest {
     private static final Pattern SAMPLE = Pattern.compile(
-            "([a-zA-Z_:][a-zA-Z0-9_:]*)(\\{(?:[a-z_]+=\"[^\"\\\\\n]*\",?)+})? (-?[0-9.]+(?:E-?[0-9]+)?)");
+            "([a-zA-Z_:][a-zA-Z0-9_:]*)(\\{(?:[a-zA-Z_]+=\"[^\"\\\\\n]*\",?)+})? (-?[0-9.]+(?:E-?[0-9]+)?)");
 
     @AutoClose
     private final TestNode node = TestNode.temporary();
