@@ -5,13 +5,13 @@ import io.stele.perf.report.Figures;
 import io.stele.perf.report.Summary;
 import io.stele.perf.report.Verdict;
 import io.stele.perf.report.Verdict.Check;
+import io.stele.perf.report.Verdict.Difference;
 import io.stele.perf.report.Verdict.Status;
 import io.stele.perf.workload.Threshold;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 /**
  * Decides whether the candidate is worse than the baseline. A figure has regressed if its whole confidence interval
  * is worse than the tolerance. It passes if the measured loss is within the tolerance and the interval rules out a
- * large one. Otherwise the data cannot decide. Of a figure that has no interval, the measured change decides.
+ * large one. Otherwise the data cannot decide. Of a figure that has no interval, the measured change decides. A figure
+ * is better if its whole interval is better than the tolerance.
  */
 public final class Regression {
     public static final int SAMPLES_MIN = 3;
@@ -87,9 +88,13 @@ public final class Regression {
     }
 
     private final double tolerance;
+    private final String baselineName;
+    private final String candidateName;
 
-    public Regression(double tolerancePercent) {
+    public Regression(double tolerancePercent, String baselineName, String candidateName) {
         tolerance = tolerancePercent;
+        this.baselineName = baselineName;
+        this.candidateName = candidateName;
     }
 
     /** Rounds in which two clusters took turns. The verdict must be the same with and without the invalid ones. */
@@ -168,10 +173,10 @@ public final class Regression {
     private Verdict decide(Side before, Side after, boolean isPaired, List<String> notes) {
         String lost = " failed or were never sent";
         if (before.lost() > 0) {
-            return invalid(Figures.count(before.lost()) + " requests to the baseline" + lost, notes);
+            return invalid(Figures.count(before.lost()) + " requests to " + baselineName + lost, notes);
         }
         if (after.lost() > 0) {
-            String headline = "regression: " + Figures.count(after.lost()) + " requests to the candidate" + lost;
+            String headline = Figures.count(after.lost()) + " requests to " + candidateName + lost;
             return new Verdict(Status.FAIL, headline, List.of(), notes);
         }
         if (Math.min(before.parts.size(), after.parts.size()) < SAMPLES_MIN) {
@@ -184,12 +189,12 @@ public final class Regression {
         before.whole.forEach((name, was) -> {
             if (!after.whole.containsKey(name)) {
                 if (judged.contains(name)) {
-                    checks.put(name, Check.undecided(name, "the candidate has no samples"));
+                    checks.put(name, Check.undecided(name, candidateName + " has no samples"));
                 }
                 return;
             }
             double now = after.whole.get(name);
-            String label = name + " " + percent(now / was);
+            String label = name + " " + Figures.change(now / was);
             String both = Summary.show(name, was) + " to " + Summary.show(name, now);
             if (judged.contains(name)) {
                 double[] a = before.deviations(name);
@@ -220,9 +225,9 @@ public final class Regression {
                             .filter(met -> met.condition().equals(missed.condition()))
                             .count()
                     >= before.runs.size()) {
-                checks.put("only the baseline meets " + missed.condition(), missed);
+                checks.put("only " + baselineName + " meets " + missed.condition(), missed);
             } else {
-                allNotes.add("the candidate missed " + missed.condition() + ": " + missed.measured());
+                allNotes.add(candidateName + " missed " + missed.condition() + ": " + missed.measured());
             }
         });
         return conclude(checks, allNotes);
@@ -242,19 +247,17 @@ public final class Regression {
         double loss = 100 * (isRate ? 1 - change.ratio() : change.ratio() - 1);
         double least = 100 * (isRate ? 1 - change.high() : change.low() - 1);
         double most = 100 * (isRate ? 1 - change.low() : change.high() - 1);
-        String measured = both + ", " + percent(change.ratio())
-                + (Double.isNaN(most)
-                        ? " (noise unknown)"
-                        : " (between " + percent(change.low()) + " and " + percent(change.high()) + ")");
         boolean isWorse = (Double.isNaN(least) ? loss : least) > tolerance;
-        String condition = name + " measures at most " + Figures.count(tolerance) + " % worse";
+        boolean isBetter = (Double.isNaN(most) ? loss : most) < -tolerance;
         double large = LARGE_LOSS * Math.max(tolerance, TOLERANCE_PERCENT_DEFAULT);
-        if (loss <= tolerance && most >= large) {
-            return Check.undecided(name + " cannot be " + Figures.count(large) + " % worse", measured);
-        }
-        return !isWorse && loss > tolerance
-                ? Check.undecided(condition, measured)
-                : new Check(condition, measured, !isWorse);
+        boolean mayBeLarge = loss <= tolerance && most >= large;
+        boolean isUndecided = mayBeLarge || (!isWorse && loss > tolerance);
+        String condition = mayBeLarge
+                ? name + " cannot be " + Figures.count(large) + " % worse"
+                : name + " measures at most " + Figures.count(tolerance) + " % worse";
+        Difference difference = new Difference(name, change.ratio(), change.low(), change.high(), isBetter);
+        return new Check(
+                condition, both + ", " + difference.text(), !isWorse && !isUndecided, isUndecided, null, difference);
     }
 
     private static Verdict conclude(Map<String, Check> byLabel, List<String> notes) {
@@ -272,10 +275,6 @@ public final class Regression {
                         checks,
                         notes)
                 : new Verdict(Status.PASS, "no regression in these figures", checks, notes);
-    }
-
-    private static String percent(double ratio) {
-        return String.format(Locale.ROOT, "%+,d %%", Math.round(100 * (ratio - 1)));
     }
 
     private static Verdict invalid(String reason, List<String> notes) {

@@ -1,6 +1,5 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.answer.Regression;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
 import io.stele.perf.option.DurationConverter;
@@ -13,7 +12,6 @@ import io.stele.perf.versus.OperationsSuite;
 import io.stele.perf.versus.ProductionSuite;
 import io.stele.settings.Version;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,12 +21,11 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** {@code stele-bench}: its commands, and {@code --compare}. */
+/** {@code stele-bench} and its commands. */
 @Command(
         name = "stele-bench",
         scope = ScopeType.INHERIT,
@@ -38,16 +35,6 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         description = "Measures a Stele or etcd cluster, or compares two measurements.")
 public final class BenchCommand implements Callable<Integer> {
-    @Option(
-            names = "--compare",
-            arity = "2",
-            paramLabel = "REPORT",
-            description = "Compare two reports as the command compare does, but exit with 0 for any verdict.")
-    private List<Path> compared;
-
-    @Option(names = "--report", paramLabel = "DIR", description = "With --compare: write index.html there as well.")
-    private Path report;
-
     @Spec
     private CommandSpec spec;
 
@@ -159,16 +146,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
-        if (compared == null) {
-            throw new ParameterException(spec.commandLine(), "a command is missing; see --help for the list");
-        }
-        CompareCommand.compareSaved(
-                compared.subList(0, 1),
-                compared.subList(1, 2),
-                Regression.TOLERANCE_PERCENT_DEFAULT,
-                report,
-                console.out());
-        return CommandLine.ExitCode.OK;
+    public Integer call() {
+        throw new ParameterException(spec.commandLine(), "a command is missing; see --help for the list");
     }
 }

@@ -5,6 +5,7 @@ import io.stele.perf.answer.Regression;
 import io.stele.perf.answer.Sections;
 import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.PhaseResult;
+import io.stele.perf.load.Target;
 import io.stele.perf.report.Comparison;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
@@ -12,9 +13,9 @@ import io.stele.perf.report.RunPage;
 import io.stele.perf.report.Stage;
 import io.stele.perf.report.Summary;
 import io.stele.perf.report.Verdict;
+import io.stele.perf.target.Targets;
 import io.stele.perf.workload.Workload;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,8 +39,9 @@ import picocli.CommandLine.Parameters;
             "       stele-bench compare [OPTIONS] WORKLOAD --baseline-context=FILE"
         },
         description = {
-            "Did it regress? Compares saved runs, or runs a workload on two clusters in turns.",
+            "Is it better, or did it regress? Compares saved runs, or runs a workload on two clusters in turns.",
             "The usual connection flags name the candidate, and the --baseline flags the other cluster.",
+            "Both get the same client: the Java client if both are Stele, and otherwise gRPC.",
             "Exits with 1 for a regression beyond the noise and the tolerance, and with 3 if the runs cannot decide."
         })
 final class CompareCommand extends WorkloadCommand {
@@ -59,6 +61,16 @@ final class CompareCommand extends WorkloadCommand {
 
     @Option(names = "--duration", paramLabel = "TIME", description = "Length of each run. Default: ${DEFAULT-VALUE}")
     private String duration = "3s";
+
+    @Option(names = "--details", description = "Also print every figure and check, and how the runs differ.")
+    private boolean printsDetails;
+
+    @Option(
+            names = "--baseline-target",
+            order = 117,
+            paramLabel = "CLIENT",
+            description = "Another client for the baseline. Default: the one of --target")
+    private String baselineTarget;
 
     @Mixin
     private Baseline baseline;
@@ -99,23 +111,21 @@ final class CompareCommand extends WorkloadCommand {
                 "give two reports, or a workload with --baseline-context or --baseline-endpoints");
         return arguments.size() == 1
                 ? compareClusters()
-                : compareSaved(paths(arguments.get(0)), paths(arguments.get(1)), tolerance, engine.report, out());
+                : compareSaved(paths(arguments.get(0)), paths(arguments.get(1)));
     }
 
     private static List<Path> paths(String reports) {
         return Stream.of(reports.split(",", -1)).map(Path::of).toList();
     }
 
-    /** Returns the exit code. {@code report} may be null. */
-    static int compareSaved(List<Path> baseline, List<Path> candidate, double tolerance, Path report, PrintWriter out)
-            throws IOException {
-        OldReport.setAside(report, List.of("verdict.json"));
-        List<Sections> before = read(baseline);
-        List<Sections> after = read(candidate);
+    private int compareSaved(List<Path> baselines, List<Path> candidates) throws IOException {
+        OldReport.setAside(engine.report, List.of("verdict.json"));
+        List<Sections> before = read(baselines);
+        List<Sections> after = read(candidates);
         var comparison = new Comparison(
                 before.stream().map(Sections::run).toList(),
                 after.stream().map(Sections::run).toList());
-        return conclude(comparison, new Regression(tolerance).ofRuns(before, after), report, out);
+        return conclude(comparison, regression(comparison).ofRuns(before, after));
     }
 
     /** Sorted, because the charts show the middle one. */
@@ -139,8 +149,16 @@ final class CompareCommand extends WorkloadCommand {
                 "--rounds must be between " + Regression.SAMPLES_MIN + " and " + ROUNDS_MAX);
         Workload workload = workload(arguments.get(0), file -> file.override("duration", duration));
         require(workload.fleet() == null, "two fleets cannot take turns: run each with --report, and compare those");
-        try (Experiment first = experiment(access.other("--baseline-", baseline.context), workload, rounds);
-                Experiment second = experiment(access.connection(), workload, rounds)) {
+        require(
+                baselineTarget == null || Targets.NAMES.contains(baselineTarget),
+                "--baseline-target must be auto, stele, stele-buffer or etcd, not '" + baselineTarget + "'");
+        AccessOptions.Connection old = access.other("--baseline-", baseline.context);
+        AccessOptions.Connection candidate = access.connection();
+        String target = baselineTarget == null && engine.target.equals(Targets.AUTO)
+                ? commonTarget(old, candidate)
+                : engine.target;
+        try (Experiment first = experiment(old, baselineTarget == null ? target : baselineTarget, workload, rounds);
+                Experiment second = experiment(candidate, target, workload, rounds)) {
             first.prepare();
             second.prepare();
             Turns before = new Turns("baseline", first, first.watchStages(), new ArrayList<>());
@@ -149,13 +167,26 @@ final class CompareCommand extends WorkloadCommand {
             for (int round = 1; round <= rounds && goesOn; round++) { // a steady drift favours neither
                 goesOn = round % 2 == 1 ? take(before) && take(after) : take(after) && take(before);
             }
-            Verdict verdict = new Regression(tolerance).ofRounds(before.results, after.results, workload.thresholds());
-            if (after.results.isEmpty()) {
+            if (after.results.isEmpty()) { // the first round was stopped
                 print(ResultText.of(save(before), null));
-                return verdict.exitCode();
+                return Verdict.Status.INVALID.exitCode();
             }
-            return conclude(new Comparison(List.of(save(before)), List.of(save(after))), verdict, engine.report, out());
+            var comparison = new Comparison(List.of(save(before)), List.of(save(after)));
+            return conclude(
+                    comparison, regression(comparison).ofRounds(before.results, after.results, workload.thresholds()));
         }
+    }
+
+    /** Stele and etcd both speak gRPC. */
+    private String commonTarget(AccessOptions.Connection one, AccessOptions.Connection other) {
+        try (Target first = console().open(Targets.AUTO, one);
+                Target second = console().open(Targets.AUTO, other)) {
+            return first.protocol().equals(second.protocol()) ? first.protocol() : "etcd";
+        }
+    }
+
+    private Regression regression(Comparison comparison) {
+        return new Regression(tolerance, comparison.baselineName(), comparison.candidateName());
     }
 
     private record Turns(String name, Experiment experiment, Supplier<List<Stage>> stages, List<PhaseResult> results) {}
@@ -165,7 +196,7 @@ final class CompareCommand extends WorkloadCommand {
         PhaseResult result =
                 turns.experiment.measure(turns.experiment.workload().pace().rate(), null, PhaseListener.NONE);
         turns.results.add(result);
-        print(String.format(
+        console().err().println(String.format(
                 Locale.ROOT,
                 "round %2d of %d  %-9s  %9s/s  %s",
                 turns.results.size(),
@@ -187,12 +218,16 @@ final class CompareCommand extends WorkloadCommand {
         return summary;
     }
 
-    private static int conclude(Comparison comparison, Verdict verdict, Path report, PrintWriter out)
-            throws IOException {
-        if (report != null) {
-            comparison.write(report, verdict);
+    private int conclude(Comparison comparison, Verdict verdict) throws IOException {
+        if (engine.report != null) {
+            comparison.write(engine.report, verdict);
         }
-        out.println(comparison.text() + "\n" + ResultText.ending(verdict, report));
+        print(comparison.text(verdict));
+        if (printsDetails) {
+            print(comparison.details());
+        }
+        Verdict brief = new Verdict(verdict.status(), verdict.headline(), List.of(), List.of());
+        print(ResultText.ending(printsDetails ? verdict : brief, engine.report));
         return verdict.exitCode();
     }
 }

@@ -71,12 +71,12 @@ final class EngineOptions {
 
     /** An unwritable report fails here, before any load. */
     Experiment experiment(
-            Console console, AccessOptions.Connection cluster, Workload workload, Experiment.Placement placement)
+            Console console, AccessOptions.Connection cluster, String client, Workload workload, Experiment.Placement placement)
             throws IOException {
         if (report != null) {
             Files.createDirectories(report);
         }
-        Site site = new Site(console.targets(), target, cluster.endpoints(), cluster.access(), connections, ioThreads);
+        Site site = new Site(console.targets(), client, cluster.endpoints(), cluster.access(), connections, ioThreads);
         return new Experiment(site, workload, placement, new SystemClock(), console.progress(progress));
     }
 

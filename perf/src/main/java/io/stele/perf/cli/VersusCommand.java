@@ -253,7 +253,7 @@ final class VersusCommand extends GuardedCommand {
             var cluster = new AccessOptions.Connection(
                     contender.endpoints, contender.cluster == null ? access.toAccess() : contender.cluster.access());
             experiment = plan.engine.experiment(
-                    console(), cluster, plan.workload, plan.options.placement(plan.engine, rounds));
+                    console(), cluster, contender.protocol, plan.workload, plan.options.placement(plan.engine, rounds));
             experiments.put(name, experiment);
             experiment.prepare();
         } else {

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
@@ -89,9 +90,14 @@ final class Chart {
 
     /** Adds the verdict's thresholds that have this chart's unit. Old reports have no verdict. */
     void limits(Verdict verdict) {
+        limits(verdict, bound -> true);
+    }
+
+    void limits(Verdict verdict, Predicate<Verdict.Bound> applies) {
         Stream.ofNullable(verdict)
                 .flatMap(each -> each.checks().stream())
                 .filter(check -> check.bound() != null && check.bound().isRate() == (y != Scale.LATENCY))
+                .filter(check -> applies.test(check.bound()))
                 .forEach(check -> limits.computeIfAbsent(check.bound().value(), none -> new TreeSet<>())
                         .add(check.condition()));
     }

@@ -1,83 +1,185 @@
 package io.stele.perf.report;
 
+import io.stele.perf.report.Verdict.Check;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeSet;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** Two reports against each other: throughput, latencies and their ratios, as a table for a terminal and as a page. */
+/**
+ * The report of a baseline and a candidate, for a terminal and as a page: the answer, each side's thresholds, a chart
+ * for each operation, and then the details. Tables have the figures that the verdict rests on, and curves show each
+ * side's middle run.
+ */
 public final class Comparison {
-    private final Summary a;
-    private final Summary b;
-    private final List<List<String>> rows = new ArrayList<>();
+    private static final int BAR_LENGTH = 24;
 
-    /** The table has the figures that the verdict rests on. The charts show each side's middle run. */
-    public Comparison(List<Summary> baseline, List<Summary> candidate) {
-        a = baseline.get(baseline.size() / 2);
-        b = candidate.get(candidate.size() / 2);
-        Map<String, Double> after = Summary.figures(candidate);
-        Summary.figures(baseline).forEach((name, was) -> {
-            double now = after.getOrDefault(name, Double.NaN);
-            boolean isRate = name.equals(Summary.RATE);
-            String change = Figures.ratio(Math.max(was, now), Math.min(was, now))
-                    + ((now > was) == isRate ? " better" : " worse");
-            rows.add(List.of(
-                    isRate ? "throughput" : name,
-                    Summary.show(name, was),
-                    Summary.show(name, now),
-                    Math.abs(now / was - 1) < 0.005 ? "the same" : was * now > 0 ? change : Figures.NONE));
-        });
-        rows.add(List.of("value bytes per second", bytes(baseline), bytes(candidate), ""));
-        rows.add(List.of("errors", errors(baseline), errors(candidate), ""));
-        rows.add(List.of("runs", "" + baseline.size(), "" + candidate.size(), ""));
+    private final Contender baseline;
+    private final Contender candidate;
+    private final Map<String, Double> before;
+    private final Map<String, Double> after;
+
+    /** Each side's runs are in the order of their latency. */
+    public Comparison(List<Summary> baselineRuns, List<Summary> candidateRuns) {
+        baseline = Contender.of(baselineRuns, "baseline", candidateRuns.get(0));
+        candidate = Contender.of(candidateRuns, "candidate", baselineRuns.get(0));
+        before = Summary.figures(baselineRuns);
+        after = Summary.figures(candidateRuns);
     }
 
-    private static String bytes(List<Summary> runs) {
-        return Figures.bytes(Figures.median(
-                runs.stream().mapToDouble(run -> run.bytes() / Math.max(1e-9, run.seconds()))));
+    public String baselineName() {
+        return baseline.name();
     }
 
-    private static String errors(List<Summary> runs) {
-        return Figures.count(runs.stream().mapToLong(Summary::errorCount).sum());
+    public String candidateName() {
+        return candidate.name();
+    }
+
+    /** One figure of a chart. The check is that of the regression verdict. */
+    private record Row(String figure, double before, double after, Optional<Check> check) {
+        String label() {
+            return figure.substring(figure.lastIndexOf(' ') + 1);
+        }
+
+        String change() {
+            return check.map(each -> each.difference().text()
+                            + (each.difference().better() ? ", better" : "")
+                            + (each.holds() ? "" : each.undecided() ? ", UNCLEAR" : ", WORSE"))
+                    .orElse("");
+        }
+    }
+
+    /** One operation, or all together. {@code lane} is null for the latter. */
+    private record Operation(String name, String lane, List<Row> rows) {}
+
+    private List<Operation> operations(Verdict verdict) {
+        Function<String, Row> row = figure -> new Row(
+                figure,
+                before.getOrDefault(figure, Double.NaN),
+                after.getOrDefault(figure, Double.NaN),
+                verdict.checks().stream()
+                        .filter(check -> check.difference() != null
+                                && check.difference().figure().equals(figure))
+                        .findFirst());
+        Summary run = baseline.middle();
+        List<Operation> operations = new ArrayList<>();
+        for (String lane : run.byOperation().keySet()) {
+            operations.add(new Operation(lane, lane, List.of(row.apply(lane + " p50"), row.apply(lane + " p99"))));
+        }
+        List<Row> rows = Stream.of(Summary.RATE, "p50", "p99").map(row).toList();
+        if (run.lanes().size() == 1) {
+            operations.add(0, new Operation(run.lanes().keySet().iterator().next(), null, rows));
+        } else {
+            operations.add(new Operation("all operations", null, rows));
+        }
+        return operations;
+    }
+
+    private Stream<Contender> sides() {
+        return Stream.of(baseline, candidate);
+    }
+
+    private List<String> heading(String first, String... last) {
+        return Stream.concat(Stream.of(first, baseline.name(), candidate.name()), Stream.of(last))
+                .toList();
+    }
+
+    private String answer(Verdict verdict) {
+        String protocol = Contender.protocol(baseline.middle());
+        boolean isCommon = !protocol.isEmpty() && protocol.equals(Contender.protocol(candidate.middle()));
+        return Answer.of(
+                candidate.name(),
+                baseline.name() + (isCommon ? ", both" + protocol : ""),
+                verdict,
+                sides().allMatch(side -> side.invalid().isEmpty()));
+    }
+
+    /** Why the figures do not describe the servers. */
+    private List<String> warnings(Verdict verdict) {
+        List<String> invalid = sides().flatMap(side -> side.invalid().stream()).toList();
+        return invalid.isEmpty() && verdict.checks().isEmpty() ? verdict.notes() : invalid;
+    }
+
+    private String load() {
+        return candidate.middle().scenario() + ": " + candidate.middle().load();
+    }
+
+    /** Each condition of the runs, as the given function writes it, and a cell for each side. */
+    private List<List<String>> thresholds(Function<String, String> name, Function<Check, String> cell) {
+        return sides().flatMap(Contender::checks)
+                .map(Check::condition)
+                .distinct()
+                .map(each -> row(name.apply(each), side -> side.check(each).map(cell).orElse(Figures.NONE)))
+                .toList();
+    }
+
+    /** Without the details and the verdict. */
+    public String text(Verdict verdict) {
+        StringBuilder text = new StringBuilder(answer(verdict) + "\n");
+        warnings(verdict).forEach(warning -> text.append(warning + "\n"));
+        text.append("\n" + load() + "\n");
+        text.append(TextTable.format(heading("thresholds"), thresholds(name -> name, Check::cell)));
+        for (Operation operation : operations(verdict)) {
+            text.append("\n" + operation.name + "\n");
+            for (Row row : operation.rows) {
+                text.append(bar(row.label(), baseline, row, row.before).stripTrailing() + "\n");
+                text.append((bar("", candidate, row, row.after) + row.change()).stripTrailing() + "\n");
+            }
+        }
+        return text.toString();
+    }
+
+    private String bar(String label, Contender side, Row row, double value) {
+        int nameLength = Math.max(baseline.name().length(), candidate.name().length());
+        int length = (int) Math.ceil(BAR_LENGTH * (value / Math.max(row.before, row.after)));
+        return ("  %-4s  %-" + nameLength + "s  %9s  %-" + BAR_LENGTH + "s  ")
+                .formatted(label, side.name(), Summary.show(row.figure, value), "█".repeat(length));
+    }
+
+    /** What the page folds away. */
+    public String details() {
+        return TextTable.format(heading("all figures"), figures()) + "\n"
+                + TextTable.format(heading("differences"), differences());
+    }
+
+    private List<List<String>> figures() {
+        List<List<String>> rows = new ArrayList<>();
+        before.forEach((name, was) -> rows.add(
+                List.of(name, Summary.show(name, was), Summary.show(name, after.getOrDefault(name, Double.NaN)))));
+        rows.add(row("value bytes per second", side -> Figures.bytes(
+                Figures.median(side.runs().stream().mapToDouble(run -> run.bytes() / Math.max(1e-9, run.seconds()))))));
+        rows.add(row("errors", side -> Figures.count(
+                side.runs().stream().mapToLong(Summary::errorCount).sum())));
+        rows.add(row("runs", side -> "" + side.runs().size()));
+        return rows;
+    }
+
+    private List<String> row(String name, Function<Contender, String> cell) {
+        return List.of(name, cell.apply(baseline), cell.apply(candidate));
     }
 
     /** The options and machine facts that differ between the runs, and so weaken the comparison. */
-    List<List<String>> differences() {
-        List<List<String>> differences = new ArrayList<>();
-        if (!a.scenario().equals(b.scenario())) {
-            differences.add(List.of("scenario", a.scenario(), b.scenario()));
-        }
-        differences(a.options(), b.options(), differences);
-        differences(a.machine(), b.machine(), differences);
-        return differences;
+    private List<List<String>> differences() {
+        return sides().flatMap(side -> facts(side).keySet().stream())
+                .distinct()
+                .map(name -> row(name, side -> facts(side).getOrDefault(name, Figures.NONE)))
+                .filter(row -> !row.get(1).equals(row.get(2)))
+                .toList();
     }
 
-    private static void differences(Map<String, String> a, Map<String, String> b, List<List<String>> into) {
-        TreeSet<String> names = new TreeSet<>(a.keySet());
-        names.addAll(b.keySet());
-        for (String name : names) {
-            if (!Objects.equals(a.get(name), b.get(name))) {
-                into.add(List.of(name, a.getOrDefault(name, "–"), b.getOrDefault(name, "–")));
-            }
-        }
-    }
-
-    private List<String> heading() {
-        return List.of("", "A", "B", "B is");
-    }
-
-    public String text() {
-        StringBuilder text = new StringBuilder(describe("A", a) + "\n" + describe("B", b) + "\n\n");
-        text.append(TextTable.format(heading(), rows));
-        List<List<String>> differences = differences();
-        if (!differences.isEmpty()) {
-            text.append("\nThey differ in\n").append(TextTable.format(List.of("", "A", "B"), differences));
-        }
-        return text.toString();
+    private static Map<String, String> facts(Contender side) {
+        Map<String, String> facts = new LinkedHashMap<>();
+        facts.put("started", side.middle().startedAt());
+        facts.put("scenario", side.middle().scenario());
+        facts.putAll(side.middle().options());
+        facts.putAll(side.middle().machine());
+        return facts;
     }
 
     /** Writes the page and {@code verdict.json}. */
@@ -87,26 +189,36 @@ public final class Comparison {
     }
 
     String html(Verdict verdict) {
-        String title = a.title() + " : " + b.title();
-        StringBuilder body = new StringBuilder();
-        body.append(verdict.html()).append(Html.heading(2, "The baseline A and the candidate B"));
-        body.append(Html.table(null, List.of(facts("A", a), facts("B", b))));
-        body.append(Html.table(heading(), rows));
-        body.append(Curves.all(2, List.of(new Curves.Named("A", a), new Curves.Named("B", b))));
-        body.append(RunPage.server("Inside A", a)).append(RunPage.server("Inside B", b));
-        if (!differences().isEmpty()) {
-            body.append(Html.heading(2, "Differences"));
-            body.append(Html.table(List.of("", "A", "B"), differences()));
+        List<Curves.Named> runs =
+                sides().map(side -> new Curves.Named(side.name(), side.middle())).toList();
+        List<String> warnings = warnings(verdict);
+        Verdict.Status tone = warnings.isEmpty() ? verdict.status() : Verdict.Status.INVALID;
+        StringBuilder body =
+                new StringBuilder("<section class=\"verdict " + tone + "\">" + Html.heading(1, answer(verdict)));
+        warnings.forEach(warning -> body.append("<p><b>" + Html.escape(warning) + "</b></p>\n"));
+        body.append(Html.dim(load()) + "</section>\n");
+        body.append(Html.markup(heading("thresholds"), thresholds(Html::escape, Check::htmlCell)));
+        body.append("<div class=\"charts\">");
+        for (Operation operation : operations(verdict)) {
+            List<List<String>> rows = operation.rows.stream()
+                    .map(row -> List.of(
+                            row.label(),
+                            Summary.show(row.figure, row.before),
+                            Summary.show(row.figure, row.after),
+                            row.change()))
+                    .toList();
+            body.append("<div>" + Html.heading(2, operation.name) + Curves.operation(operation.lane, runs)
+                    + Html.table(heading("", "change"), rows) + "</div>");
         }
-        body.append(Html.facts("Machine of A", a.machine()));
-        return Html.page(title, body.toString());
-    }
-
-    private static String describe(String name, Summary run) {
-        return String.join("  ", facts(name, run));
-    }
-
-    private static List<String> facts(String name, Summary run) {
-        return List.of(name, run.title(), run.load(), run.startedAt());
+        body.append("</div>\n");
+        body.append(Html.folded("Regression check: " + verdict.status(), verdict.html()));
+        body.append(Html.folded("All figures", Html.table(heading(""), figures()) + Curves.all(2, runs)));
+        sides().forEach(side ->
+                body.append(Html.folded("Inside " + side.name(), RunPage.server("Server", side.middle()))));
+        body.append(Html.folded(
+                "Differences between the runs, and the machine",
+                Html.table(heading(""), differences())
+                        + Html.facts("The generator's machine", baseline.middle().machine())));
+        return Html.page(candidate.name() + " beside " + baseline.name(), body.toString());
     }
 }

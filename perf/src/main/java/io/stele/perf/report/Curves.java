@@ -3,6 +3,7 @@ package io.stele.perf.report;
 import io.stele.perf.load.Sample;
 import io.stele.perf.report.Chart.Scale;
 import java.util.List;
+import java.util.Set;
 
 /** The charts of a run, or of several laid over each other: each run has a colour. */
 final class Curves {
@@ -38,6 +39,21 @@ final class Curves {
                 + cell(headingLevel, "Latency by percentile", percentiles)
                 + cell(headingLevel, "Operations per second over time", throughput)
                 + cell(headingLevel, "Latency against load, second by second", load) + "</div>\n";
+    }
+
+    /** The latency of one operation by percentile, with its thresholds. The lane is null for all operations. */
+    static String operation(String lane, List<Named> runs) {
+        Chart chart = new Chart("percentile", Scale.NINES, Scale.LATENCY);
+        for (int i = 0; i < runs.size(); i++) {
+            Summary run = runs.get(i).summary();
+            Latency times = lane == null ? run.latency() : run.byOperation().get(lane);
+            if (times != null) {
+                distribution(chart, runs.get(i).name(), i, times);
+            }
+            Set<String> names = lane != null ? Set.of(lane) : run.lanes().size() == 1 ? Set.of("", run.lanes().keySet().iterator().next()) : Set.of("");
+            chart.limits(run.verdict(), bound -> bound.lane() != null && names.contains(bound.lane()));
+        }
+        return chart.html();
     }
 
     private static void distribution(Chart chart, String name, int color, Latency times) {

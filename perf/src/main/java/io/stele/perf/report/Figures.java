@@ -70,6 +70,11 @@ public final class Figures {
         return ratio((double) numerator, (double) denominator);
     }
 
+    /** {@code -25 %} for a ratio of 0.75. */
+    public static String change(double ratio) {
+        return String.format(Locale.ROOT, "%+,d %%", Math.round(100 * (ratio - 1)));
+    }
+
     private static String digits(double number) {
         String form = number < 9.995 ? "%.2f" : number < 99.95 ? "%.1f" : "%,.0f";
         return String.format(Locale.ROOT, form, number);

@@ -32,6 +32,9 @@ final class Html {
               gap: 0 24px; }
             .u-legend { width: auto; } .u-legend th, .u-legend td { border: 0; } .u-legend tr { --row: none; }
             body .u-inline.u-live th::after { content: none; }
+            td b { color: var(--tone); } .verdict + .scroll, .charts + details { margin-top: 24px; }
+            .charts th, .charts td { padding: 4px 6px; font-size: 13px; } .charts th { white-space: normal; }
+            summary { cursor: pointer; padding: 8px 0; font-weight: 600; }
             tbody tr:nth-child(even) { background: var(--row); }
             """;
 
@@ -72,12 +75,21 @@ final class Html {
 
     /** The first row is the heading; {@code null} as heading gives a table of words. */
     static String table(List<String> heading, List<List<String>> rows) {
+        return markup(heading, rows.stream().map(Html::escapeAll).toList());
+    }
+
+    private static List<String> escapeAll(List<String> cells) {
+        return cells.stream().map(Html::escape).toList();
+    }
+
+    /** A table whose cells below the heading are HTML already. */
+    static String markup(List<String> heading, List<List<String>> rows) {
         StringBuilder table = new StringBuilder("<div class=\"scroll\"><table")
                 .append(heading == null ? " class=\"words\"" : "")
                 .append(">\n");
         if (heading != null) {
             table.append("<thead>");
-            row(table, "th", heading);
+            row(table, "th", escapeAll(heading));
             table.append("</thead>");
         }
         table.append("<tbody>\n");
@@ -87,8 +99,13 @@ final class Html {
 
     private static void row(StringBuilder table, String tag, List<String> cells) {
         table.append("<tr>");
-        cells.forEach(cell -> table.append("<" + tag + ">" + escape(cell) + "</" + tag + ">"));
+        cells.forEach(cell -> table.append("<" + tag + ">" + cell + "</" + tag + ">"));
         table.append("</tr>\n");
+    }
+
+    /** HTML that shows once the reader opens it. */
+    static String folded(String title, String html) {
+        return "<details><summary>" + escape(title) + "</summary>\n" + html + "</details>\n";
     }
 
     /** A heading, and a table of the names whose values are not empty. */

@@ -9,6 +9,7 @@ import io.stele.perf.load.Histograms;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Sample;
 import io.stele.perf.load.SimClock;
+import io.stele.perf.report.Comparison;
 import io.stele.perf.report.IntervalLog;
 import io.stele.perf.report.Summary;
 import io.stele.perf.report.Verdict;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RegressionTest {
     private final SimClock clock = new SimClock();
     private final Random random = new Random(1);
-    private final Regression regression = new Regression(10);
+    private final Regression regression = new Regression(10, "old", "new");
 
     @TempDir
     private Path directory;
@@ -219,6 +220,52 @@ class RegressionTest {
         assertEquals(expected, verdict.status(), verdict.text());
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "10 | 50 | 999 | is better than fake (baseline): 2.00 × better in 2 of 3 figures.",
+                "19 | 50 | 999 | is not clearly better or worse than fake (baseline).",
+                "40 | 50 | 999 | is worse than fake (baseline): 2.00 × worse in 2 of 3 figures.",
+                "10 | 50 | 200 | is worse than fake (baseline): 1 requests to new failed or were never sent.",
+                "10 | 60 | 999 | cannot be compared with fake (baseline): the runs had different loads."
+            })
+    void shouldSayFirstWhetherTheCandidateIsBetter(long delayMs, long rate, long failEvery, String answer) {
+        List<Sections> before = run(20, 50, 5, 999);
+        List<Sections> after = run(delayMs, rate, 5, failEvery);
+        String text = new Comparison(List.of(before.get(0).run()), List.of(after.get(0).run()))
+                .text(regression.ofRuns(before, after));
+        assertEquals("fake (candidate) " + answer, text.lines().findFirst().orElseThrow());
+    }
+
+    private List<String> opening(List<PhaseResult> before, List<PhaseResult> after) {
+        return new Comparison(List.of(saved(before).get(0).run()), List.of(saved(after).get(0).run()))
+                .text(regression.ofRounds(before, after, List.of()))
+                .lines()
+                .takeWhile(line -> !line.isEmpty())
+                .toList();
+    }
+
+    @Test
+    void shouldNotCallAGainWithinTheNoiseBetter() {
+        List<PhaseResult> before = slices(1, 0, 10, 0);
+        List<PhaseResult> after = new ArrayList<>(slices(0.4, 0, 10, 0).subList(0, 6));
+        after.addAll(slices(1.5, 0, 10, 0).subList(0, 4));
+        Verdict.Difference p50 = regression.ofRounds(before, after, List.of()).checks().get(1).difference();
+        assertTrue(p50.ratio() < 0.8 && !p50.better(), p50.toString());
+    }
+
+    @Test
+    void shouldSayWhoseRoundWasInvalidEvenIfTheVerdictStands() {
+        List<PhaseResult> before = slices(2, 0, 10, 0);
+        List<PhaseResult> after = slices(1, 0, 10, 0);
+        before.set(3, before.get(3).withInvalid(List.of("the generator paused")));
+        assertEquals(Status.PASS, regression.ofRounds(before, after, List.of()).status());
+        List<String> opening = opening(before, after);
+        assertTrue(opening.get(0).startsWith("fake (candidate) seems better than"), opening.get(0));
+        assertEquals("Some figures of fake (baseline) are not valid: the generator paused", opening.get(1));
+    }
+
     private List<PhaseResult> watched(long lagMs) {
         Histogram lags = Histograms.empty();
         lags.recordValueWithCount(lagMs * SimClock.MS, 100);
@@ -233,7 +280,7 @@ class RegressionTest {
         List<PhaseResult> before = watched(10);
         List<PhaseResult> after = watched(lagMs);
         assertEquals(expected, regression.ofRounds(before, after, List.of()).status());
-        Verdict saved = new Regression(10)
+        Verdict saved = regression
                 .ofRuns(
                         before.stream()
                                 .map(RegressionTest::summary)

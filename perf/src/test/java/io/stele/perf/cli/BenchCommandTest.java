@@ -99,7 +99,7 @@ class BenchCommandTest {
                 "compare locks | give two reports",
                 "put --context=/no/such | cannot use the context",
                 "disk --size=some              | 'some' is not a length",
-                "--compare only-one            | '--compare'",
+                "compare locks --baseline-endpoints=a:1 --baseline-target=x | --baseline-target must be",
             })
     void shouldRefuseWrongArgumentsWithOneLineAndExitCodeTwo(String arguments, String complaint) {
         int exitCode = run(arguments == null ? new String[0] : arguments.split(" "));
@@ -138,8 +138,8 @@ class BenchCommandTest {
         assertEquals("100", summary.options().get("key-space"));
         assertFalse(summary.machine().get("kernel").isEmpty());
 
-        assertEquals(0, run("--compare", a.toString(), b.toString(), "--report=" + page));
-        assertTrue(out.toString().contains("They differ in"), out.toString());
+        assertEquals(3, run("compare", a.toString(), b.toString(), "--details", "--report=" + page));
+        assertTrue(out.toString().contains("the runs had different loads"), out.toString());
         assertTrue(Files.readString(page.resolve("index.html")).contains("plot({"));
         assertEquals("", err.toString());
     }
@@ -183,8 +183,27 @@ class BenchCommandTest {
                 "--baseline-cacert=old");
         assertEquals(
                 List.of("[127.0.0.1:1] TLS old", "[127.0.0.1:2] mutual TLS, user u " + directory.resolve("ca")),
-                opened,
+                opened.stream().distinct().toList(),
                 err.toString());
+    }
+
+    /** Port 1 is etcd, and any other is Stele. */
+    @ParameterizedTest
+    @CsvSource({
+        "1, --seed=1, etcd, etcd",
+        "3, --seed=1, stele, stele",
+        "3, --target=etcd, etcd, etcd",
+        "1, --baseline-target=etcd, etcd, stele"
+    })
+    void shouldUseOneProtocolOnBothSidesUnlessAsked(int port, String flag, String baseline, String candidate) {
+        targets = (name, endpoints, access, connections, ioThreads) -> new FakeStore(FakeStore.Replies.WITHIN_THE_CALL)
+                .speaking(!name.equals("auto") ? name : endpoints.contains("127.0.0.1:1") ? "etcd" : "stele");
+        run(("compare ycsb-c --warm-up=0 --duration=1ms --rounds=3 --context=none --endpoints=127.0.0.1:2 " + flag
+                        + " --baseline-endpoints=127.0.0.1:" + port + " --report=" + directory)
+                .split(" "));
+        assertEquals(baseline, Summary.read(directory.resolve("baseline")).options().get("target"));
+        assertEquals(candidate, Summary.read(directory.resolve("candidate")).options().get("target"));
+        assertTrue(out.toString().startsWith("fake 1.0 "), out.toString());
     }
 
     @Test
@@ -209,7 +228,7 @@ class BenchCommandTest {
 
     @Test
     void shouldSayWhichReportIsMissing() {
-        assertEquals(1, run("--compare", directory.resolve("x").toString(), directory.toString()));
+        assertEquals(1, run("compare", directory.resolve("x").toString(), directory.toString()));
         assertTrue(err.toString().contains("no report in " + directory.resolve("x")), err.toString());
         assertEquals(1, err.toString().lines().count());
     }

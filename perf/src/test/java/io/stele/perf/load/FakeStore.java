@@ -30,6 +30,7 @@ public final class FakeStore implements Target, Store {
         FROM_ANOTHER_THREAD
     }
 
+    private String protocol = "etcd";
     private final TreeMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
     private final Executor replier;
     private final AtomicLong requestCount = new AtomicLong();
@@ -98,9 +99,14 @@ public final class FakeStore implements Target, Store {
         watches.forEach(watch -> watch.accept(key, value));
     }
 
+    public FakeStore speaking(String value) {
+        protocol = value;
+        return this;
+    }
+
     @Override
     public String protocol() {
-        return "etcd";
+        return protocol;
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Sample;
 import io.stele.perf.load.ScrapedMetrics;
+import io.stele.perf.workload.Threshold;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
@@ -220,41 +222,78 @@ class ReportTest {
         assertEquals("put – – – – – 0", String.join(" ", summary.latency().row("put")));
     }
 
-    @Test
-    void shouldCompareTwoReports() throws Exception {
-        Summary fast = summary("stele 1", MS, 2, Map.of());
-        Summary slow = summary("etcd 3", 4 * MS, 20, Map.of("refused", 3L));
-        Comparison comparison = new Comparison(List.of(fast), List.of(slow));
-        String text = comparison.text();
-        assertTrue(text.contains("A  put stele 1") && text.contains("B  put etcd 3"), text);
-        assertEquals("throughput 500/s 50/s 10.0 × worse", row(text, "throughput"));
-        assertEquals("p50 500 ms 2.00 s 4.00 × worse", row(text, "p50"));
-        assertEquals("errors 0 3", row(text, "errors"));
-        assertEquals(4, charts(comparison.html(VERDICT)));
-    }
-
-    @Test
-    void shouldNameTheOptionsInWhichTwoReportsDiffer() {
-        Summary a = summary("stele 1", MS, 2, Map.of());
-        assertFalse(new Comparison(List.of(a), List.of(a)).text().contains("They differ"));
-        PhaseResult nothing = new PhaseResult(
+    /** Gets and puts, with a threshold on the puts. */
+    private static Summary mix(String server, String target, long scaleNs) {
+        PhaseResult result = new PhaseResult(
                 0,
-                1,
+                2,
                 0,
-                Map.of("put", histogram(1)),
+                new TreeMap<>(Map.of("get", histogram(scaleNs), "put", histogram(2 * scaleNs))),
                 new Histogram(3),
                 Map.of(),
                 List.of(),
                 Map.of(),
-                new PhaseResult.Counts(0, 0, 0, 0, 0, 0),
+                new PhaseResult.Counts(2000, 2000, 0, 0, 0, 0),
                 List.of(),
                 null,
                 null,
                 null);
-        var subject = new Summary.Subject("put", "stele 1", List.of(), "", Map.of("clients", "9", "in-flight", "1"));
-        Summary b = Summary.of(subject, a.machine(), nothing, VERDICT, List.of(), null);
-        String text = new Comparison(List.of(a), List.of(b)).text();
-        assertEquals("clients 1 9", row(text.substring(text.indexOf("They differ")), "clients"));
+        Verdict.Check check = Threshold.parse("write p99 < 3s", List.of("get", "put")).check(result);
+        return Summary.of(
+                new Summary.Subject("<i>mine", server, List.of("<i>m1"), "a load", Map.of("target", target)),
+                Map.of(),
+                result,
+                new Verdict(check.status(), "", List.of(check), List.of()),
+                List.of(),
+                null);
+    }
+
+    @Test
+    void shouldOpenAComparisonWithTheAnswerTheThresholdsAndEachOperation() throws Exception {
+        Comparison comparison =
+                new Comparison(List.of(mix("etcd 3", "etcd", 4 * MS)), List.of(mix("stele 1", "etcd", MS)));
+        var gain = new Verdict.Difference("put p99", 0.25, 0.2, 0.3, true);
+        Verdict verdict = new Verdict(
+                Verdict.Status.PASS, "", List.of(new Verdict.Check("", "", true, false, null, gain)), List.of());
+        String answer = "stele 1 is better than etcd 3, both over gRPC: 4.00 × better in 1 of 1 figures.";
+
+        String text = comparison.text(verdict);
+        assertTrue(text.startsWith(answer + "\n"), text);
+        assertEquals("thresholds etcd 3 stele 1", row(text, "thresholds"));
+        assertEquals("write p99 < 3s 7.92 s: MISSED 1.98 s: met", row(text, "write"));
+        assertEquals("stele 1 1.98 s ██████ -75 % (-80 % to -70 %), better", row(text.substring(text.indexOf("7.92 s  █")), "stele 1"));
+        assertEquals("put p90 7.20 s 1.80 s", row(comparison.details(), "put p90"));
+
+        String html = comparison.html(verdict);
+        String open = html.substring(0, html.indexOf("<details>"));
+        assertTrue(open.contains("<h1>" + answer + "</h1>") && open.contains("MISSED"));
+        assertEquals(3, charts(open), "get, put and both together");
+        assertEquals(1, open.split("\"y\":3.0E9", -1).length - 1, "only the chart of the puts has their threshold");
+    }
+
+    @Test
+    void shouldNameEachProtocolIfTheyDiffer() {
+        Comparison comparison =
+                new Comparison(List.of(mix("stele 1", "etcd", MS)), List.of(mix("stele 1", "stele", MS)));
+        assertEquals("stele 1 over gRPC", comparison.baselineName());
+        assertEquals("stele 1 over the native protocol", comparison.candidateName());
+        assertEquals("target etcd stele", row(comparison.details(), "target"));
+    }
+
+    @Test
+    void shouldShowAThresholdAsMissedIfOneOfTheRunsMissedIt() {
+        Summary fast = mix("stele 1", "stele", MS);
+        Comparison comparison = new Comparison(List.of(fast), List.of(fast, fast, mix("stele 1", "stele", 4 * MS)));
+        assertEquals("write p99 < 3s 1.98 s: met 7.92 s: MISSED", row(comparison.text(VERDICT), "write"));
+    }
+
+    @Test
+    void shouldKeepTheTextOfAComparedReportAsText() {
+        Summary run = mix("</script><i>", "<i>", MS);
+        Verdict verdict = new Verdict(Verdict.Status.INVALID, "<i>", List.of(), List.of("<i>"));
+        String html = new Comparison(List.of(run), List.of(summary("<i>", MS, 2, Map.of()))).html(verdict);
+        assertFalse(html.contains("<i>"));
+        assertTrue(html.contains("write p99 &lt; 3s") && html.contains("&lt;/script&gt;&lt;i&gt;"));
     }
 
     private static String row(String text, String name) {

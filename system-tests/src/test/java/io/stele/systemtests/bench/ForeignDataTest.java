@@ -80,7 +80,7 @@ class ForeignDataTest {
             check("lease --leases=5 --ttl=2 --duration=0", "granted");
             check("space --keys=10 --data-dir=" + directory, "nothing was written");
             check("search locks --max-rate=20" + BRIEF, "achieved");
-            check("compare " + workload + " --rounds=3 --baseline-endpoints=" + endpoint + BRIEF, "B is");
+            check("compare " + workload + " --rounds=3 --baseline-endpoints=" + endpoint + BRIEF, "thresholds");
             check("versus --only=put-1,get-256 --rounds=2 --key-space=100" + BRIEF, "medians");
             check("kubernetes --objects=50", "nothing was written");
             check("kubernetes --objects=50 --lists=1 --prefix=k8s/", "did not compact");
