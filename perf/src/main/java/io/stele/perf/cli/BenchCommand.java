@@ -3,7 +3,6 @@ package io.stele.perf.cli;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
 import io.stele.perf.option.DurationConverter;
-import io.stele.perf.versus.ChurnSuite;
 import io.stele.perf.versus.ConditionsSuite;
 import io.stele.perf.versus.EverydaySuite;
 import io.stele.perf.versus.LargeSuite;
@@ -74,18 +73,14 @@ public final class BenchCommand implements Callable<Integer> {
         versus.addSubcommand(new EverydaySuite());
         versus.addSubcommand(new LatencySuite());
         versus.addSubcommand(new LargeSuite());
-        versus.addSubcommand(new ChurnSuite());
         versus.addSubcommand(new OperationsSuite());
         root.addSubcommand(new DiskCommand());
         root.addSubcommand(new SpaceCommand());
         root.addSubcommand(new CrashCommand());
-        root.addSubcommand(new RejoinCommand());
         root.addSubcommand(new WatchCommand());
         root.addSubcommand(new LeaseCommand());
-        root.addSubcommand(new FencingCommand());
         root.addSubcommand(new KubernetesCommand());
         root.addSubcommand(new ListsCommand());
-        root.addSubcommand(new LabelsCommand());
         root.addSubcommand(new DifferentialCommand());
         root.addSubcommand(new JmhCommand());
         root.registerConverter(Duration.class, new DurationConverter());
@@ -111,8 +106,8 @@ public final class BenchCommand implements Callable<Integer> {
     private static String commandList(CommandLine.Help help) {
         return section(help, "Measure your cluster", "run search compare merge chart example clean")
                 + section(help, "Workloads from flags", "put range txn delete mixed list")
-                + section(help, "Special measurements", "watch lease lists kubernetes disk versus labels rejoin")
-                + section(help, "For Stele's developers", "crash differential fencing space jmh");
+                + section(help, "Special measurements", "watch lease lists kubernetes disk versus")
+                + section(help, "For Stele's developers", "crash differential space jmh");
     }
 
     private static String section(CommandLine.Help help, String title, String names) {

@@ -4,7 +4,6 @@ import io.stele.perf.dev.crash.LeaderKills;
 import io.stele.perf.guard.Interruption;
 import io.stele.perf.guard.Reservation;
 import io.stele.perf.guard.StoreFootprint;
-import io.stele.perf.load.Access;
 import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.Target;
 import io.stele.perf.report.Findings;
@@ -41,7 +40,7 @@ abstract class CheckCommand extends GuardedCommand {
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
             description = "Members, separated by commas. " + AccessOptions.ENDPOINTS_DEFAULT)
-    List<String> endpoints = List.of("127.0.0.1:2379");
+    List<String> endpoints;
 
     @Option(
             names = "--members",
@@ -61,28 +60,21 @@ abstract class CheckCommand extends GuardedCommand {
         return members > 0;
     }
 
-    /** Whether the check uses its supervisor, and so returns findings after an interrupt. */
-    boolean isSupervised() {
-        return true;
-    }
-
-    /** Prints the findings, and returns whether they are clean. Without access options it uses plaintext. */
+    /** Prints the findings, and returns whether they are clean. */
     final boolean passes(AccessOptions access, StoreFootprint footprint, Check check)
             throws IOException, InterruptedException {
         require(members == 0 || target.equals("stele"), "--members starts stele, not " + target);
         try (LeaderKills own = members > 0 ? new LeaderKills(members, serverFlags) : null) {
-            AccessOptions.Connection cluster = own == null && access != null
+            AccessOptions.Connection cluster = own == null
                     ? access.connection()
-                    : new AccessOptions.Connection(
-                            own == null ? endpoints : own.endpoints(),
-                            access == null ? Access.PLAINTEXT : access.toAccess());
+                    : new AccessOptions.Connection(own.endpoints(), access.toAccess());
             try (Target opened = console().open(target, cluster);
                     Reservation reservation = reserve(opened, footprint)) {
                 String server = opened.describe();
                 print(server);
                 Supervisor supervisor = supervisor(reservation);
                 // The command's own servers need no clean-up, so a signal waits only for the findings.
-                Interruption interruption = startsServers() && isSupervised() ? new Interruption() : null;
+                Interruption interruption = startsServers() ? new Interruption() : null;
                 try (interruption) {
                     Findings findings = check.run(cluster, opened, reservation, own, supervisor);
                     findings.add(supervisor);

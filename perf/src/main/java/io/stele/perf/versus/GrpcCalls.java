@@ -119,9 +119,9 @@ final class GrpcCalls implements AutoCloseable {
                 .build());
     }
 
-    /** Starts a compaction that keeps so many revisions before the current one. */
-    void compactKeeping(long revisions) {
-        long revision = status().getHeader().getRevision() - revisions;
+    /** Starts a compaction of the whole history. */
+    void compact() {
+        long revision = status().getHeader().getRevision();
         kv().compact(CompactionRequest.newBuilder().setRevision(revision).build());
     }
 

@@ -212,7 +212,7 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
             for (int range = 0; range < DELETED_RANGES; range++) {
                 calls.delete(rangeStart(range), rangeStart(range + 1));
             }
-            calls.compactKeeping(0);
+            calls.compact();
         }
         Thread.sleep(duration.toMillis());
         board.add(cluster.side(), "held memory after deleting 90 %", Unit.BYTES, (double) member.heldBytes());

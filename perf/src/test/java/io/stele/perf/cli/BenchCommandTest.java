@@ -61,14 +61,12 @@ class BenchCommandTest {
                 "versus security --rounds=0 | --rounds must be 1 or more, not 0",
                 "versus production --keys=0 | must be positive",
                 "versus release | need each other",
-                "versus churn --rate=0 | must be positive",
                 "versus --rounds=1 large | options belong after the workload",
                 "versus latency --duration=soon | 'soon' is not a duration",
                 "versus everyday --only=puts | --only accepts first-request, first-puts",
                 "versus everyday --window=0 | must be positive",
                 "versus large --servers=redis | --servers accepts stele, etcd, not 'redis'",
                 "versus operations --keys=0    | must be positive",
-                "labels --objects=1500         | must be multiples of 1000",
                 "versus large --members=0 | --members must be between 1 and 7",
                 "put --limit=5                 | --limit applies only to list",
                 "put --serializable            | --serializable applies only to reads",
@@ -146,7 +144,7 @@ class BenchCommandTest {
 
     @Test
     void shouldShowHelpForTheWorkloads() {
-        for (String workload : List.of("everyday", "latency", "large", "churn")) {
+        for (String workload : List.of("everyday", "latency", "large")) {
             assertEquals(0, run("versus", workload, "--help"), err.toString());
         }
     }

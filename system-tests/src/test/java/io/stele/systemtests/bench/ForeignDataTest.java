@@ -31,8 +31,7 @@ import picocli.CommandLine;
 @Tag("slow")
 class ForeignDataTest {
     /** They take no endpoints. */
-    private static final Set<String> LOCAL =
-            Set.of("merge", "chart", "example", "disk", "crash", "rejoin", "labels", "jmh");
+    private static final Set<String> LOCAL = Set.of("merge", "chart", "example", "disk", "crash", "jmh");
 
     private static final String BRIEF = " --warm-up=0 --duration=100ms";
 
@@ -47,8 +46,7 @@ class ForeignDataTest {
             "beside-lists/1",
             "space/1",
             "/registry/pods/a",
-            "compact_rev_key",
-            "stele-bench-fencing/1");
+            "compact_rev_key");
 
     private final Set<String> tried = new TreeSet<>(LOCAL);
     private SteleClient client;
@@ -85,7 +83,6 @@ class ForeignDataTest {
             check("kubernetes --objects=50", "nothing was written");
             check("kubernetes --objects=50 --lists=1 --prefix=k8s/", "did not compact");
             check("lists --keys=10 --lists=2 --puts=10", "puts beside");
-            check("fencing --runs=1 --pause=1", "PASS");
             check("differential --peer-endpoints=" + endpoint, "nothing was written");
             run("put --key-space=100 --total=100 --sequential --warm-up=0");
             assertNotEquals(before, state(), "a fill stays");
