@@ -66,11 +66,9 @@ final class AccessOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
-    /** From the flags alone, for commands that start their servers or name several. */
+    /** From the flags alone, for commands that must not use a context. */
     Access toAccess() {
-        Map<String, String> flags = given("--");
-        flags.merge("endpoints", given("--peer-").getOrDefault("endpoints", ""), String::concat);
-        return access("--", flags);
+        return access("--", given("--"));
     }
 
     Connection connection() {

@@ -13,27 +13,20 @@ import io.stele.perf.platform.ServerMemory;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
 import io.stele.perf.report.TextTable;
-import java.io.Closeable;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Function;
 import org.HdrHistogram.Histogram;
-import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code stele-bench kubernetes}: the requests of an API server, to one server or to two in turns. */
+/** {@code stele-bench kubernetes}: the requests of an API server. */
 @Command(
         name = "kubernetes",
         description = {
             "Replays kube-apiserver's request patterns over gRPC and verifies every list and event.",
-            "With --peer-endpoints, the two servers alternate in each phase.",
-            "Exits with 1 if the server at --endpoints returned wrong data."
+            "Exits with 1 if the server returned wrong data."
         })
 final class KubernetesCommand extends GuardedCommand {
     private static final int WARM_UP_PART = 10;
@@ -48,20 +41,10 @@ final class KubernetesCommand extends GuardedCommand {
     private String endpoint;
 
     @Option(
-            names = "--peer-endpoints",
-            paramLabel = "HOST:PORT",
-            converter = EndpointConverter.class,
-            description = "A second server to compare with. Default: none")
-    private String peer;
-
-    @Option(
             names = "--pid",
             paramLabel = "PID",
             description = "Server process, for memory figures. Default: the local process on that port")
     private long pid;
-
-    @Option(names = "--peer-pid", paramLabel = "PID", description = "Like --pid, for the second server.")
-    private long peerPid;
 
     @Option(names = "--objects", paramLabel = "N", description = "Number of objects. Default: ${DEFAULT-VALUE}")
     private int objects = 50_000;
@@ -102,142 +85,79 @@ final class KubernetesCommand extends GuardedCommand {
     @Mixin
     private AccessOptions access;
 
-    private record Replay(ObjectPlan plan, Supervisor supervisor) {}
-
     @Override
-    int run() throws IOException, InterruptedException {
+    int run() throws InterruptedException {
         require(
                 objects >= WARM_UP_PART && watchers >= 0 && inFlight > 0 && limit > 0 && lists >= 0 && valueSize >= 16,
                 "counts and lengths must be positive");
         requirePrefix("--prefix", prefix);
         AccessOptions.Connection cluster = access.connection();
         endpoint = cluster.endpoints().get(0);
-        Access login = peer == null ? cluster.access() : access.toAccess();
-        List<String> servers = peer == null ? List.of(endpoint) : List.of(endpoint, peer);
-        StoreFootprint measured = KubernetesRun.footprint(prefix, objects, valueSize);
-        StoreFootprint warmUp =
-                KubernetesRun.footprint(StoreFootprint.newPrefix(prefix), objects / WARM_UP_PART, valueSize);
-        List<AutoCloseable> opened = new ArrayList<>();
-        Closeable cleanUp = () -> CloseHelper.closeAll(opened);
-        try (cleanUp) {
-            List<ServerMemory> memories = new ArrayList<>();
-            List<Replay> plans = new ArrayList<>();
-            List<Replay> warmUps = new ArrayList<>();
-            for (String server : servers) {
-                Target target = closedFirst(
-                        opened, console().open("etcd", new AccessOptions.Connection(List.of(server), login)));
-                print(server + " is " + target.describe());
-                plans.add(plan(closedFirst(opened, reserve(target, measured)), objects));
-                warmUps.add(plan(closedFirst(opened, reserve(target, warmUp)), objects / WARM_UP_PART));
-                memories.add(closedFirst(opened, ServerMemory.of(server.equals(peer) ? peerPid : pid, server)));
+        int few = objects / WARM_UP_PART;
+        try (Target target = console().open("etcd", new AccessOptions.Connection(List.of(endpoint), cluster.access()))) {
+            print(endpoint + " is " + target.describe());
+            try (Reservation measured = reserve(target, KubernetesRun.footprint(prefix, objects, valueSize));
+                    Reservation warmUp =
+                            reserve(target, KubernetesRun.footprint(StoreFootprint.newPrefix(prefix), few, valueSize));
+                    ServerMemory memory = ServerMemory.of(pid, endpoint)) {
+                Supervisor warming = supervisor(warmUp);
+                replay(plan(warmUp, few), cluster.access(), memory, warming);
+                if (warming.isStopped()) {
+                    printValidity(warming);
+                    return 1;
+                }
+                memory.reset();
+                Supervisor supervisor = supervisor(measured);
+                KubernetesResult result = replay(plan(measured, objects), cluster.access(), memory, supervisor);
+                print(result);
+                printValidity(supervisor);
+                return !supervisor.isStopped() && result.differences().isEmpty() ? 0 : 1;
             }
-            replay(warmUps, servers, login, memories);
-            if (isStopped(warmUps)) {
-                printValidity(warmUps);
-                return 1;
-            }
-            memories.forEach(ServerMemory::reset);
-            List<KubernetesResult> results = replay(plans, servers, login, memories);
-            print(servers, results);
-            if (!compacts) {
-                print("The run did not compact. " + Reservation.WHOLE_STORE_FLAG + " allows that on a test cluster.");
-            }
-            printValidity(plans);
-            return !isStopped(plans) && results.get(0).differences().isEmpty() ? 0 : 1;
         }
     }
 
-    private static <T extends AutoCloseable> T closedFirst(List<AutoCloseable> opened, T resource) {
-        opened.add(0, resource);
-        return resource;
+    private ObjectPlan plan(Reservation reservation, int count) {
+        return new ObjectPlan(
+                reservation.prefix(), count, valueSize, watchers, inFlight, limit, lists, reservation.lease(0), compacts);
     }
 
-    private Replay plan(Reservation reservation, int count) {
-        ObjectPlan plan = new ObjectPlan(
-                reservation.prefix(),
-                count,
-                valueSize,
-                watchers,
-                inFlight,
-                limit,
-                lists,
-                reservation.lease(0),
-                compacts);
-        return new Replay(plan, supervisor(reservation));
-    }
-
-    private static boolean isStopped(List<Replay> plans) {
-        return plans.stream().anyMatch(each -> each.supervisor().isStopped());
-    }
-
-    private void printValidity(List<Replay> plans) {
+    private void printValidity(Supervisor supervisor) {
         Findings findings = new Findings(spec.name(), Map.of());
-        plans.forEach(each -> findings.add(each.supervisor()));
+        findings.add(supervisor);
         findings.print(out());
     }
 
-    private static List<KubernetesResult> replay(
-            List<Replay> plans, List<String> servers, Access login, List<ServerMemory> memories)
+    /** Once the run has stopped, the remaining phases and the final checks do nothing. */
+    private KubernetesResult replay(ObjectPlan plan, Access login, ServerMemory memory, Supervisor supervisor)
             throws InterruptedException {
-        List<KubernetesRun> runs = new ArrayList<>();
-        try {
-            for (int i = 0; i < servers.size(); i++) {
-                Replay each = plans.get(i);
-                runs.add(new KubernetesRun(each.plan(), servers.get(i), login, memories.get(i), each.supervisor()));
-            }
+        try (KubernetesRun run = new KubernetesRun(plan, endpoint, login, memory, supervisor)) {
             for (KubernetesRun.Phase phase : KubernetesRun.Phase.values()) {
-                for (KubernetesRun run : runs) {
-                    run.run(phase);
-                    if (isStopped(plans)) {
-                        return runs.stream().map(KubernetesRun::result).toList();
-                    }
-                }
+                run.run(phase);
             }
-            return runs.stream().map(KubernetesRun::finish).toList();
-        } finally {
-            runs.forEach(KubernetesRun::close);
+            return run.finish();
         }
     }
 
-    private void print(List<String> servers, List<KubernetesResult> results) {
-        List<String> heading = new ArrayList<>(List.of(Figures.count(objects) + " objects of " + valueSize + " B"));
-        heading.addAll(servers);
-        Set<String> names = new LinkedHashSet<>();
-        results.forEach(result -> result.times().forEach((name, times) -> {
-            if (times.getTotalCount() > 0) {
-                names.add(name);
-            }
-        }));
+    private void print(KubernetesResult result) {
         List<List<String>> rows = new ArrayList<>();
-        for (String name : names) {
-            rows.add(row(results, name + " p50 / p99 / max", result -> times(result, name)));
-        }
-        rows.add(row(results, "resident memory, max", result -> Figures.bytes(result.residentBytes())));
-        rows.add(row(results, "held memory, max", result -> Figures.bytes(result.heldBytes())));
-        rows.add(row(results, "paged lists expired", result -> Figures.count(result.expiredLists())));
-        rows.add(row(results, "differences", result -> Figures.count(result.differenceCount())));
-        out().print(TextTable.format(heading, rows));
-        for (int i = 0; i < servers.size(); i++) {
-            for (String difference : results.get(i).differences()) {
-                print("DIFFERENCE " + servers.get(i) + ": " + difference);
+        result.times().forEach((name, times) -> {
+            if (times.getTotalCount() > 0) {
+                rows.add(List.of(name + " p50 / p99 / max", times(times, result.rates().get(name))));
             }
+        });
+        rows.add(List.of("resident memory, max", Figures.bytes(result.residentBytes())));
+        rows.add(List.of("held memory, max", Figures.bytes(result.heldBytes())));
+        rows.add(List.of("paged lists expired", Figures.count(result.expiredLists())));
+        rows.add(List.of("differences", Figures.count(result.differenceCount())));
+        out().print(TextTable.format(List.of(Figures.count(objects) + " objects of " + valueSize + " B", endpoint), rows));
+        result.differences().forEach(difference -> print("DIFFERENCE " + endpoint + ": " + difference));
+        if (!compacts) {
+            print("The run did not compact. " + Reservation.WHOLE_STORE_FLAG + " allows that on a test cluster.");
         }
-        out().flush();
     }
 
-    private static List<String> row(
-            List<KubernetesResult> results, String name, Function<KubernetesResult, String> cell) {
-        List<String> row = new ArrayList<>(List.of(name));
-        results.forEach(result -> row.add(cell.apply(result)));
-        return row;
-    }
-
-    private static String times(KubernetesResult result, String name) {
-        Histogram times = result.times().get(name);
-        if (times == null || times.getTotalCount() == 0) {
-            return "-";
-        }
-        Double rate = result.rates().get(name);
+    /** The rate may be null. */
+    private static String times(Histogram times, Double rate) {
         return (rate == null ? "" : Figures.count(Math.rint(rate)) + "/s, ")
                 + Figures.time(times.getValueAtPercentile(PERCENT_MEDIAN)) + " / "
                 + Figures.time(times.getValueAtPercentile(PERCENT_TAIL)) + " / " + Figures.time(times.getMaxValue());

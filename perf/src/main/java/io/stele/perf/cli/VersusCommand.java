@@ -6,7 +6,6 @@ import io.stele.perf.report.Figures;
 import io.stele.perf.report.SuiteReport;
 import io.stele.perf.report.Summary;
 import io.stele.perf.report.TextTable;
-import io.stele.perf.target.Targets;
 import io.stele.perf.versus.BenchCluster;
 import io.stele.perf.versus.ComparisonRunner;
 import io.stele.perf.versus.ProductionSuite;
@@ -21,10 +20,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -40,31 +37,22 @@ import picocli.CommandLine.Parameters;
         name = "versus",
         description = {
             "Compares servers in alternating rounds. Without arguments, runs the command production.",
-            "Otherwise it measures the servers at --endpoints, or starts one of these sets:",
-            "  protocols   one node each: Stele's Java client, its buffer API, Stele over gRPC, and etcd",
+            "Otherwise it starts one of these sets:",
             "  cluster     three members each of Stele and etcd",
             "  security    three members each: Stele in plaintext, and both with mutual TLS and a password user",
             "  release     one node each of this build and of --release",
             "Exits with 1 if a request failed."
         })
 final class VersusCommand extends GuardedCommand {
-    private static final List<String> SETS = List.of("protocols", "cluster", "security", "release");
+    private static final List<String> SETS = List.of("cluster", "security", "release");
     private static final int CLUSTER_MEMBERS = 3;
 
     private record Load(String name, Shorthand shorthand, int clients) {}
 
-    /** {@code cluster} is null for a server that was running already. */
-    private record Contender(String name, String protocol, List<String> endpoints, BenchCluster cluster) {}
+    private record Contender(String name, BenchCluster cluster) {}
 
     @Parameters(arity = "0..1", paramLabel = "SET", description = "The servers to start.")
     private String set;
-
-    @Option(
-            names = "--endpoints",
-            split = ",",
-            paramLabel = "TARGET=HOST:PORT",
-            description = "Such as stele=127.0.0.1:2379,etcd=127.0.0.1:3379; a target may have several.")
-    private List<String> endpoints = List.of();
 
     @Option(names = "--etcd", paramLabel = "PROGRAM", description = "The etcd executable. Default: etcd on the PATH")
     private String etcd = "etcd";
@@ -86,15 +74,14 @@ final class VersusCommand extends GuardedCommand {
     @Option(names = "--rounds", paramLabel = "N", description = "Runs per load and server. Default: ${DEFAULT-VALUE}")
     private int rounds = 3;
 
-    @Option(names = "--duration", paramLabel = "TIME", description = "Length of a run. Default: 10s; 4s with a SET")
-    private Duration duration;
+    @Option(names = "--duration", paramLabel = "TIME", description = "Length of a run. Default: 4s")
+    private Duration duration = Duration.ofSeconds(4);
 
     @Option(
             names = "--warm-up",
             paramLabel = "TIME",
-            description = "Unmeasured load before a run. Default: until JIT compilation settles."
-                    + " With a SET, before the first round only: 18s")
-    private Duration warmUp;
+            description = "Unmeasured load before the first round. Default: 18s")
+    private Duration warmUp = Duration.ofSeconds(18);
 
     @Option(names = "--clients", paramLabel = "N", description = "Concurrent requests. Default: ${DEFAULT-VALUE}")
     private int clients = 256;
@@ -117,17 +104,13 @@ final class VersusCommand extends GuardedCommand {
     @Option(names = "--progress", paramLabel = "auto|always|never", description = "Show a progress line. Default: auto")
     private String progress = "auto";
 
-    @Mixin
-    private AccessOptions access;
-
     private final List<Contender> contenders = new ArrayList<>();
     private SuiteReport results;
     private final Map<String, Experiment> experiments = new LinkedHashMap<>();
-    private long failedCount;
 
     @Override
     boolean startsServers() {
-        return endpoints.isEmpty();
+        return true;
     }
 
     @Override
@@ -138,44 +121,20 @@ final class VersusCommand extends GuardedCommand {
                     .<ProductionSuite>getCommand()
                     .call();
         }
-        require(set != null || !endpoints.isEmpty(), "Missing required option: '--endpoints', or one of " + SETS);
-        require(set == null || SETS.contains(set), "expected one of " + SETS + " or a command, not '" + set + "'");
-        require(set == null || endpoints.isEmpty(), "--endpoints cannot be combined with " + set);
+        require(set != null && SETS.contains(set), "expected a command or one of " + SETS + (set == null ? "" : ", not '" + set + "'"));
         require("release".equals(set) == (release != null), "the set release and --release need each other");
         require(rounds > 0, "--rounds must be 1 or more, not " + rounds);
         require(clients > 0, "--clients must be positive");
         List<Load> loads = loads();
         for (Load load : loads) { // reports invalid options before the first run
-            plan(load, "stele");
+            plan(load);
         }
-        if (set != null) {
-            return ComparisonRunner.run(spec.name(), out(), runner -> {
-                Closeable cleanUp = this::closeExperiments;
-                try (cleanUp) {
-                    measureStarted(runner, loads);
-                }
-            });
-        }
-        Map<String, List<String>> targets = new LinkedHashMap<>();
-        for (String endpoint : endpoints) {
-            int equals = endpoint.indexOf('=');
-            require(equals > 0, "--endpoints needs TARGET=HOST:PORT, not '" + endpoint + "'");
-            targets.computeIfAbsent(endpoint.substring(0, equals), name -> new ArrayList<>())
-                    .add(checked(() -> EndpointConverter.endpoint(endpoint.substring(equals + 1))));
-            plan(loads.get(0), endpoint.substring(0, equals));
-        }
-        targets.forEach((name, members) -> contenders.add(new Contender(name, name, members, null)));
-        results = new SuiteReport(List.copyOf(targets.keySet()));
-        Closeable cleanUp = this::closeExperiments;
-        try (cleanUp) {
-            ComparisonRunner.alternate(rounds, loads, (load, round) -> {
-                for (Contender contender : contenders) {
-                    measure(load, contender, round);
-                }
-            });
-            finish();
-        }
-        return failedCount == 0 ? 0 : 1;
+        return ComparisonRunner.run(spec.name(), out(), runner -> {
+            Closeable cleanUp = this::closeExperiments;
+            try (cleanUp) {
+                measureStarted(runner, loads);
+            }
+        });
     }
 
     private List<Load> loads() {
@@ -201,19 +160,16 @@ final class VersusCommand extends GuardedCommand {
     }
 
     private boolean isGetsAndPuts() {
-        return only.isEmpty() && set != null && !set.equals("cluster");
+        return only.isEmpty() && !set.equals("cluster");
     }
 
     private void measureStarted(ComparisonRunner runner, List<Load> loads) throws IOException, InterruptedException {
         Side stele = Side.stele(Side.thisBuild(), List.of());
         boolean isSecure = set.equals("security");
         int members = isSecure || set.equals("cluster") ? CLUSTER_MEMBERS : 1;
-        Contender own = start(runner, isSecure ? "stele-secured" : "stele", stele, members, isSecure);
+        start(runner, isSecure ? "stele-secured" : "stele", stele, members, isSecure);
         if (isSecure) {
             start(runner, "stele-plaintext", stele, members, false);
-        } else if (set.equals("protocols")) {
-            contenders.add(new Contender(Targets.BUFFER, Targets.BUFFER, own.endpoints, own.cluster));
-            contenders.add(new Contender("stele-grpc", "etcd", own.endpoints, own.cluster));
         }
         if (release != null) {
             start(runner, "release", Side.stele(release, List.of()), members, false);
@@ -237,31 +193,28 @@ final class VersusCommand extends GuardedCommand {
         out().print("\n" + TextTable.format(List.of("largest member", "peak held memory"), memory));
     }
 
-    private Contender start(ComparisonRunner runner, String name, Side side, int members, boolean isSecure)
+    private void start(ComparisonRunner runner, String name, Side side, int members, boolean isSecure)
             throws IOException, InterruptedException {
-        BenchCluster cluster = runner.start(name, side, members, isSecure);
-        Contender contender = new Contender(name, side.name(), cluster.endpoints(), cluster);
-        contenders.add(contender);
-        return contender;
+        contenders.add(new Contender(name, runner.start(name, side, members, isSecure)));
     }
 
     private Summary measure(Load load, Contender contender, int round) throws IOException, InterruptedException {
-        Plan plan = plan(load, contender.protocol);
+        Plan plan = plan(load);
         String name = (isGetsAndPuts() ? load.shorthand.label() : load.name) + "-" + contender.name;
         Experiment experiment = experiments.get(name);
         if (experiment == null) {
             var cluster = new AccessOptions.Connection(
-                    contender.endpoints, contender.cluster == null ? access.toAccess() : contender.cluster.access());
+                    contender.cluster.endpoints(), contender.cluster.access());
+            String client = contender.cluster.side().name();
             experiment = plan.engine.experiment(
-                    console(), cluster, contender.protocol, plan.workload, plan.options.placement(plan.engine, rounds));
+                    console(), cluster, client, plan.workload, plan.options.placement(plan.engine, rounds));
             experiments.put(name, experiment);
             experiment.prepare();
         } else {
-            experiment.warmUp(set == null ? warmUp : Duration.ofSeconds(1));
+            experiment.warmUp(Duration.ofSeconds(1));
         }
         Summary summary = plan.single.measure(
                 experiment, report == null ? null : report.resolve(name + "-" + round), plan.options.reported());
-        failedCount += summary.errorCount();
         results.add(load.name, contender.name, summary);
         print("round " + round + "  " + load.name + "  " + contender.name + "  " + Figures.count(summary.throughput())
                 + "/s  p50 " + Figures.time(summary.latency().p50()) + "  p99 "
@@ -300,32 +253,24 @@ final class VersusCommand extends GuardedCommand {
 
     private record Plan(LoadOptions options, Workload workload, EngineOptions engine, SingleRun single) {}
 
-    private Plan plan(Load load, String protocol) {
+    private Plan plan(Load load) {
         LoadOptions options = new LoadOptions();
-
         options.clients = load.clients;
         options.keySpace = load.shorthand == Shorthand.LIST ? 50_000 : keySpace;
         options.valueSize = load.shorthand == Shorthand.LIST ? 3 * 1024 : options.valueSize;
-        options.duration = duration == null ? Duration.ofSeconds(set == null ? 10 : 4) : duration;
-        options.warmUp = set != null && warmUp == null ? Duration.ofSeconds(18) : warmUp;
+        options.duration = duration;
+        options.warmUp = warmUp;
         EngineOptions engine = new EngineOptions();
-        engine.target = protocol;
         engine.connections = Math.min(connections, load.clients);
         engine.ioThreads = ioThreads;
         engine.progress = progress;
         SingleRun single = new SingleRun();
         single.diskDir = load.name.equals("put-1") ? diskDir : null;
-        return checked(() -> {
+        try {
             Workload workload = options.workload(load.shorthand, List.of());
             engine.check(workload);
             single.check();
             return new Plan(options, workload, engine, single);
-        });
-    }
-
-    private <T> T checked(Supplier<T> parsing) {
-        try {
-            return parsing.get();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }

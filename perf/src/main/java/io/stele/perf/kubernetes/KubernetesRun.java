@@ -32,10 +32,7 @@ import java.util.function.IntFunction;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/**
- * Writes, lists and watches objects on one server as kube-apiserver does. The run has phases, so that two servers can
- * take turns.
- */
+/** Writes, lists and watches objects on one server as kube-apiserver does. */
 public final class KubernetesRun implements AutoCloseable {
     /** The phases, in order. */
     public enum Phase {

@@ -73,17 +73,13 @@ class BenchCommandTest {
                 "put --connections=2           | --connections must be between 1 and 1, not 2",
                 "put --clients=600 --in-flight=600 | --clients times --in-flight must be between 1 and 65536",
                 "put --progress=maybe          | --progress must be auto, always or never, not 'maybe'",
-                "versus --rounds=1 | Missing required option: '--endpoints",
-                "versus --endpoints=a:1 | --endpoints needs TARGET=HOST:PORT, not 'a:1'",
-                "versus --endpoints=etcd=a:1 --only=put-7 | --only accepts put-1, put-256",
-                "versus --endpoints=etcd=a | 'a' is not HOST:PORT",
+                "versus --rounds=1 | expected a command or one of",
+                "versus cluster --only=put-7 | --only accepts put-1, put-256",
                 "watch --endpoints=a:1,b      | 'b' is not HOST:PORT",
                 "lists --endpoints=localhost  | 'localhost' is not HOST:PORT",
-                "kubernetes --peer-endpoints=localhost | 'localhost' is not HOST:PORT",
-                "versus --endpoints=redis=a:1 | --target must be auto, stele, stele-buffer or etcd, not 'redis'",
-                "versus --endpoints=etcd=a:1 --rounds=0 | --rounds must be 1 or more, not 0",
+                "kubernetes --endpoints=localhost | 'localhost' is not HOST:PORT",
                 "put --disk-dir=/no/such      | --disk-dir is not a directory: /no/such",
-                "versus --endpoints=etcd=a:1 --disk-dir=/no/such | --disk-dir is not a directory: /no/such",
+                "versus cluster --disk-dir=/no/such | --disk-dir is not a directory: /no/such",
                 "space                         | Missing required option: '--data-dir=DIR'",
                 "space --data-dir=/no/such     | --data-dir is not a directory: /no/such",
                 "space --data-dir=/ --keys=15  | --keys must be a multiple of 10, not 15",
@@ -229,31 +225,6 @@ class BenchCommandTest {
         assertEquals(1, run("compare", directory.resolve("x").toString(), directory.toString()));
         assertTrue(err.toString().contains("no report in " + directory.resolve("x")), err.toString());
         assertEquals(1, err.toString().lines().count());
-    }
-
-    @Test
-    void shouldRunTheSuiteInTurns() throws Exception {
-        int exitCode = run(
-                "versus",
-                "--endpoints=stele=127.0.0.1:1,etcd=127.0.0.1:2",
-                "--rounds=2",
-                "--only=put-1,get-256",
-                "--duration=50ms",
-                "--warm-up=0",
-                "--disk-dir=" + directory,
-                "--report=" + directory.resolve("suite"));
-        assertEquals(0, exitCode, err.toString());
-        String turns = out.toString()
-                .lines()
-                .filter(line -> line.startsWith("round"))
-                .map(line -> line.replaceAll(" {2,}", " ").split(" "))
-                .map(words -> words[1] + words[2] + words[3])
-                .reduce("", (x, y) -> x + " " + y);
-        assertEquals(
-                " 1put-1stele 1put-1etcd 1get-256stele 1get-256etcd 2put-1stele 2put-1etcd 2get-256stele 2get-256etcd",
-                turns);
-        assertTrue(Files.exists(directory.resolve("suite/index.html")));
-        assertTrue(Files.exists(directory.resolve("suite/put-1-etcd-2/summary.json")));
     }
 
     @Test

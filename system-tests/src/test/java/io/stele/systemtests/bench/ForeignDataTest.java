@@ -31,7 +31,7 @@ import picocli.CommandLine;
 @Tag("slow")
 class ForeignDataTest {
     /** They take no endpoints. */
-    private static final Set<String> LOCAL = Set.of("merge", "chart", "example", "disk", "crash", "jmh");
+    private static final Set<String> LOCAL = Set.of("merge", "chart", "example", "disk", "crash", "versus", "jmh");
 
     private static final String BRIEF = " --warm-up=0 --duration=100ms";
 
@@ -79,7 +79,6 @@ class ForeignDataTest {
             check("space --keys=10 --data-dir=" + directory, "nothing was written");
             check("search locks --max-rate=20" + BRIEF, "achieved");
             check("compare " + workload + " --rounds=3 --baseline-endpoints=" + endpoint + BRIEF, "thresholds");
-            check("versus --only=put-1,get-256 --rounds=2 --key-space=100" + BRIEF, "medians");
             check("kubernetes --objects=50", "nothing was written");
             check("kubernetes --objects=50 --lists=1 --prefix=k8s/", "did not compact");
             check("lists --keys=10 --lists=2 --puts=10", "puts beside");
@@ -128,8 +127,7 @@ class ForeignDataTest {
 
     private String run(String command) {
         StringWriter output = new StringWriter();
-        String[] words =
-                (command + " --endpoints=" + (command.startsWith("versus") ? "stele=" : "") + endpoint).split(" ", -1);
+        String[] words = (command + " --endpoints=" + endpoint).split(" ", -1);
         tried.add(words[0]);
         bench(output).execute(words);
         return output.toString();
