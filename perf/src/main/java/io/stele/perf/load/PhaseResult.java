@@ -126,89 +126,36 @@ public record PhaseResult(
     private PhaseResult with(List<String> reasons, EarlyStop cause) {
         List<String> both =
                 Stream.concat(invalid.stream(), reasons.stream()).distinct().toList();
-        return new PhaseResult(
-                startedAtMs,
-                seconds,
-                offered,
-                lanes,
-                service,
-                beside,
-                timeline,
-                errors,
-                counts,
-                both,
-                fleet,
-                overload,
-                cause);
+        return copy(beside, errors, both, fleet, overload, cause);
     }
 
     public PhaseResult withErrors(Map<String, Long> failures) {
-        return new PhaseResult(
-                startedAtMs,
-                seconds,
-                offered,
-                lanes,
-                service,
-                beside,
-                timeline,
-                errorsWith(failures),
-                counts,
-                invalid,
-                fleet,
-                overload,
-                earlyStop);
+        return copy(beside, errorsWith(failures), invalid, fleet, overload, earlyStop);
     }
 
     public PhaseResult withFleet(FleetResult value) {
-        return new PhaseResult(
-                startedAtMs,
-                seconds,
-                offered,
-                lanes,
-                service,
-                beside,
-                timeline,
-                errors,
-                counts,
-                invalid,
-                value,
-                overload,
-                earlyStop);
+        return copy(beside, errors, invalid, value, overload, earlyStop);
     }
 
     public PhaseResult withOverload(Overload value) {
-        return new PhaseResult(
-                startedAtMs,
-                seconds,
-                offered,
-                lanes,
-                service,
-                beside,
-                timeline,
-                errors,
-                counts,
-                invalid,
-                fleet,
-                value,
-                earlyStop);
+        return copy(beside, errors, invalid, fleet, value, earlyStop);
     }
 
     /** Adds what was measured beside the operations. */
     public PhaseResult withBeside(String lane, Histogram latencies) {
+        return copy(joined(beside, Map.of(lane, latencies)), errors, invalid, fleet, overload, earlyStop);
+    }
+
+    /** The same operations, with other findings beside them. */
+    private PhaseResult copy(
+            Map<String, Histogram> newBeside,
+            Map<String, Long> newErrors,
+            List<String> newInvalid,
+            FleetResult newFleet,
+            Overload newOverload,
+            EarlyStop newStop) {
         return new PhaseResult(
-                startedAtMs,
-                seconds,
-                offered,
-                lanes,
-                service,
-                joined(beside, Map.of(lane, latencies)),
-                timeline,
-                errors,
-                counts,
-                invalid,
-                fleet,
-                overload,
-                earlyStop);
+                startedAtMs, seconds, offered, lanes, service, newBeside, timeline, newErrors, counts, newInvalid, newFleet, newOverload, newStop);
     }
 
     /** Adds the operations of another phase. The caller knows whether they ran together or in turn. */
