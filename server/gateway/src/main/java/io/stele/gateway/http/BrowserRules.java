@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.util.NetUtil;
 import io.stele.transport.client.HttpAccess;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -35,6 +36,7 @@ final class BrowserRules {
     private final HttpAccess access;
     private final Set<String> advertisedOrigins;
     private final Set<String> configuredHosts;
+    private final boolean advertisesOnlyLoopback;
 
     BrowserRules(HttpAccess access, List<String> advertisedUrls) {
         this.access = access;
@@ -42,6 +44,18 @@ final class BrowserRules {
         configuredHosts = Stream.concat(advertisedUrls.stream(), access.origins().stream())
                 .map(url -> lowerCase(host(authority(url))))
                 .collect(Collectors.toSet());
+        advertisesOnlyLoopback = !advertisedUrls.isEmpty()
+                && advertisedUrls.stream().allMatch(url -> isLoopback(lowerCase(host(authority(url)))));
+    }
+
+    /** Such a member is reached at a loopback address even if it listens elsewhere, as behind a container's port. */
+    boolean advertisesOnlyLoopback() {
+        return advertisesOnlyLoopback;
+    }
+
+    private static boolean isLoopback(String host) {
+        InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
+        return address == null ? host.equals("localhost") : address.isLoopbackAddress();
     }
 
     /** Whether the request comes from a page that is neither the member's own nor allowed by {@code --cors}. */

@@ -64,7 +64,7 @@ final class HostAndOriginFilter extends ChannelOutboundHandlerAdapter {
             return access.knowsHost(host);
         }
         return !(channel.localAddress() instanceof InetSocketAddress local
-                && local.getAddress().isLoopbackAddress()
+                && (local.getAddress().isLoopbackAddress() || (browsers.advertisesOnlyLoopback() && !isMetricsListener))
                 && browsers.mayBeRebound(request, path, local.getPort()));
     }
 
