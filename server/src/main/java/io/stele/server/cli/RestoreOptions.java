@@ -112,7 +112,9 @@ final class RestoreOptions {
             Owner.Work<SnapshotRestore.Result> work = () -> account.call(
                     List.of(data.realPath(), wal.realPath()),
                     () -> restoreInto(
-                            dataPath, walPath, plan(guarded(source, dataPath), bump, ofBackup, dataPath, walPath)));
+                            dataPath,
+                            walPath,
+                            plan(guarded(source, dataPath, walPath), bump, ofBackup, dataPath, walPath)));
             return data.naming(() -> wal.naming(work));
         }
     }
@@ -137,9 +139,9 @@ final class RestoreOptions {
         return real;
     }
 
-    private RestoreSource guarded(RestoreSource source, Path data) {
+    private RestoreSource guarded(RestoreSource source, Path data, Path wal) throws IOException {
         boolean needsAuth =
-                !allowsAuthDisabled && (replacesProtected || (setsAside && ProtectedRestore.isNeeded(data)));
+                !allowsAuthDisabled && (replacesProtected || (setsAside && ProtectedRestore.isNeeded(data, wal)));
         return needsAuth ? new ProtectedRestore(source) : source;
     }
 

@@ -5,16 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.etcd.NewerEtcdSnapshotTest;
+import io.stele.machine.StateMachine;
+import io.stele.protocol.codec.AuthChange;
+import io.stele.protocol.codec.AuthChangeRequestEncoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.server.host.HostPorts;
+import io.stele.storage.file.DiskFileStore;
+import io.stele.storage.file.FileStore;
+import io.stele.storage.wal.Wal;
+import io.stele.storage.wal.WalContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
+import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A snapshot without authentication replaces a store that has it only on request. */
 @Tag("slow")
@@ -45,6 +56,30 @@ final class ProtectedRestoreTest {
         assertFalse(Files.exists(root.resolve("data/before-restore-1")));
         run(restore + " --allow-auth-disabled").succeeded();
         run(restore).succeeded();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "wal"})
+    void shouldRefuseIfOnlyTheWalHasEnabledAuthentication(String walName) {
+        String restore = "snapshot restore ~/open --set-aside --data-dir=~/data"
+                + (walName.equals("wal") ? " --wal-dir=~/wal" : "");
+        run(restore).succeeded();
+        try (FileStore files = DiskFileStore.openExisting(root.resolve(walName));
+                Wal log = Wal.open(files, new WalContext().entryLengthMax(1024))) {
+            ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
+            int length = new AuthChangeRequestEncoder()
+                    .wrapAndApplyHeader(entry, 0, new MessageHeaderEncoder())
+                    .change(AuthChange.ENABLE)
+                    .limit();
+            log.append(log.lastIndex() + 1, 9, StateMachine.COMMAND, entry, 0, length);
+            log.flush();
+            log.sync();
+        }
+
+        CommandRun refused = run(restore);
+        assertEquals(1, refused.exitCode());
+        assertTrue(refused.output().contains("--allow-auth-disabled"), refused.output());
+        run(restore + " --allow-auth-disabled").succeeded();
     }
 
     @Test
