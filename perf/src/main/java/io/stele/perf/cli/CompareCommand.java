@@ -196,14 +196,16 @@ final class CompareCommand extends WorkloadCommand {
         PhaseResult result =
                 turns.experiment.measure(turns.experiment.workload().pace().rate(), null, PhaseListener.NONE);
         turns.results.add(result);
-        console().err().println(String.format(
-                Locale.ROOT,
-                "round %2d of %d  %-9s  %9s/s  %s",
-                turns.results.size(),
-                rounds,
-                turns.name,
-                Figures.count(result.throughput()),
-                Findings.times(result.all())));
+        console()
+                .err()
+                .println(String.format(
+                        Locale.ROOT,
+                        "round %2d of %d  %-9s  %9s/s  %s",
+                        turns.results.size(),
+                        rounds,
+                        turns.name,
+                        Figures.count(result.throughput()),
+                        Findings.times(result.all())));
         return !result.isStopped();
     }
 

@@ -71,7 +71,11 @@ final class EngineOptions {
 
     /** An unwritable report fails here, before any load. */
     Experiment experiment(
-            Console console, AccessOptions.Connection cluster, String client, Workload workload, Experiment.Placement placement)
+            Console console,
+            AccessOptions.Connection cluster,
+            String client,
+            Workload workload,
+            Experiment.Placement placement)
             throws IOException {
         if (report != null) {
             Files.createDirectories(report);

@@ -94,7 +94,8 @@ final class KubernetesCommand extends GuardedCommand {
         AccessOptions.Connection cluster = access.connection();
         endpoint = cluster.endpoints().get(0);
         int few = objects / WARM_UP_PART;
-        try (Target target = console().open("etcd", new AccessOptions.Connection(List.of(endpoint), cluster.access()))) {
+        try (Target target =
+                console().open("etcd", new AccessOptions.Connection(List.of(endpoint), cluster.access()))) {
             print(endpoint + " is " + target.describe());
             try (Reservation measured = reserve(target, KubernetesRun.footprint(prefix, objects, valueSize));
                     Reservation warmUp =
@@ -118,7 +119,15 @@ final class KubernetesCommand extends GuardedCommand {
 
     private ObjectPlan plan(Reservation reservation, int count) {
         return new ObjectPlan(
-                reservation.prefix(), count, valueSize, watchers, inFlight, limit, lists, reservation.lease(0), compacts);
+                reservation.prefix(),
+                count,
+                valueSize,
+                watchers,
+                inFlight,
+                limit,
+                lists,
+                reservation.lease(0),
+                compacts);
     }
 
     private void printValidity(Supervisor supervisor) {
@@ -142,14 +151,16 @@ final class KubernetesCommand extends GuardedCommand {
         List<List<String>> rows = new ArrayList<>();
         result.times().forEach((name, times) -> {
             if (times.getTotalCount() > 0) {
-                rows.add(List.of(name + " p50 / p99 / max", times(times, result.rates().get(name))));
+                rows.add(List.of(
+                        name + " p50 / p99 / max", times(times, result.rates().get(name))));
             }
         });
         rows.add(List.of("resident memory, max", Figures.bytes(result.residentBytes())));
         rows.add(List.of("held memory, max", Figures.bytes(result.heldBytes())));
         rows.add(List.of("paged lists expired", Figures.count(result.expiredLists())));
         rows.add(List.of("differences", Figures.count(result.differenceCount())));
-        out().print(TextTable.format(List.of(Figures.count(objects) + " objects of " + valueSize + " B", endpoint), rows));
+        out().print(TextTable.format(
+                List.of(Figures.count(objects) + " objects of " + valueSize + " B", endpoint), rows));
         result.differences().forEach(difference -> print("DIFFERENCE " + endpoint + ": " + difference));
         if (!compacts) {
             print("The run did not compact. " + Reservation.WHOLE_STORE_FLAG + " allows that on a test cluster.");

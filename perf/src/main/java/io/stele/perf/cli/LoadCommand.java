@@ -39,8 +39,8 @@ final class LoadCommand extends GuardedCommand {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
-        try (Experiment experiment =
-                engine.experiment(console(), access.connection(), engine.target, workload, options.placement(engine, 1))) {
+        try (Experiment experiment = engine.experiment(
+                console(), access.connection(), engine.target, workload, options.placement(engine, 1))) {
             experiment.prepare();
             Summary summary = single.measure(experiment, engine.report, options.reported());
             print(ResultText.of(summary, engine.report));

@@ -121,7 +121,9 @@ final class VersusCommand extends GuardedCommand {
                     .<ProductionSuite>getCommand()
                     .call();
         }
-        require(set != null && SETS.contains(set), "expected a command or one of " + SETS + (set == null ? "" : ", not '" + set + "'"));
+        require(
+                set != null && SETS.contains(set),
+                "expected a command or one of " + SETS + (set == null ? "" : ", not '" + set + "'"));
         require("release".equals(set) == (release != null), "the set release and --release need each other");
         require(rounds > 0, "--rounds must be 1 or more, not " + rounds);
         require(clients > 0, "--clients must be positive");
@@ -203,8 +205,7 @@ final class VersusCommand extends GuardedCommand {
         String name = (isGetsAndPuts() ? load.shorthand.label() : load.name) + "-" + contender.name;
         Experiment experiment = experiments.get(name);
         if (experiment == null) {
-            var cluster = new AccessOptions.Connection(
-                    contender.cluster.endpoints(), contender.cluster.access());
+            var cluster = new AccessOptions.Connection(contender.cluster.endpoints(), contender.cluster.access());
             String client = contender.cluster.side().name();
             experiment = plan.engine.experiment(
                     console(), cluster, client, plan.workload, plan.options.placement(plan.engine, rounds));

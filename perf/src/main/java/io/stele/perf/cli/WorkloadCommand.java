@@ -89,9 +89,14 @@ abstract class WorkloadCommand extends GuardedCommand {
         return experiment(cluster, engine.target, workload, runs);
     }
 
-    final Experiment experiment(AccessOptions.Connection cluster, String target, Workload workload, int runs) throws IOException {
+    final Experiment experiment(AccessOptions.Connection cluster, String target, Workload workload, int runs)
+            throws IOException {
         return engine.experiment(
-                console(), cluster, target, workload, engine.placement(StoreFootprint.newPrefix(parent), true, true, runs));
+                console(),
+                cluster,
+                target,
+                workload,
+                engine.placement(StoreFootprint.newPrefix(parent), true, true, runs));
     }
 
     static Summary summary(Experiment experiment, PhaseResult result, List<Stage> stages) {

@@ -155,7 +155,19 @@ public record PhaseResult(
             Overload newOverload,
             EarlyStop newStop) {
         return new PhaseResult(
-                startedAtMs, seconds, offered, lanes, service, newBeside, timeline, newErrors, counts, newInvalid, newFleet, newOverload, newStop);
+                startedAtMs,
+                seconds,
+                offered,
+                lanes,
+                service,
+                newBeside,
+                timeline,
+                newErrors,
+                counts,
+                newInvalid,
+                newFleet,
+                newOverload,
+                newStop);
     }
 
     /** Adds the operations of another phase. The caller knows whether they ran together or in turn. */

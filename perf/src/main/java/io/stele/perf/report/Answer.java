@@ -36,7 +36,8 @@ final class Answer {
                 .forEach(check -> reasons.add("only " + candidate + " misses '" + check.condition() + "'"));
         long unclear = verdict.checks().stream().filter(Check::undecided).count();
         if (unclear > 0) {
-            reasons.add("the data cannot decide on " + unclear + (reasons.isEmpty() ? ofAll : ""));
+            reasons.add("the data cannot decide on " + unclear + (reasons.isEmpty() ? ofAll : "")
+                    + " without a longer run");
         }
         String relation = verdict.status() == Status.FAIL
                 ? better.isEmpty() ? "worse" : "partly better and partly worse"

@@ -51,7 +51,7 @@ public final class Comparison {
             return check.map(each -> each.difference().text()
                             + (each.difference().better() ? ", better" : "")
                             + (each.holds() ? "" : each.undecided() ? ", UNCLEAR" : ", WORSE"))
-                    .orElse("");
+                    .orElse("not judged");
         }
     }
 
@@ -107,7 +107,8 @@ public final class Comparison {
     }
 
     private String load() {
-        return candidate.middle().scenario() + ": " + candidate.middle().load();
+        return "Workload " + candidate.middle().scenario() + ": "
+                + candidate.middle().load();
     }
 
     /** Each condition of the runs, as the given function writes it, and a cell for each side. */
@@ -115,7 +116,8 @@ public final class Comparison {
         return sides().flatMap(Contender::checks)
                 .map(Check::condition)
                 .distinct()
-                .map(each -> row(name.apply(each), side -> side.check(each).map(cell).orElse(Figures.NONE)))
+                .map(each ->
+                        row(name.apply(each), side -> side.check(each).map(cell).orElse(Figures.NONE)))
                 .toList();
     }
 
@@ -152,10 +154,14 @@ public final class Comparison {
         List<List<String>> rows = new ArrayList<>();
         before.forEach((name, was) -> rows.add(
                 List.of(name, Summary.show(name, was), Summary.show(name, after.getOrDefault(name, Double.NaN)))));
-        rows.add(row("value bytes per second", side -> Figures.bytes(
-                Figures.median(side.runs().stream().mapToDouble(run -> run.bytes() / Math.max(1e-9, run.seconds()))))));
-        rows.add(row("errors", side -> Figures.count(
-                side.runs().stream().mapToLong(Summary::errorCount).sum())));
+        rows.add(row(
+                "value bytes per second",
+                side -> Figures.bytes(Figures.median(
+                        side.runs().stream().mapToDouble(run -> run.bytes() / Math.max(1e-9, run.seconds()))))));
+        rows.add(row(
+                "errors",
+                side -> Figures.count(
+                        side.runs().stream().mapToLong(Summary::errorCount).sum())));
         rows.add(row("runs", side -> "" + side.runs().size()));
         return rows;
     }
@@ -189,8 +195,8 @@ public final class Comparison {
     }
 
     String html(Verdict verdict) {
-        List<Curves.Named> runs =
-                sides().map(side -> new Curves.Named(side.name(), side.middle())).toList();
+        List<Curves.Named> runs = sides().map(side -> new Curves.Named(side.name(), side.middle()))
+                .toList();
         List<String> warnings = warnings(verdict);
         Verdict.Status tone = warnings.isEmpty() ? verdict.status() : Verdict.Status.INVALID;
         StringBuilder body =
@@ -218,7 +224,8 @@ public final class Comparison {
         body.append(Html.folded(
                 "Differences between the runs, and the machine",
                 Html.table(heading(""), differences())
-                        + Html.facts("The generator's machine", baseline.middle().machine())));
+                        + Html.facts(
+                                "The generator's machine", baseline.middle().machine())));
         return Html.page(candidate.name() + " beside " + baseline.name(), body.toString());
     }
 }

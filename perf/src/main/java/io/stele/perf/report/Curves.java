@@ -50,7 +50,11 @@ final class Curves {
             if (times != null) {
                 distribution(chart, runs.get(i).name(), i, times);
             }
-            Set<String> names = lane != null ? Set.of(lane) : run.lanes().size() == 1 ? Set.of("", run.lanes().keySet().iterator().next()) : Set.of("");
+            Set<String> names = lane != null
+                    ? Set.of(lane)
+                    : run.lanes().size() == 1
+                            ? Set.of("", run.lanes().keySet().iterator().next())
+                            : Set.of("");
             chart.limits(run.verdict(), bound -> bound.lane() != null && names.contains(bound.lane()));
         }
         return chart.html();

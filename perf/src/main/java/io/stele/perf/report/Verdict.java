@@ -100,8 +100,8 @@ public record Verdict(Status status, String headline, List<Check> checks, List<S
     String html() {
         StringBuilder html = new StringBuilder("<section class=\"verdict " + status + "\"><h1><b>" + status + "</b> "
                 + Html.escape(headline) + "</h1>\n<ul>");
-        checks.forEach(check -> html.append("<li>" + check.htmlMark() + "<span>"
-                + Html.escape(check.condition) + "</span><span>" + Html.escape(check.measured) + "</span></li>\n"));
+        checks.forEach(check -> html.append("<li>" + check.htmlMark() + "<span>" + Html.escape(check.condition)
+                + "</span><span>" + Html.escape(check.measured) + "</span></li>\n"));
         html.append("</ul>");
         notes.forEach(note -> html.append(Html.dim(note)));
         return html + "</section>\n";

@@ -88,7 +88,8 @@ public record Threshold(String text, Kind kind, String lane, double percentile, 
         boolean holds = (kind == Kind.RATE ? value > bound : value < bound) || (isInclusive && value == bound);
         boolean looksEqual = value != bound && show(value).equals(show(bound));
         String shown = (!looksEqual ? "" : value < bound ? "just under " : "just over ") + show(value);
-        Verdict.Bound line = kind == Kind.ERRORS ? null : new Verdict.Bound(kind == Kind.RATE, bound, lane == null ? "" : lane);
+        Verdict.Bound line =
+                kind == Kind.ERRORS ? null : new Verdict.Bound(kind == Kind.RATE, bound, lane == null ? "" : lane);
         return new Verdict.Check(text, shown, holds, false, line, null);
     }
 

@@ -233,13 +233,16 @@ class RegressionTest {
     void shouldSayFirstWhetherTheCandidateIsBetter(long delayMs, long rate, long failEvery, String answer) {
         List<Sections> before = run(20, 50, 5, 999);
         List<Sections> after = run(delayMs, rate, 5, failEvery);
-        String text = new Comparison(List.of(before.get(0).run()), List.of(after.get(0).run()))
+        String text = new Comparison(
+                        List.of(before.get(0).run()), List.of(after.get(0).run()))
                 .text(regression.ofRuns(before, after));
         assertEquals("fake (candidate) " + answer, text.lines().findFirst().orElseThrow());
     }
 
     private List<String> opening(List<PhaseResult> before, List<PhaseResult> after) {
-        return new Comparison(List.of(saved(before).get(0).run()), List.of(saved(after).get(0).run()))
+        return new Comparison(
+                        List.of(saved(before).get(0).run()),
+                        List.of(saved(after).get(0).run()))
                 .text(regression.ofRounds(before, after, List.of()))
                 .lines()
                 .takeWhile(line -> !line.isEmpty())
@@ -251,7 +254,8 @@ class RegressionTest {
         List<PhaseResult> before = slices(1, 0, 10, 0);
         List<PhaseResult> after = new ArrayList<>(slices(0.4, 0, 10, 0).subList(0, 6));
         after.addAll(slices(1.5, 0, 10, 0).subList(0, 4));
-        Verdict.Difference p50 = regression.ofRounds(before, after, List.of()).checks().get(1).difference();
+        Verdict.Difference p50 =
+                regression.ofRounds(before, after, List.of()).checks().get(1).difference();
         assertTrue(p50.ratio() < 0.8 && !p50.better(), p50.toString());
     }
 
@@ -280,16 +284,9 @@ class RegressionTest {
         List<PhaseResult> before = watched(10);
         List<PhaseResult> after = watched(lagMs);
         assertEquals(expected, regression.ofRounds(before, after, List.of()).status());
-        Verdict saved = regression
-                .ofRuns(
-                        before.stream()
-                                .map(RegressionTest::summary)
-                                .map(Sections::of)
-                                .toList(),
-                        after.stream()
-                                .map(RegressionTest::summary)
-                                .map(Sections::of)
-                                .toList());
+        Verdict saved = regression.ofRuns(
+                before.stream().map(RegressionTest::summary).map(Sections::of).toList(),
+                after.stream().map(RegressionTest::summary).map(Sections::of).toList());
         assertEquals(expected, saved.status());
         assertEquals(expected, regression.ofRuns(saved(before), saved(after)).status());
     }

@@ -195,8 +195,11 @@ class BenchCommandTest {
         run(("compare ycsb-c --warm-up=0 --duration=1ms --rounds=3 --context=none --endpoints=127.0.0.1:2 " + flag
                         + " --baseline-endpoints=127.0.0.1:" + port + " --report=" + directory)
                 .split(" "));
-        assertEquals(baseline, Summary.read(directory.resolve("baseline")).options().get("target"));
-        assertEquals(candidate, Summary.read(directory.resolve("candidate")).options().get("target"));
+        assertEquals(
+                baseline, Summary.read(directory.resolve("baseline")).options().get("target"));
+        assertEquals(
+                candidate,
+                Summary.read(directory.resolve("candidate")).options().get("target"));
         assertTrue(out.toString().startsWith("fake 1.0 "), out.toString());
     }
 

@@ -238,7 +238,8 @@ class ReportTest {
                 null,
                 null,
                 null);
-        Verdict.Check check = Threshold.parse("write p99 < 3s", List.of("get", "put")).check(result);
+        Verdict.Check check =
+                Threshold.parse("write p99 < 3s", List.of("get", "put")).check(result);
         return Summary.of(
                 new Summary.Subject("<i>mine", server, List.of("<i>m1"), "a load", Map.of("target", target)),
                 Map.of(),
@@ -261,7 +262,9 @@ class ReportTest {
         assertTrue(text.startsWith(answer + "\n"), text);
         assertEquals("thresholds etcd 3 stele 1", row(text, "thresholds"));
         assertEquals("write p99 < 3s 7.92 s: MISSED 1.98 s: met", row(text, "write"));
-        assertEquals("stele 1 1.98 s ██████ -75 % (-80 % to -70 %), better", row(text.substring(text.indexOf("7.92 s  █")), "stele 1"));
+        assertEquals(
+                "stele 1 1.98 s ██████ -75 % (-80 % to -70 %), better",
+                row(text.substring(text.indexOf("7.92 s  █")), "stele 1"));
         assertEquals("put p90 7.20 s 1.80 s", row(comparison.details(), "put p90"));
 
         String html = comparison.html(verdict);
