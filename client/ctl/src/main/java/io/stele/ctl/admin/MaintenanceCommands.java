@@ -12,6 +12,7 @@ import io.stele.ctl.format.OutputFormat;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.Octets;
+import io.stele.protocol.DurableFiles;
 import io.stele.protocol.codec.DowngradeAction;
 import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.protocol.snapshot.SnapshotReader;
@@ -24,7 +25,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -95,7 +95,7 @@ public final class MaintenanceCommands {
             } else {
                 SnapshotReader.open(unfinished, true).close();
             }
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.rename(unfinished, file);
         } catch (IOException | UncheckedIOException e) {
             throw new CliException(CliException.IO, Octets.utf8("cannot write " + unfinished + ": " + reason(e)));
         } catch (SnapshotException e) {
