@@ -47,6 +47,9 @@ public final class ConcurrencyLimit {
     private long refusedNs;
     private long earnedCount;
 
+    /** Whether the limit is due to misses at the shared resource, and not to a later queue. */
+    private boolean isForResource;
+
     /** Counts the request, or refuses it. */
     public void add(Request request, long nowNs) {
         if (limitedTimeoutNs != 0 && nowNs - refusedNs > limitedTimeoutNs) {
@@ -71,6 +74,16 @@ public final class ConcurrencyLimit {
         return request.callerTimeoutNs() <= limitedTimeoutNs;
     }
 
+    /**
+     * The request no longer needs the shared resource, so a limit for that resource stops counting it. Otherwise a slow
+     * commit would pass for a wait, and the limit would go on refusing long after the resource has recovered.
+     */
+    public void onLeftResource(Request request) {
+        if (isForResource && limitedTimeoutNs != 0) {
+            onFinished(request);
+        }
+    }
+
     /** The request has ended. This and the next two methods ignore a request that does not count. */
     public void onFinished(Request request) {
         earnedCount += remove(request) ? 1 : 0;
@@ -81,6 +94,7 @@ public final class ConcurrencyLimit {
         boolean sheds =
                 remove(request) && shedder.onMissed(request.callerTimeoutNs(), request.remainingNs(nowNs), nowNs);
         if (sheds) {
+            isForResource = true;
             limitAfter(request, nowNs);
         }
         return sheds;
@@ -90,6 +104,7 @@ public final class ConcurrencyLimit {
     public void onShed(Request request, long nowNs) {
         if (remove(request)) {
             shedder.shed(request.callerTimeoutNs(), nowNs);
+            isForResource = false;
             limitAfter(request, nowNs);
         }
     }

@@ -15,6 +15,8 @@ class ConcurrencyLimitTest {
 
     private final ConcurrencyLimit queue = new ConcurrencyLimit();
     private final List<Upload> active = new ArrayList<>();
+    private final List<Upload> committing = new ArrayList<>();
+    private long commitTime;
     private long now;
     private int finishedCount;
     private int refusedCount;
@@ -23,6 +25,7 @@ class ConcurrencyLimitTest {
         private final long beganAt = now;
         private final long timeout;
         private double left = 1;
+        private long committedAt;
 
         Upload(long timeout) {
             this.timeout = timeout;
@@ -40,8 +43,7 @@ class ConcurrencyLimitTest {
 
         @Override
         public void refuse() {
-            refusedCount++;
-            active.remove(this);
+            refusedCount += active.remove(this) ? 1 : 0;
         }
     }
 
@@ -59,11 +61,16 @@ class ConcurrencyLimitTest {
         for (Upload upload : List.copyOf(active)) {
             upload.left -= part;
             if (upload.left <= 0 && active.remove(upload)) {
-                finishedCount++;
-                queue.onFinished(upload);
+                queue.onLeftResource(upload);
+                upload.committedAt = now + commitTime;
+                committing.add(upload);
             } else if (upload.remainingNs(now) <= 0 && active.remove(upload)) {
                 queue.onMissed(upload, now);
             }
+        }
+        while (!committing.isEmpty() && committing.get(0).committedAt <= now) {
+            finishedCount++;
+            queue.onFinished(committing.remove(0));
         }
     }
 
@@ -105,6 +112,19 @@ class ConcurrencyLimitTest {
             start(100, TIMEOUT);
             advance(1000);
         }
+
+        assertEquals(0, refusedCount);
+    }
+
+    @Test
+    void shouldRefuseNoSteadyLoadWithSlowCommitsOnceASlowLinkHasRecovered() {
+        commitTime = TIMEOUT / 4;
+        offer(3, 5 * TIMEOUT, 0.1);
+        assertTrue(refusedCount > 0);
+        offer(3, 1, 1000);
+        refusedCount = 0;
+
+        offer(3, 5 * TIMEOUT, 1000);
 
         assertEquals(0, refusedCount);
     }

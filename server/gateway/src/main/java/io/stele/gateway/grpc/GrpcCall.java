@@ -171,6 +171,9 @@ final class GrpcCall<Q, R> implements ResponseSink<R>, ConcurrencyLimit.Request 
                 }
                 hasRequest = true;
                 route.counts().onReceived();
+                if (isLimited()) {
+                    connection.writes().onLeftResource(this);
+                }
                 if (route.takesOneRequest()) {
                     chargeRequest(decoded.size());
                 }
