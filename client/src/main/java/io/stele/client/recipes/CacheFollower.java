@@ -85,15 +85,26 @@ final class CacheFollower {
 
     /** The listener and the selector may be null. */
     CacheFollower(ClientView client, String prefix, Consumer<WatchEvent> listener, String selector) {
+        this(client, prefix, false, listener, selector);
+    }
+
+    /** Follows only this key, so that the user needs no permission for the keys that begin with it. */
+    static CacheFollower ofKey(ClientView client, String key, Consumer<WatchEvent> listener) {
+        return new CacheFollower(client, key, true, listener, null);
+    }
+
+    private CacheFollower(
+            ClientView client, String prefix, boolean isSingleKey, Consumer<WatchEvent> listener, String selector) {
         this.client = client;
         this.prefix = Bytes.of(prefix);
         this.listener = listener;
         staleness = new Staleness(Internals.scheduler(client), "the cache of prefix " + prefix);
-        reads = new PrefixReads(client, this.prefix, selector, () -> !waiters.isEmpty());
+        reads = new PrefixReads(client, this.prefix, isSingleKey, selector, () -> !waiters.isEmpty());
         writesRestoreCount = client.restoreCount();
         contents = new CacheContents(writesRestoreCount);
         writes = Internals.trackWrites(client, this.prefix, this::mayHaveLease);
-        WatchOptions all = WatchOptions.DEFAULT.withPrefix().withProgressNotify();
+        WatchOptions all =
+                (isSingleKey ? WatchOptions.DEFAULT : WatchOptions.DEFAULT.withPrefix()).withProgressNotify();
         WatchOptions selected = selector == null ? all : all.withSelector(selector);
         options = listener == null ? selected.withNonBlockingListener() : selected;
     }

@@ -17,22 +17,23 @@ import java.util.function.Function;
 
 /** Reads the keys of a {@link PrefixCache} from the store: all of them, or only what differs from a known version. */
 final class PrefixReads {
-    private static final GetOptions ALL = GetOptions.DEFAULT.withPrefix();
     private static final Bytes ZERO = Bytes.of(new byte[1]);
 
     private final ClientView client;
     private final Bytes prefix;
     private final boolean hasSelector;
+    private final GetOptions everything;
     private final GetOptions selected;
     private final BooleanSupplier isAwaited;
 
     /** The selector may be null. An update is abandoned between two reads once it is no longer awaited. */
-    PrefixReads(ClientView client, Bytes prefix, String selector, BooleanSupplier isAwaited) {
+    PrefixReads(ClientView client, Bytes prefix, boolean isSingleKey, String selector, BooleanSupplier isAwaited) {
         this.client = client;
         this.prefix = prefix;
         this.isAwaited = isAwaited;
         hasSelector = selector != null;
-        selected = hasSelector ? ALL.withSelector(selector) : ALL;
+        everything = isSingleKey ? GetOptions.DEFAULT : GetOptions.DEFAULT.withPrefix();
+        selected = hasSelector ? everything.withSelector(selector) : everything;
     }
 
     CompletableFuture<GetResult> list() {
@@ -136,8 +137,8 @@ final class PrefixReads {
         return result;
     }
 
-    private static GetOptions newerThan(Version known) {
-        return ALL.withModRevisions(known.revision() + 1, 0);
+    private GetOptions newerThan(Version known) {
+        return everything.withModRevisions(known.revision() + 1, 0);
     }
 
     private static CompletableFuture<PairTree> done(PairTree tree) {

@@ -1,6 +1,5 @@
 package io.stele.client.recipes;
 
-import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Codec;
 import io.stele.client.CodecException;
@@ -20,22 +19,20 @@ public final class Setting<T> implements AutoCloseable {
     /** The value is null until there has been a good one. The failure is null while the stored value is good. */
     private record State<T>(T value, CodecException failure) {}
 
-    private final Bytes key;
     private final TypedKv<T> values;
     private final T fallback;
     private final CacheFollower cache;
     private volatile State<T> state = new State<>(null, null);
 
     private Setting(ClientView client, String key, Codec<T> codec, T fallback) {
-        this.key = Bytes.of(key);
         this.fallback = Objects.requireNonNull(fallback, "fallback");
         values = client.kv().typed(codec);
-        cache = new CacheFollower(client, key, this::onEvent, null);
+        cache = CacheFollower.ofKey(client, key, this::onEvent);
     }
 
     /**
      * Completes when the key has been read. If its value is malformed, there is no good one to keep, so this fails with
-     * a {@link CodecException}. The user must be allowed to read the key as a prefix.
+     * a {@link CodecException}.
      *
      * @param fallback the value while the key does not exist
      */
@@ -75,9 +72,6 @@ public final class Setting<T> implements AutoCloseable {
     }
 
     private void onEvent(WatchEvent event) {
-        if (!event.pair().key().equals(key)) {
-            return;
-        }
         try {
             state = new State<>(event.isDelete() ? fallback : values.decode(event.pair()), null);
         } catch (CodecException e) {
