@@ -5,7 +5,8 @@ import io.stele.client.ClientView;
 import io.stele.client.KeyValue;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -28,16 +29,19 @@ import java.util.zip.CRC32;
  * a fencing token and a condition for its writes. Instances that disagree on who should own a shard only queue for it.
  *
  * <pre>
- *   NAME/instances/ID     the {@link Registration} of an instance
+ *   NAME/instances/ID     the {@link Registration} of an instance; its value is that instance's number of shards
  *   NAME/shards/7/LEASE   a key of the latch of shard 7; its value is the ID
  * </pre>
  */
 public final class Shards implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Shards.class.getName());
+
     private final ClientView client;
     private final String name;
     private final String id;
     private final Duration ttl;
     private final List<LeaderLatch.Listener> listeners;
+    private final Bytes count;
     private final RestoreWait restoreWait;
     private final Notifications planning;
     private final Registration registration;
@@ -47,6 +51,7 @@ public final class Shards implements AutoCloseable {
     private final Map<Integer, LeaderLatch> latches = new ConcurrentSkipListMap<>();
 
     private boolean isPlanDue;
+    private boolean isStandingBy;
     private boolean isClosed;
 
     private Shards(ClientView client, String name, String id, Duration ttl, List<LeaderLatch.Listener> listeners) {
@@ -55,10 +60,11 @@ public final class Shards implements AutoCloseable {
         this.id = id;
         this.ttl = ttl;
         this.listeners = listeners;
+        count = Bytes.of(Integer.toString(listeners.size()));
         restoreWait = new RestoreWait(client, ttl);
         planning = new Notifications(Internals.scheduler(client), "the shards " + name);
         synchronized (this) {
-            registration = Registration.start(client, name + "/instances", id, Bytes.EMPTY, ttl);
+            registration = Registration.start(client, name + "/instances", id, count, ttl);
             cache = new CacheFollower(client, name + "/", event -> planSoon(), null);
             cache.start();
         }
@@ -68,7 +74,8 @@ public final class Shards implements AutoCloseable {
      * Joins the instances and returns at once, even if the cluster is unreachable.
      *
      * @param id unique among the instances, and without a slash
-     * @param count the number of shards, which all instances must agree on; each takes a lease
+     * @param count the number of shards, each of which takes a lease. An instance owns none while the oldest instance
+     *     has another number.
      * @param ttl whole seconds; the shards of a dead instance move after this time
      */
     public static Shards start(ClientView client, String name, String id, int count, Duration ttl) {
@@ -164,29 +171,49 @@ public final class Shards implements AutoCloseable {
     }
 
     private List<String> plan(NavigableMap<Bytes, KeyValue> pairs) {
+        List<String> owners = new ArrayList<>();
+        for (int shard = 0; shard < listeners.size(); shard++) {
+            owners.add(oldestValue(pairs, Bytes.of(latchName(shard) + "/"))
+                    .map(Bytes::utf8)
+                    .orElse(null));
+        }
+        return ShardPlan.of(takers(pairs), owners);
+    }
+
+    /** With two numbers of shards in use, some shards would have no owner and some keys two, so the older holds. */
+    private SortedSet<String> takers(NavigableMap<Bytes, KeyValue> pairs) {
         Bytes registered = Bytes.of(name + "/instances/");
+        Bytes validCount = oldestValue(pairs, registered).orElse(count);
+        if (!isStandingBy && !validCount.equals(count)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the instance {0} of {1} has {2} shards, so it owns none while older instances have {3}",
+                    id,
+                    name,
+                    count,
+                    validCount);
+        }
+        isStandingBy = !validCount.equals(count);
         SortedSet<String> instances = new TreeSet<>();
         for (KeyValue pair : under(pairs, registered)) {
-            instances.add(pair.key().from(registered.length()).utf8());
-        }
-        List<String> owners = new ArrayList<>(Collections.nCopies(listeners.size(), null));
-        for (int shard = 0; shard < owners.size(); shard++) {
-            long oldest = Long.MAX_VALUE;
-            for (KeyValue pair : under(pairs, Bytes.of(latchName(shard) + "/"))) {
-                if (pair.createRevision() < oldest) {
-                    oldest = pair.createRevision();
-                    owners.set(shard, pair.value().utf8());
-                }
+            if (!isStandingBy && pair.value().equals(count)) {
+                instances.add(pair.key().from(registered.length()).utf8());
             }
         }
-        return ShardPlan.of(instances, owners);
+        return instances;
+    }
+
+    private static Optional<Bytes> oldestValue(NavigableMap<Bytes, KeyValue> pairs, Bytes prefix) {
+        return under(pairs, prefix).stream()
+                .min(Comparator.comparingLong(KeyValue::createRevision))
+                .map(KeyValue::value);
     }
 
     private String latchName(int shard) {
         return name + "/shards/" + shard;
     }
 
-    private static Iterable<KeyValue> under(NavigableMap<Bytes, KeyValue> pairs, Bytes prefix) {
+    private static Collection<KeyValue> under(NavigableMap<Bytes, KeyValue> pairs, Bytes prefix) {
         return pairs.subMap(prefix, prefix.prefixEnd()).values();
     }
 }
