@@ -156,6 +156,11 @@ public final class Stm {
 
     /** Like {@link #find(String)}, and decodes the value. */
     public <T> Optional<T> find(String key, Codec<T> codec) {
+        return find(Bytes.of(key), codec);
+    }
+
+    /** Like {@link #find(Bytes)}, and decodes the value. */
+    public <T> Optional<T> find(Bytes key, Codec<T> codec) {
         return find(key).map(codec::fromBytes);
     }
 
@@ -220,6 +225,11 @@ public final class Stm {
 
     /** Like {@link #put(String, Bytes)}, and encodes the value. */
     public <T> void put(String key, T value, Codec<T> codec) {
+        put(Bytes.of(key), value, codec);
+    }
+
+    /** Like {@link #put(Bytes, Bytes)}, and encodes the value. */
+    public <T> void put(Bytes key, T value, Codec<T> codec) {
         put(key, codec.toBytes(value));
     }
 
@@ -229,6 +239,11 @@ public final class Stm {
      */
     public void put(Bytes key, Bytes value) {
         written.put(key, Objects.requireNonNull(value, "value"));
+    }
+
+    /** Like {@link #put(Bytes, Bytes, long)}, for a UTF-8 key and value. */
+    public void put(String key, String value, long leaseId) {
+        put(key, Bytes.of(value), leaseId);
     }
 
     /** Like {@link #put(Bytes, Bytes, long)}, for a UTF-8 key. */
