@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.Bytes;
+import io.stele.client.ClientContext;
 import io.stele.client.ClientView;
 import io.stele.client.Codec;
 import io.stele.client.CodecException;
 import io.stele.client.DeleteOptions;
 import io.stele.client.GetOptions;
 import io.stele.client.Op;
+import io.stele.client.Permission;
 import io.stele.client.SteleClient;
 import io.stele.client.recipes.LeaderLatch;
 import io.stele.client.recipes.LeaseSession;
@@ -155,10 +157,63 @@ final class CombinedRecipesTest {
     void shouldPutAKeyOnALeaseAndTakeItOff() {
         long lease = client.blocking().grant(600).leaseId();
 
-        Stm.commit(client, stm -> stm.put("key", Bytes.of("a"), lease));
+        Stm.commit(client, stm -> stm.put("key", "a", lease));
         assertEquals(lease, client.blocking().get("key").first().lease());
         Stm.commit(client, stm -> stm.put("key", stm.get("key").plus("b"), 0));
         assertEquals(0, client.blocking().get("key").first().lease());
+    }
+
+    @Test
+    void shouldUseACodecWithTheKeysOfAPrefix() {
+        List.of("p/a", "p/b").forEach(key -> client.blocking().put(key, "1"));
+
+        Stm.commit(client, stm -> {
+            for (Bytes key : stm.findAll("p/").keySet()) {
+                stm.put(key, stm.find(key, Codec.LONG).orElseThrow() + 1, Codec.LONG);
+            }
+        });
+
+        assertEquals("{p/a=2, p/b=2}", Stm.run(client, stm -> stm.findAll("p/")).toString());
+    }
+
+    @Test
+    void shouldKeepTheOldNumberOfShardsUntilItsLastInstanceHasLeft() throws InterruptedException {
+        Shards old = Shards.start(client, "service", "a", 4, TTL);
+        Conditions.await(() -> old.owned().size() == 4);
+        try (Shards next = Shards.start(client, "service", "0", 8, TTL)) {
+            Conditions.await(
+                    () -> client.blocking().value("service/instances/0").isPresent());
+            try (old;
+                    Shards other = Shards.start(client, "service", "b", 4, TTL)) {
+                Conditions.await(() -> old.owned().size() == 2 && other.owned().size() == 2);
+                assertEquals(Map.of(), next.owned());
+            }
+            Conditions.await(() -> next.owned().size() == 8);
+        }
+    }
+
+    @Test
+    void shouldFollowASettingWithAPermissionForOnlyItsKey() throws InterruptedException {
+        try (EmbeddedStele stele = EmbeddedStele.start(1, "--bcrypt-cost=4");
+                SteleClient root = SteleClient.connect(
+                        new ClientContext().endpoints(stele.endpoints()).credentials("root", "secret"))) {
+            for (String name : List.of("root", "app")) {
+                await(root.auth().addUser(name, "secret"));
+                await(root.auth().addRole(name));
+                await(root.auth().grantRole(name, name));
+            }
+            await(root.auth().grantPermission("app", new Permission(Permission.Type.READ, "limit", "")));
+            await(root.auth().enable());
+            root.blocking().put("limit", "8");
+
+            try (SteleClient app = SteleClient.connect(
+                            new ClientContext().endpoints(stele.endpoints()).credentials("app", "secret"));
+                    Setting<Long> limit = await(Setting.open(app, "limit", Codec.LONG, 7L))) {
+                assertEquals(8, limit.get());
+                root.blocking().put("limit", "9");
+                Conditions.await(() -> limit.get() == 9);
+            }
+        }
     }
 
     @Test
