@@ -306,6 +306,7 @@ public final class Server implements AutoCloseable {
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
                     .lineageQuery(isScratch ? null : new LineageInquiry(peers.dialer()))
                     .recovers(settings.recovers() && !isScratch)
+                    .keptReplicas(settings.keptReplicas())
                     .knownRevision(others -> KnownRevision.find(config, peers.dialer(), others))
                     .leaderPriority(config.leaderPriority())
                     .inviting(settings.inviting())
@@ -419,6 +420,9 @@ public final class Server implements AutoCloseable {
                 awaitReady(server);
             } catch (RuntimeException | Error e) {
                 CloseHelper.close(e::addSuppressed, server::abandon);
+                if (node.isKept() && e instanceof MemberRejectedException && e.getSuppressed().length == 0) {
+                    return new Launch(config, failStop, settings, false).run();
+                }
                 throw e;
             }
             LOG.info(

@@ -94,7 +94,7 @@ final class ColdStoreTest {
     void shouldListTheMembersWithoutTheDisk() {
         MemberRecord kept = new MemberRecord(1, "a", List.of("http://a:2380"), List.of());
         cold.machine().members().begin(List.of(kept, new MemberRecord(2, "b", List.of("http://b:2380"), List.of())));
-        cold.machine().members().keepOnly(1);
+        cold.machine().members().keepOnly(1, List.of());
         evictAll();
 
         assertEquals(List.of(kept), cold.machine().members().members());

@@ -2,8 +2,10 @@ package io.stele.node;
 
 import io.stele.machine.MachineRestore;
 import io.stele.machine.StateMachine;
+import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
+import io.stele.node.lineage.Lineage;
 import io.stele.node.lineage.LineageFile;
 import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.MemberTimeline;
@@ -13,10 +15,12 @@ import io.stele.node.state.OpenState;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.ServerConfig;
+import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Wal;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -25,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@code --force-new-cluster} before the node starts: after permanent quorum loss, this member continues
- * alone with all its data.
+ * as the only voter, with all its data. The replicas that {@code stele recover} has compared with it stay members.
  *
  * <p>Whether the last entries of its log were committed is unknown. They are applied, because clients may have had them
  * acknowledged. Only then are the other members removed, whatever membership changes were in progress.
@@ -33,8 +37,11 @@ import org.slf4j.LoggerFactory;
  * <p>The lost members may have acknowledged further writes. As after a restore, the revision therefore jumps ahead and
  * is marked as compacted, see {@link RevisionJump}.
  */
-final class ForceNewCluster {
+public final class ForceNewCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
+
+    /** With the recovered member, the fewest voters that tolerate a fault. */
+    private static final int PROMOTED_COUNT = 2;
 
     private final MemberMetadata metadata;
     private final LineageFile lineage;
@@ -52,6 +59,12 @@ final class ForceNewCluster {
         store = state.store();
         machine = state.machine();
         memberId = metadata.memberId();
+    }
+
+    /** Whether a recovery has crashed after it saved its origin. The old member list must not run under that. */
+    static boolean isInterrupted(FileStore files, MemberMetadata metadata) {
+        LineageReport begun = LineageFile.read(files, LineageFile.RECOVERY);
+        return begun != null && !begun.member().origin().matches(metadata.origin());
     }
 
     /** Does nothing for a member that has no cluster yet. Afterwards the state must be opened again. */
@@ -75,11 +88,13 @@ final class ForceNewCluster {
                             + " writes; use another member or restore a snapshot");
         }
         long revisionBump = revisionBump(context);
-        supersede(config);
-        metadata.saveOrigin(origin); // before the state, so that no crash leaves the new timeline under the old origin
+        if (!isInterrupted(context.files, metadata)) {
+            supersede(context);
+            metadata.saveOrigin(origin); // before the state, so that no crash leaves that under the old origin
+        }
         clearVoteFloor(); // before the state too, because a sole voter with a vote floor never leads
         if (membership.memberIds().length > 1) {
-            machine.members().keepOnly(memberId);
+            machine.members().keepOnly(memberId, learners(context.files));
             StateMachine.markInstalled(store); // the log does not lead to this state, so a backup must not continue
             LOG.warn(
                     "--force-new-cluster removed members {}; move their data directories away before they start again",
@@ -109,8 +124,13 @@ final class ForceNewCluster {
     }
 
     /** Before the origin changes, because a crash would then lose the one that is superseded. */
-    private void supersede(ServerConfig config) {
-        MemberTimeline former = OwnTimeline.of(config.cluster(), metadata, machine, List.of());
+    private void supersede(NodeContext context) {
+        MemberTimeline former = OwnTimeline.of(context.config.cluster(), metadata, machine, List.of());
+        List<MemberRecord> kept = context.keptReplicas.stream()
+                .filter(id -> machine.members().isReplica(id) && !former.isCopy())
+                .map(machine.members()::member)
+                .toList();
+        LineageFile.save(context.files, LineageFile.RECOVERY, new LineageReport(former.with(kept), Lineage.NONE));
         lineage.save(new LineageReport(former, lineage.read().after(former, metadata.hasUnboundedVoteFloor())));
         if (former.isCopy() && former.members().size() > 1) {
             LOG.warn(
@@ -118,6 +138,23 @@ final class ForceNewCluster {
                             + " copy and does not stop the other members",
                     former.peerUrls());
         }
+    }
+
+    /** The kept replicas. After a recovery from a replica the first two become voters, once they have started again. */
+    private List<MemberRecord> learners(FileStore files) {
+        MemberTable members = machine.members();
+        List<MemberRecord> kept = LineageFile.read(files, LineageFile.RECOVERY).member().members().stream()
+                .map(member -> members.member(member.memberId()))
+                .collect(Collectors.toCollection(ArrayList::new));
+        for (int i = 0; i < promotedCount(members.isReplica(memberId), kept.size()); i++) {
+            kept.set(i, new MemberRecord(kept.get(i).memberId(), "", kept.get(i).peerUrls(), List.of(), true));
+        }
+        return kept;
+    }
+
+    /** How many of the kept replicas become voters. Two voters would tolerate no fault, and have two ways to fail. */
+    public static int promotedCount(boolean isReplica, int keptCount) {
+        return isReplica && keptCount >= PROMOTED_COUNT ? PROMOTED_COUNT : 0;
     }
 
     /** In the same checkpoint as the removals: at its new address, a copy must never know its original's peers. */
@@ -139,7 +176,7 @@ final class ForceNewCluster {
 
     private String others(Membership membership) {
         return Arrays.stream(membership.memberIds())
-                .filter(id -> id != memberId)
+                .filter(id -> !machine.members().membership().contains(id))
                 .mapToObj(Long::toHexString)
                 .collect(Collectors.joining(", "));
     }

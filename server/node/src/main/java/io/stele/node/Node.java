@@ -48,6 +48,7 @@ import io.stele.transport.client.ClientLink;
 import io.stele.transport.peer.PeerIdentity;
 import io.stele.transport.peer.PeerLink;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import org.agrona.CloseHelper;
 
@@ -305,6 +306,16 @@ public final class Node implements AutoCloseable {
         return state.lostReason() != null;
     }
 
+    /** Whether a recovery has kept this replica, which must be closed and opened again to follow it; any thread. */
+    public boolean isKept() {
+        return lineage.successor() != null;
+    }
+
+    /** When this read replica last had all acknowledged writes, on the node's clock; empty if never. Any thread. */
+    public OptionalLong currentAsOfNs() {
+        return pipeline.currentAsOfNs();
+    }
+
     /** This member's timeline and lineage, at most a few seconds old; any thread. */
     public LineageReport lineage() {
         return lineage.published();
@@ -373,6 +384,9 @@ public final class Node implements AutoCloseable {
             checkpointAgent.finishRetired();
             if (clean && !state.isFenced() && !fileGuard.isLost()) {
                 state.finalCheckpoint();
+            }
+            if (isKept()) {
+                LineageFile.save(files, LineageFile.SUCCESSOR, lineage.successor());
             }
         } finally {
             AutoCloseable log = fileGuard.isLost() ? wal::closeFiles : wal;

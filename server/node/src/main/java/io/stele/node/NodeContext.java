@@ -47,6 +47,7 @@ public final class NodeContext {
     };
     LineageQuery lineageQuery;
     boolean recovers;
+    List<Long> keptReplicas = List.of();
     ToLongFunction<List<MemberRecord>> knownRevision = others -> RevisionJump.UNKNOWN;
     NanoClock clock;
     NanoClock cpuClock = () -> 0;
@@ -131,6 +132,12 @@ public final class NodeContext {
     /** Whether {@code stele recover} has requested that this start begins a new cluster. */
     public NodeContext recovers(boolean value) {
         recovers = value;
+        return this;
+    }
+
+    /** The IDs of the read replicas that such a new cluster keeps, in the order in which they may become voters. */
+    public NodeContext keptReplicas(List<Long> value) {
+        keptReplicas = value;
         return this;
     }
 

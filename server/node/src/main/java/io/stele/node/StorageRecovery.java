@@ -7,6 +7,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.node.agent.SpaceGuard;
 import io.stele.node.identity.OriginRules;
 import io.stele.node.lineage.LineageFile;
+import io.stele.node.lineage.LineageReport;
 import io.stele.node.log.RaftSetup;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.metadata.MemberMetadata;
@@ -15,6 +16,7 @@ import io.stele.node.state.OpenState;
 import io.stele.node.state.SetAsideStates;
 import io.stele.node.state.SnapshotInstall;
 import io.stele.node.state.StateIntegrity;
+import io.stele.protocol.PrintableText;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.ConfigException;
 import io.stele.settings.ServerConfig;
@@ -121,11 +123,12 @@ final class StorageRecovery implements AutoCloseable {
         SetAsideStates setAside = new SetAsideStates(context.files, metadata.isDiverged());
         exchange = new SnapshotInstall(
                 files, context.files, pageSettings(context, writes), context.index, limits, setAside);
-        boolean forcesNew = ForceFlag.isDue(context);
+        boolean forcesNew = ForceFlag.isDue(context) || ForceNewCluster.isInterrupted(files, metadata);
+        LineageFile lineage = new LineageFile(files);
         followSetAsideRequest(setAside, forcesNew);
+        followSuccessor(setAside, lineage, forcesNew);
         openLogAndState();
         metadata.saveOrigin(origin());
-        LineageFile lineage = new LineageFile(files);
         if (forcesNew) {
             resetBackupBookmark();
             if (wal.lastIndex() > 0 && !config.cluster().existing()) {
@@ -136,6 +139,7 @@ final class StorageRecovery implements AutoCloseable {
             state = exchange.open();
         }
         ForceFlag.record(context);
+        deleteIfExists(LineageFile.RECOVERY);
         bootstrap();
         long backupBytes = context.backup == null ? 0 : context.backup.config().walBytesMax();
         wal.releaseTo(appliedIndex(), Math.max(context.walRetainedBytes, backupBytes));
@@ -156,9 +160,30 @@ final class StorageRecovery implements AutoCloseable {
         requests.forEach(files::delete);
     }
 
+    /** Moves a replica into the timeline of the recovery that has kept it, unless it is itself being recovered. */
+    private void followSuccessor(SetAsideStates setAside, LineageFile lineage, boolean forcesNew) {
+        LineageReport successor = LineageFile.read(files, LineageFile.SUCCESSOR);
+        if (successor != null && (metadata.isFenced() || !forcesNew)) {
+            LOG.warn(
+                    "the recovery at {} has kept this replica; setting its data aside, and copying the new cluster's",
+                    PrintableText.of(String.join(",", successor.member().peerUrls())));
+            setForkAside(setAside);
+            metadata.changeTimeline(successor.member().origin());
+            lineage.save(successor);
+            seedMembers = successor.member().members();
+        }
+        deleteIfExists(LineageFile.SUCCESSOR);
+    }
+
+    private void deleteIfExists(String name) {
+        if (files.exists(name)) {
+            files.delete(name);
+        }
+    }
+
     /**
-     * Keeps all that a rolled-back sole voter has committed as a diverged state, and leaves the member empty and
-     * fenced. A start after a crash continues with the steps that remain.
+     * Keeps all that a rolled-back sole voter or a kept replica has in its log as a diverged state, and leaves the
+     * member empty and fenced. A start after a crash continues with the steps that remain.
      */
     private void setForkAside(SetAsideStates setAside) {
         if (!metadata.isFenced()) {
@@ -262,7 +287,7 @@ final class StorageRecovery implements AutoCloseable {
         }
         StorageException damage = stateDamage == null ? logDamage : stateDamage;
         if (damage == null) {
-            if (metadata.isFenced() && hasNoMembers()) { // the damaged pages were deleted
+            if (metadata.isFenced() && hasNoMembers() && seedMembers.isEmpty()) { // the damaged pages were deleted
                 seedMembers = discoverMembers();
             }
             return;

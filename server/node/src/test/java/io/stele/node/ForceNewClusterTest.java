@@ -15,9 +15,6 @@ import io.stele.settings.ClusterConfig;
 import io.stele.settings.MemberRules;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
-import io.stele.storage.file.sim.DiskFault;
-import io.stele.storage.file.sim.FaultPlan;
-import io.stele.storage.file.sim.SimCrash;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.ClusterOrigin;
 import java.nio.charset.StandardCharsets;
@@ -169,7 +166,7 @@ final class ForceNewClusterTest {
         int step = 0;
         for (boolean hasCrashed = true; hasCrashed; step++) {
             survivor.host.restore(image);
-            hasCrashed = startUntilStep(survivor, step);
+            hasCrashed = survivor.startUntilStep(step);
             survivor.host.cutPower(step);
             survivor.start();
             assertAlone(survivor);
@@ -212,20 +209,6 @@ final class ForceNewClusterTest {
         assertEquals("ok", added.putNow("added", name));
         cluster.untilCaughtUp(sole, cluster.leader());
         return added;
-    }
-
-    /** Returns whether the start was cut off at that change of the disk. */
-    private static boolean startUntilStep(Member member, int step) {
-        int[] remaining = {step};
-        member.disk.plan((call, operation, name) -> remaining[0]-- == 0 ? DiskFault.CRASH_INSIDE : DiskFault.NONE);
-        try {
-            member.start();
-            return false;
-        } catch (SimCrash e) {
-            return true;
-        } finally {
-            member.disk.plan(FaultPlan.NONE);
-        }
     }
 
     @Test

@@ -30,6 +30,9 @@ import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
 import io.stele.settings.MemberRules;
 import io.stele.settings.ServerConfig;
+import io.stele.storage.file.sim.DiskFault;
+import io.stele.storage.file.sim.FaultPlan;
+import io.stele.storage.file.sim.SimCrash;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.sim.SimClient;
@@ -138,6 +141,9 @@ public final class SimCluster implements AutoCloseable {
         /** Whether the node runs only at its own deadlines, as an idle one does. No input wakes it. */
         public boolean sleepsAsPlanned;
 
+        /** Unless null, its starts follow a request of {@code stele recover} that keeps these replicas. */
+        List<Long> keptReplicas;
+
         private long wakeNs;
 
         Member(SimHost host) {
@@ -167,6 +173,20 @@ public final class SimCluster implements AutoCloseable {
             client = host.connect();
         }
 
+        /** Returns whether the start was cut off at that change of the disk. */
+        boolean startUntilStep(int step) {
+            int[] remaining = {step};
+            disk.plan((call, operation, name) -> remaining[0]-- == 0 ? DiskFault.CRASH_INSIDE : DiskFault.NONE);
+            try {
+                start();
+                return false;
+            } catch (SimCrash e) {
+                return true;
+            } finally {
+                disk.plan(FaultPlan.NONE);
+            }
+        }
+
         /** A start that ends before the member has met a peer. */
         public void failStart() {
             host.failStart(nextContext(), Wiring.DIRECT);
@@ -177,6 +197,8 @@ public final class SimCluster implements AutoCloseable {
             return new NodeContext()
                     .config(config(name, peerHost, host.flags(forcesNew)).withFeatureLevelMax(featureLevelMax))
                     .featureLevel(featureLevel)
+                    .recovers(keptReplicas != null)
+                    .keptReplicas(keptReplicas == null ? List.of() : keptReplicas)
                     .machine(limits)
                     .leaseCheckpointMs(leaseCheckpointMs)
                     .leaderPriority(leaderPriority)

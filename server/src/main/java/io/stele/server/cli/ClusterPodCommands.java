@@ -2,6 +2,7 @@ package io.stele.server.cli;
 
 import io.stele.server.lifecycle.KnownRevision;
 import io.stele.server.lifecycle.PodStop;
+import io.stele.server.lifecycle.ReplicaProgress;
 import io.stele.server.lifecycle.Volume;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
@@ -81,6 +82,10 @@ final class ClusterPodCommands {
 
         void submit(PodSettings pod, RecoveryRequest.Kind kind, PrintWriter out) throws IOException {
             pod.volume().submit(check(pod, kind));
+            if (kind == RecoveryRequest.Kind.RECOVER
+                    && pod.surveyor().roster().replicaPods().contains(pod.self())) {
+                out.println(new ReplicaProgress(pod.volume().data()).describe());
+            }
             out.println("accepted: " + pod.surveyor().roster().name(pod.self())
                     + " now starts as the only member, and adds the other pods, which need no command");
             out.flush();

@@ -1,5 +1,7 @@
 package io.stele.server.cli;
 
+import io.stele.node.ForceNewCluster;
+import io.stele.server.host.FileAccess;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostChange;
 import io.stele.server.host.HostLifecycle;
@@ -8,6 +10,7 @@ import io.stele.server.host.MemberLists;
 import io.stele.server.host.SystemdUnit;
 import io.stele.server.host.TokenStore;
 import io.stele.server.lifecycle.KnownRevision;
+import io.stele.server.lifecycle.ReplicaProgress;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import java.io.Closeable;
 import java.io.IOException;
@@ -38,13 +41,13 @@ final class HostRecoveryCommands {
         @Mixin
         private UnitOptions unit;
 
-        void start(HostFile file, Host host, int otherCount) throws IOException, InterruptedException {
+        void start(HostFile file, Host host, int otherCount, int keptCount) throws IOException, InterruptedException {
             if (host.hasCa()) {
                 new TokenStore(host.directory()).revokeAll();
             }
             if (unit.of(file).start(host)) {
                 LocalAdmin admin = new LocalAdmin(host);
-                if ((host.hasCa() ? admin.list() : MemberLists.own(host)).size() > 1) {
+                if ((host.hasCa() ? admin.list() : MemberLists.own(host)).size() > 1 + keptCount) {
                     throw new IllegalStateException("the old cluster has a quorum again, so no new one was begun");
                 }
                 if (host.hasCa() && !admin.isAuthenticationEnabled()) {
@@ -69,7 +72,7 @@ final class HostRecoveryCommands {
             mixinStandardHelpOptions = true,
             sortOptions = false,
             description = "After the loss of a majority: continue the cluster from this host's or pod's data."
-                    + " Writes that this member never received are lost.")
+                    + " Writes that this member never received are lost. The read replicas that answer follow it.")
     static final class Recover implements Callable<Integer> {
         @Mixin
         private NewCluster cluster;
@@ -89,25 +92,43 @@ final class HostRecoveryCommands {
                 int otherCount = lifecycle.members().size() - 1;
 
                 SystemdUnit service = cluster.unit.of(file);
+                List<String> kept = new ArrayList<>();
                 HostChange.Step change = () -> {
                     if (service.isManaged() && lifecycle.needsStopForCheck()) {
                         service.stop();
                     }
-                    lifecycle.check(RecoveryRequest.Kind.RECOVER, cluster.lost);
+                    lifecycle.check(RecoveryRequest.Kind.RECOVER, cluster.lost).forEach(pod -> kept.add(pod.name()));
+                    boolean isReplica = lifecycle.isReplica();
+                    if (isReplica) {
+                        file.print(FileAccess.use(
+                                host.config().dataDirectory(), data -> new ReplicaProgress(data).describe()));
+                    }
                     service.stop();
                     lifecycle.requestRecovery(cluster.lost);
                     service.keepStopped();
                     file.print("Accepted: when " + host.config().name()
-                            + " is restarted within ten minutes, it becomes the only member.");
+                            + " is restarted within ten minutes, it becomes the only "
+                            + (kept.isEmpty() ? "member." : "voter."));
+                    printKept(kept, ForceNewCluster.promotedCount(isReplica, kept.size()));
                 };
                 new HostChange(
                                 () -> file.tryEdits(host, service),
                                 change,
-                                () -> cluster.start(file, host, otherCount),
+                                () -> cluster.start(file, host, otherCount - kept.size(), kept.size()),
                                 service::undoStop)
                         .run();
             }
             return 0;
+        }
+
+        private void printKept(List<String> kept, int promotedCount) {
+            if (!kept.isEmpty()) {
+                file.print("These replicas then follow it, and need no command: " + String.join(", ", kept) + ".");
+            }
+            if (promotedCount > 0) {
+                file.print(String.join(" and ", kept.subList(0, promotedCount))
+                        + " become voters once they have copied the data.");
+            }
         }
     }
 
@@ -167,7 +188,7 @@ final class HostRecoveryCommands {
                 };
                 HostChange.Step verification = () -> {
                     if (exitCode == 0) {
-                        cluster.start(file, host, otherCount);
+                        cluster.start(file, host, otherCount, 0);
                     } else {
                         service.undoStop(); // the restore has printed its error
                     }

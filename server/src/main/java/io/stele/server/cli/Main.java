@@ -22,6 +22,7 @@ import io.stele.server.host.Impersonation;
 import io.stele.server.host.Owner;
 import io.stele.server.host.RunningHost;
 import io.stele.server.host.ServiceTrial;
+import io.stele.server.lifecycle.ReplicaProgress;
 import io.stele.server.lifecycle.RunningPod;
 import io.stele.server.lifecycle.StopRequests;
 import io.stele.server.network.ClientListeners;
@@ -129,6 +130,9 @@ public final class Main implements Callable<Integer> {
     private volatile int exitCode;
     private Readiness readiness;
     private Consumer<Node> onLaunched = node -> {};
+
+    /** Whether the member has stopped only to follow a recovery, and starts again in this process. */
+    private boolean isKept;
 
     /** Null unless {@code stele cluster start} runs the member. */
     private RunningPod pod;
@@ -335,12 +339,18 @@ public final class Main implements Callable<Integer> {
                 .onCatchingUp(readiness::onLeader)
                 .inviting(() -> pod != null && pod.isInviting());
         ServerConfig config = configure();
-        settings.recovers(pod != null && config.cluster().forcesNew()); // a pod has the flag only for a request
         CountDownLatch ended = new CountDownLatch(1);
         try {
-            return options.host().directory() == null
-                    ? serve(config, settings.recovers(settings.recovers() || takeRequest(config)), ended)
-                    : serveHost(settings, ended);
+            settings.recovers(pod != null && config.cluster().forcesNew()); // a pod has the flag only for a request
+            while (true) {
+                int code = options.host().directory() == null
+                        ? serve(config, withRequest(config, settings), onLaunched, ended)
+                        : serveHost(settings, ended);
+                if (!isKept) {
+                    return code;
+                }
+                settings.recovers(false).warmUpTimeoutNs(0);
+            }
         } finally {
             LogSetup.close();
             ended.countDown();
@@ -409,9 +419,11 @@ public final class Main implements Callable<Integer> {
     }
 
     /** For a member that was installed by hand, after {@code stele recover}. */
-    private boolean takeRequest(ServerConfig config) throws IOException {
-        return HostLifecycle.hasRequest(config.dataDirectory())
-                && new HostLifecycle(HostFile.hostOf(command.commandLine())).takeRecoveryRequest();
+    private LaunchSettings withRequest(ServerConfig config, LaunchSettings settings) throws IOException {
+        if (HostLifecycle.hasRequest(config.dataDirectory())) {
+            new HostLifecycle(HostFile.hostOf(command.commandLine())).takeRecoveryRequest(settings);
+        }
+        return settings;
     }
 
     static void tryOut(Host host) throws IOException {
@@ -431,16 +443,16 @@ public final class Main implements Callable<Integer> {
             return 0;
         }
         try (RunningHost running = new RunningHost(host)) {
-            HostLifecycle.Start start = new HostLifecycle(host).awaitStart();
-            command.findOption("--initial-cluster").setValue(start.initialCluster());
+            HostLifecycle lifecycle = new HostLifecycle(host);
+            lifecycle.takeRecoveryRequest(settings);
+            command.findOption("--initial-cluster").setValue(lifecycle.awaitStart());
             command.findOption("--initial-cluster-state").setValue("existing");
-            settings.recovers(start.forcesNewCluster());
-            onLaunched = onLaunched.andThen(running::onLaunched);
-            return serve(options.fromFlags(), settings, ended);
+            return serve(options.fromFlags(), settings, onLaunched.andThen(running::onLaunched), ended);
         }
     }
 
-    private int serve(ServerConfig config, LaunchSettings settings, CountDownLatch ended) throws InterruptedException {
+    private int serve(ServerConfig config, LaunchSettings settings, Consumer<Node> listener, CountDownLatch ended)
+            throws InterruptedException {
         CountDownLatch stopRequested = new CountDownLatch(1);
 
         boolean hasPeers = config.cluster().isListening();
@@ -449,7 +461,9 @@ public final class Main implements Callable<Integer> {
         }
         Server server = launch(config, settings);
         readiness.onLaunched();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopRequested, ended)));
+        Thread hook = new Thread(() -> stopGracefully(stopRequested, ended));
+        Runtime.getRuntime().addShutdownHook(hook);
+        isKept = false;
         StopRequests stopRequests = new StopRequests();
         try (server;
                 stopRequests) {
@@ -457,7 +471,7 @@ public final class Main implements Callable<Integer> {
                 stopRequests.onLaunched(server.node());
                 stopRequests.listen(config.dataDirectory());
             }
-            onLaunched.accept(server.node());
+            listener.accept(server.node());
             try {
                 if (server.awaitWarmUp(() -> stopRequested.getCount() == 0)) {
                     announce(server);
@@ -471,12 +485,20 @@ public final class Main implements Callable<Integer> {
                 return exitCode;
             }
             MemoryReturn memory = new MemoryReturn(System.nanoTime());
+            ReplicaProgress progress = new ReplicaProgress(config.dataDirectory());
             while (!server.isRemoved()
                     && !server.isClone()
                     && !stopRequested.await(ENDED_POLL_MS, TimeUnit.MILLISECONDS)) {
                 memory.poll(System.nanoTime());
+                progress.record(server.node());
             }
             exitCode = server.isClone() ? REMOVED_OR_DUPLICATE : 0;
+            isKept = server.node().isKept() && stopRequested.getCount() > 0;
+            if (isKept) {
+                log().info("restarting the member: the cluster was recovered, and has kept this replica");
+                Runtime.getRuntime().removeShutdownHook(hook);
+                return exitCode;
+            }
             log().info(reason(server));
             readiness.onStopping();
         } catch (RuntimeException | Error e) {

@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** What the {@code stele} command adds to one start of a member. An embedded server has none of it. */
@@ -9,6 +10,7 @@ public final class LaunchSettings {
     private Runnable onCatchingUp = () -> {};
     private boolean recreatesDirectory;
     private boolean recovers;
+    private List<Long> keptReplicas = List.of();
 
     /** How long a member with peers may warm up; by default not at all. */
     public LaunchSettings warmUpTimeoutNs(long value) {
@@ -62,5 +64,15 @@ public final class LaunchSettings {
 
     public boolean recovers() {
         return recovers;
+    }
+
+    /** The IDs of the read replicas that the new cluster keeps, in the order in which they may become voters. */
+    public LaunchSettings keptReplicas(List<Long> value) {
+        keptReplicas = value;
+        return this;
+    }
+
+    public List<Long> keptReplicas() {
+        return keptReplicas;
     }
 }

@@ -28,7 +28,7 @@ public final class SetAside {
 
     /** The state of Stele and of etcd. Certificates, backups and other files stay. */
     private static final String STATE = "(superblock|pages|ballast|lineage|incoming|separate-wal|wal[-.]).*|owner"
-            + "|backup-series|member|snap|wal|db|[0-9a-f-]{33}\\.wal";
+            + "|backup-series|replica-progress|member|snap|wal|db|[0-9a-f-]{33}\\.wal";
 
     private SetAside() {}
 

@@ -63,7 +63,7 @@ public final class Departure {
             throw new IOException("this host cannot act as root in the cluster; run 'stelectl member remove "
                     + Long.toHexString(own.memberId()) + "', and then this command again");
         }
-        if (members.stream().allMatch(member -> member.equals(own) || isKeyless(host, member))) {
+        if (members.stream().allMatch(member -> member.equals(own) || isKeyless(host, MemberLists.url(member), member.isReplica()))) {
             throw new IOException("no other member has the CA's key, so none could renew its certificate; join a voter"
                     + " or a standby first");
         }
@@ -71,12 +71,12 @@ public final class Departure {
         return true;
     }
 
-    private static boolean isKeyless(Host host, MemberRecord member) {
-        try (JoinConnection connection =
-                JoinConnection.openAsMember(Host.joinUrl(MemberLists.url(member)), host.directory())) {
+    /** Whether the member at this peer URL lacks the CA's key. */
+    static boolean isKeyless(Host host, ListenUrl peerUrl, boolean isReplica) {
+        try (JoinConnection connection = JoinConnection.openAsMember(Host.joinUrl(peerUrl), host.directory())) {
             return connection.isWithKeyless();
         } catch (IOException e) {
-            return member.isReplica(); // a silent voter has the key, unless it was promoted
+            return isReplica; // a silent voter has the key, unless it was promoted
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.stele.server.host;
 
+import io.stele.machine.record.MemberRecord;
+import io.stele.server.config.LaunchSettings;
 import io.stele.server.directory.SetAside;
 import io.stele.server.lifecycle.HostStop;
 import io.stele.server.lifecycle.Roster;
@@ -19,11 +21,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,13 +39,6 @@ public final class HostLifecycle implements HostStop.Site {
     private static final String NOUN = "host";
     private static final long POLL_MS = 2_000;
     private static final long REQUEST_AGE_MS_MAX = TimeUnit.MINUTES.toMillis(10);
-
-    /**
-     * How the member starts.
-     *
-     * @param initialCluster the members to ask while it has no list of its own
-     */
-    public record Start(String initialCluster, boolean forcesNewCluster) {}
 
     private final Host host;
     private final List<InitialMember> members;
@@ -55,9 +53,11 @@ public final class HostLifecycle implements HostStop.Site {
         return Files.exists(new HostDirectory(dataDirectory).recoverRequest());
     }
 
-    /** Waits while the data directory is empty and no quorum lists this host. */
-    public Start awaitStart() throws IOException, InterruptedException {
-        boolean recovers = takeRecoveryRequest();
+    /**
+     * Waits while the data directory is empty and no quorum lists this host. Returns the members to ask while the member
+     * has no list of its own.
+     */
+    public String awaitStart() throws IOException, InterruptedException {
         String logged = "";
         while (!host.hasData()) {
             Survey survey = survey();
@@ -74,7 +74,7 @@ public final class HostLifecycle implements HostStop.Site {
                         .filter(i -> i == SELF || survey.pod(i).state() == PodStatus.State.QUORUM)
                         .mapToObj(members::get)
                         .toList();
-                return new Start(MemberLists.format(asked), false);
+                return MemberLists.format(asked);
             }
             String reason = reasonToWait(decision, survey);
             if (!reason.equals(logged)) {
@@ -86,7 +86,7 @@ public final class HostLifecycle implements HostStop.Site {
             }
             Thread.sleep(POLL_MS);
         }
-        return new Start(MemberLists.format(members), recovers);
+        return MemberLists.format(members);
     }
 
     /** The last known members, with this one first. */
@@ -131,8 +131,8 @@ public final class HostLifecycle implements HostStop.Site {
         return surveyor(host, host.isSetUp() ? host.directory().members() : members);
     }
 
-    /** Throws unless this host may begin a new cluster now. */
-    public void check(RecoveryRequest.Kind kind, List<String> lost) {
+    /** Throws unless this host may begin a new cluster now. Returns the replicas that a recovery would keep. */
+    public List<PodStatus> check(RecoveryRequest.Kind kind, List<String> lost) {
         if (host.isKeyless()) {
             throw new ConfigException("this host does not have the CA's key, so the new cluster would have no root and"
                     + " admit no host; use a voter or a standby, or first run 'stele replace-ca --offline' here, with"
@@ -154,6 +154,24 @@ public final class HostLifecycle implements HostStop.Site {
         if (refusal != null) {
             throw new IllegalStateException("refusing to begin a new cluster: " + refusal);
         }
+        return keptReplicas(lost, survey);
+    }
+
+    /** Standbys come first, because the first ones may become voters. */
+    private List<PodStatus> keptReplicas(List<String> lost, Survey survey) {
+        Map<Boolean, List<PodStatus>> byKeyless = RecoveryRule.keptReplicas(lost, SELF, survey).stream()
+                .collect(Collectors.partitioningBy(pod -> host.hasCa()
+                        && Departure.isKeyless(
+                                host,
+                                members.get(survey.pods().indexOf(pod)).peerUrls().get(0),
+                                true)));
+        return Stream.of(false, true).map(byKeyless::get).flatMap(List::stream).toList();
+    }
+
+    /** Whether this host's member is a read replica, by its own list. */
+    public boolean isReplica() throws IOException {
+        MemberRecord own = MemberLists.self(host, MemberLists.own(host));
+        return own != null && own.isReplica();
     }
 
     /** The member checks the request again at its next start, and follows it as the service's user. */
@@ -171,24 +189,25 @@ public final class HostLifecycle implements HostStop.Site {
     }
 
     /** The request is gone before the member starts, so a crash can lose it but never repeat it. */
-    public boolean takeRecoveryRequest() throws IOException {
+    public void takeRecoveryRequest(LaunchSettings settings) throws IOException {
         Path file = host.records().recoverRequest();
         if (!Files.exists(file)) {
-            return false;
+            return;
         }
         long ageMs = Math.abs(
                 System.currentTimeMillis() - Files.getLastModifiedTime(file).toMillis());
         RecoveryRequest request = new RecoveryRequest(
                 RecoveryRequest.Kind.RECOVER, Files.readAllLines(file), ageMs > REQUEST_AGE_MS_MAX, NOUN);
         VolumeState.Data data = host.hasData() ? VolumeState.Data.UNREADABLE : VolumeState.Data.NONE;
-        StartRule.Decision decision = StartRule.decide(SELF, new VolumeState(data, false, request), surveyWithOwnLog());
+        Survey survey = surveyWithOwnLog();
+        StartRule.Decision decision = StartRule.decide(SELF, new VolumeState(data, false, request), survey);
+        List<PodStatus> kept = keptReplicas(request.lostPods(), survey);
         Owner.delete(file);
         LOG.warn("stele recover: {}", decision.reason());
-        boolean recovers = decision.action() == StartRule.Action.RECOVER;
-        if (recovers) { // a replica becomes the voter
-            Owner.delete(host.records().role());
+        if (decision.action() == StartRule.Action.RECOVER) {
+            Owner.delete(host.records().role()); // a replica becomes the voter
+            settings.recovers(true).keptReplicas(kept.stream().map(PodStatus::memberId).toList());
         }
-        return recovers;
     }
 
     private Survey surveyWithOwnLog() {

@@ -11,10 +11,16 @@ import io.stele.node.lineage.MemberTimeline;
 import io.stele.node.survivor.ContinueRule;
 import io.stele.node.survivor.LogEnd;
 import io.stele.node.survivor.MemberReport;
+import io.stele.server.lifecycle.rules.ListedMember;
+import io.stele.server.lifecycle.rules.LostWrites;
+import io.stele.server.lifecycle.rules.PodStatus;
+import io.stele.server.lifecycle.rules.RecoveryRule;
+import io.stele.server.lifecycle.rules.Survey;
 import io.stele.storage.wal.ClusterOrigin.Status;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The operator's commands on model members, with the real rules that they follow. */
 final class Recoveries {
@@ -33,7 +39,63 @@ final class Recoveries {
                 List.of(one, other),
                 host -> flaw == Flaw.RECOVERY_COMPARES_COMMIT_INDEXES ? new LogEnd(0, host.commit) : host.disk.end());
         requireAllThatSurvived(world, chosen, List.of(one, other));
+        List<World.Commit> commits = world.commitsOf(chosen);
+        List<Host> replicas = Arrays.stream(world.hosts)
+                .filter(host -> world.scenario.isReplica(host) && host.id != chosen.id)
+                .toList();
+        List<Long> kept = flaw == Flaw.KEEPS_A_SILENT_REPLICA
+                ? replicas.stream().map(host -> host.id + 1L).toList()
+                : keptReplicas(world, chosen, List.of(one, other));
         goOnAlone(world, chosen);
+        for (Host replica : replicas) {
+            boolean follows = follows(replica, chosen, kept);
+            boolean hasMore = commits.stream()
+                    .map(World.Commit::entry)
+                    .anyMatch(entry -> entry.isWrite() && replica.disk.holds(entry) && !chosen.disk.holds(entry));
+            world.require(!follows || !hasMore, Property.RECOVERY_KEEPS_WHAT_SURVIVED);
+            world.require(follows || (replica.id != one.id && replica.id != other.id), Property.KEPT_REPLICA_FOLLOWS);
+        }
+    }
+
+    private static List<Long> keptReplicas(World world, Host chosen, List<Host> survivors) {
+        List<ListedMember> listed = Arrays.stream(world.hosts)
+                .map(host -> new ListedMember(host.id + 1L, host.id, false, true, "", world.scenario.isReplica(host)))
+                .toList();
+        List<PodStatus> pods = Arrays.stream(world.hosts)
+                .map(host -> survivors.contains(host)
+                        ? new PodStatus(
+                                "m" + host.id,
+                                PodStatus.State.NO_QUORUM,
+                                1,
+                                host.id + 1L,
+                                null,
+                                listed,
+                                "",
+                                null,
+                                false,
+                                LostWrites.NONE,
+                                List.of())
+                        : PodStatus.waiting("m" + host.id, null))
+                .toList();
+        return RecoveryRule.keptReplicas(List.of(), chosen.id, new Survey(pods, pods.size())).stream()
+                .map(PodStatus::memberId)
+                .toList();
+    }
+
+    /** The replica queries the recovered member, and another of its timeline that still has the old member list. */
+    private boolean follows(Host replica, Host recovered, List<Long> kept) {
+        MemberTimeline own = timeline(replica);
+        MemberTimeline leader = timeline(recovered)
+                .with(MEMBERS.stream()
+                        .filter(member -> member.memberId() == recovered.id + 1L || kept.contains(member.memberId()))
+                        .toList());
+        MemberRecord third = MEMBERS.get(recovered.id == 0 ? 1 : 0);
+        MemberTimeline joining = flaw == Flaw.BELIEVES_ANY_LIST_OF_THE_NEW_TIMELINE
+                ? timeline(recovered)
+                : new MemberTimeline(1, recovered.origin(), third.memberId(), third.peerUrls(), MEMBERS, 0);
+        return Stream.of(leader, joining)
+                .anyMatch(other ->
+                        LineageRule.isKept(own, other.memberId(), new LineageReport(other, recovered.disk.lineage)));
     }
 
     /** From a backup that has the first entry only. */

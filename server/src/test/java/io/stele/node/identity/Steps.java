@@ -316,6 +316,9 @@ final class Steps {
                 "the newer of A and B is recovered",
                 (world, a, b) -> areOneCluster(a, b),
                 recoveries::recover);
+        if (scenario.hasReplica()) {
+            add(Fault.RECOVERY, "A is recovered alone", (world, a, b) -> areOneCluster(a, a), recoveries::recover);
+        }
         add(
                 Fault.RECOVERY,
                 "A is restored",

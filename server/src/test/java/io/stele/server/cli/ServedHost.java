@@ -137,7 +137,7 @@ final class ServedHost implements SystemdUnit.Programs, AutoCloseable {
         startedWith = settings();
         running = new RunningHost(host);
         try {
-            String members = new HostLifecycle(host).awaitStart().initialCluster();
+            String members = new HostLifecycle(host).awaitStart();
             server = Main.launch(
                     HostFile.changed(host, Map.of("initial-cluster", members)).config(), new LaunchSettings());
             running.onLaunched(server.node());

@@ -171,6 +171,17 @@ public final class Superblock implements AutoCloseable {
         save(noted);
     }
 
+    /** Durably takes another origin, and forgets the commit index, vote floor and peers that belonged to the last. */
+    public void changeTimeline(ClusterOrigin origin) {
+        SuperblockContent next = noted.next();
+        next.origin = origin;
+        next.commit = SavedCommit.INITIAL;
+        next.voteFloorIndex = 0;
+        next.voteFloorTerm = 0;
+        next.forgetPeers();
+        save(next);
+    }
+
     /** Stages the origin for the next save. */
     public void noteOrigin(ClusterOrigin origin) {
         SuperblockContent next = noted.next();

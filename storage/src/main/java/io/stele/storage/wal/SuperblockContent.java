@@ -114,6 +114,11 @@ final class SuperblockContent {
         return next;
     }
 
+    void forgetPeers() {
+        peerCount = 0;
+        provisionalPeers = 0;
+    }
+
     /** The highest known incarnation number of a peer; 0 if unknown. */
     long peerIncarnation(long peerId) {
         int at = peer(peerId);

@@ -148,20 +148,23 @@ public final class MemberTable {
         refresh();
     }
 
-    /** Keeps one member, as a voter, and removes the others without a log entry. */
-    public void keepOnly(long memberId) {
-        become(Membership.ofVoters(memberId));
+    /** Keeps one member as the voter and these as its learners, and removes the others, without a log entry. */
+    public void keepOnly(long memberId, List<MemberRecord> learners) {
+        become(Membership.of(
+                new long[] {memberId},
+                learners.stream().mapToLong(MemberRecord::memberId).toArray()));
         for (MemberRecord member : members()) {
-            if (member.memberId() != memberId) {
+            if (!membership.contains(member.memberId())) {
                 remove(member.memberId());
             }
         }
+        learners.forEach(this::put);
         refresh();
     }
 
-    /** Gives the only member another name and address, without a log entry. */
+    /** Gives the only voter another name and address, without a log entry. */
     public void move(long memberId, String name, List<String> peerUrls) {
-        assert membership.memberIds().length == 1;
+        assert membership.isSoleVoter(memberId);
         put(member(memberId).with(new MemberRecord(memberId, name, peerUrls, null)));
         refresh();
     }

@@ -12,6 +12,12 @@ import org.slf4j.LoggerFactory;
 public final class LineageFile {
     public static final String NAME = "lineage";
 
+    /** While a recovery changes the origin and the state: the former timeline, with only the replicas that it keeps. */
+    public static final String RECOVERY = NAME + ".recovery";
+
+    /** Until a replica has set its data aside: the report of the recovered member that has kept it. */
+    public static final String SUCCESSOR = NAME + ".successor";
+
     private static final Logger LOG = LoggerFactory.getLogger(LineageFile.class);
     private static final String NEW_NAME = NAME + ".new";
 
@@ -25,29 +31,39 @@ public final class LineageFile {
 
     /** Damage does not keep a member from starting: its queries bring the lineage back. */
     public Lineage read() {
-        if (!files.exists(NAME)) {
-            return Lineage.NONE;
+        LineageReport report = read(files, NAME);
+        return report == null ? Lineage.NONE : report.lineage();
+    }
+
+    /** Null if the file is missing or damaged. */
+    public static LineageReport read(FileStore files, String name) {
+        if (!files.exists(name)) {
+            return null;
         }
-        try (StoredFile file = files.open(NAME)) {
+        try (StoredFile file = files.open(name)) {
             byte[] bytes = new byte[(int) Math.min(file.length(), LineageDescriptor.LENGTH_MAX)];
             if (!file.readFully(0, ByteBuffer.wrap(bytes))) {
                 throw new IllegalArgumentException("the disk cannot read it");
             }
-            return LineageDescriptor.decode(bytes).lineage();
+            return LineageDescriptor.decode(bytes);
         } catch (IllegalArgumentException e) {
             LOG.error(
                     "ignoring the damaged file '{}': {}; only its peers can now tell this member of earlier recoveries",
-                    NAME,
+                    name,
                     e.getMessage());
-            return Lineage.NONE;
+            return null;
         }
     }
 
     /** Atomic, and durable when it returns. */
     public void save(LineageReport report) {
-        if (report.lineage().equals(Lineage.NONE) && !files.exists(NAME)) {
-            return;
+        if (!report.lineage().equals(Lineage.NONE) || files.exists(NAME)) {
+            save(files, NAME, report);
         }
+    }
+
+    /** Likewise, under any name. */
+    public static void save(FileStore files, String name, LineageReport report) {
         if (files.exists(NEW_NAME)) {
             files.delete(NEW_NAME);
         }
@@ -56,7 +72,7 @@ public final class LineageFile {
             file.write(0, ByteBuffer.wrap(bytes));
             file.sync();
         }
-        files.rename(NEW_NAME, NAME);
+        files.rename(NEW_NAME, name);
     }
 
     /** For the node thread, which must not wait for the disk. */

@@ -32,6 +32,22 @@ public final class LineageRule {
     }
 
     /**
+     * Whether the recovery that has superseded this member's timeline has kept this member. The recovered member itself
+     * must answer, because another may have only an old list so far. It must list this one at the URL where it runs, so
+     * that no copy follows.
+     */
+    public static boolean isKept(MemberTimeline own, long queriedId, LineageReport answer) {
+        MemberTimeline recovery = lostTo(own, queriedId, answer);
+        MemberTimeline other = answer.member();
+        return recovery != null
+                && answer.lineage().lostTo() == null
+                && recovery.memberId() == other.memberId()
+                && other.clusterId() == own.clusterId()
+                && originsDiffer(own, other)
+                && other.listsAt(own.memberId(), own.peerUrls());
+    }
+
+    /**
      * Whether the answer proves that this member was removed. A list that lacks the member proves nothing, because it
      * may be from before the addition. All three must hold:
      *

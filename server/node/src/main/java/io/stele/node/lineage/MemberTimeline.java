@@ -40,6 +40,11 @@ public record MemberTimeline(
         return new MemberTimeline(clusterId, origin, memberId, urls, members, featureLevel);
     }
 
+    /** The same member with another member list. */
+    public MemberTimeline with(List<MemberRecord> list) {
+        return new MemberTimeline(clusterId, origin, memberId, peerUrls, list, featureLevel);
+    }
+
     /** Whether it runs elsewhere than its own member list says. */
     public boolean isCopy() {
         return !members.isEmpty() && !listsAt(memberId, peerUrls);

@@ -21,7 +21,7 @@ import org.agrona.collections.LongHashSet;
 /**
  * Sends this member's queries, and acts on what the {@link LineageRule} makes of the answers.
  *
- * <p>A member queries each peer once, for its lineage, and then whenever that peer is silent. A peer that is silent
+ * <p>A member queries each peer once, for its lineage, and then whenever that peer is silent or refused. A peer that is silent
  * because its member list is old learns of the member from that query. A member that may be a copy also
  * queries its own listed URL.
  */
@@ -45,6 +45,7 @@ public final class LineageCheck {
     private Lineage lineage;
     private long nextRoundNs;
     private volatile LineageReport published;
+    private volatile LineageReport successor;
 
     /**
      * Stops the member at once if it was lost before this start.
@@ -96,9 +97,14 @@ public final class LineageCheck {
         return new LineageReport(report.member(), report.lineage(), removal.factsFor(sender.memberId()));
     }
 
-    /** See {@link RemovalCheck#shouldStop}. */
+    /** See {@link RemovalCheck#shouldStop}. A member that has a {@link #successor} leaves its timeline too. */
     public boolean isRemoved(long nowNs) {
-        return removal.shouldStop(nowNs);
+        return successor != null || removal.shouldStop(nowNs);
+    }
+
+    /** The report of the member whose recovery has kept this replica; null if there is none. Any thread. */
+    public LineageReport successor() {
+        return successor;
     }
 
     public void onTick(long nowNs) {
@@ -118,7 +124,8 @@ public final class LineageCheck {
 
     private void sendQueries() {
         for (MemberRecord peer : peers.others()) {
-            if (!answered.contains(peer.memberId()) || !isActive.test(peer.memberId())) {
+            long id = peer.memberId();
+            if (!answered.contains(id) || !isActive.test(id) || peers.isRefused(id)) {
                 send(peer);
             }
         }
@@ -159,8 +166,12 @@ public final class LineageCheck {
         MemberTimeline lostTo = isListed ? LineageRule.lostTo(own, target.memberId(), answer) : null;
         if (isListed) {
             removal.onAnswer(own, target.memberId(), answer, nowNs);
+            if (peers.replicaIds().contains(own.memberId()) && LineageRule.isKept(own, target.memberId(), answer)) {
+                successor = new LineageReport(other, answer.lineage());
+                peers.isolate();
+            }
         }
-        if (lineage.lostTo() != null) {
+        if (lineage.lostTo() != null || successor != null) {
             return; // a lost member still sends queries, so that the new cluster keeps its alert raised
         }
         if (lostTo != null) {
@@ -169,7 +180,7 @@ public final class LineageCheck {
         } else if (isListed && LineageRule.sharesTimeline(own, target.memberId(), other)) {
             answered.add(target.memberId());
             change(lineage.with(answer.lineage()));
-        } else if (lineage.hasGivenUp(other)) {
+        } else if (lineage.hasGivenUp(other) && !peers.knows(other.memberId())) {
             peers.foreign().onLostMember(other, nowNs);
         } else if (isListed && LineageRule.isForeign(own, other)) {
             peers.foreign().onOtherCluster(own, other, target.peerUrls(), nowNs);

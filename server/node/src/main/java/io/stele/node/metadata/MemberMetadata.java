@@ -49,6 +49,15 @@ public final class MemberMetadata implements AutoCloseable {
         }
     }
 
+    /**
+     * For a member that follows a recovery, once it has no log. The recovered member may have had an old disk, and must
+     * not count as rolled back in its own timeline, so the peers' incarnations are forgotten too.
+     */
+    public void changeTimeline(ClusterOrigin origin) {
+        assert isFenced();
+        superblock.changeTimeline(origin);
+    }
+
     public void stageOrigin(ClusterOrigin origin) {
         superblock.noteOrigin(origin);
     }

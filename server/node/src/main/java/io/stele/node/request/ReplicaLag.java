@@ -4,6 +4,7 @@ import io.stele.consensus.RaftStatus;
 import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateView;
 import io.stele.protocol.codec.ErrorCode;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
@@ -35,7 +36,7 @@ final class ReplicaLag {
     private boolean isCurrent;
     private boolean isReading;
     private long beganNs;
-    private long currentAsOfNs;
+    private volatile OptionalLong currentAsOfNs = OptionalLong.empty();
 
     ReplicaLag(NodeConfig config, RaftStatus raft, StateView state, ReadBarrier barrier, NanoClock clock) {
         this.raft = raft;
@@ -56,16 +57,23 @@ final class ReplicaLag {
         return !isCurrent && isReplica();
     }
 
+    /** The beginning of the last read that succeeded; any thread. */
+    OptionalLong currentAsOfNs() {
+        return currentAsOfNs;
+    }
+
     int onTick(long nowNs) {
         if (!isReplica()) {
+            isCurrent = false;
+            currentAsOfNs = OptionalLong.empty();
             return 0;
         }
-        if (isCurrent && nowNs - currentAsOfNs >= ageNsMax) {
+        if (isCurrent && nowNs - currentAsOfNs.orElseThrow() >= ageNsMax) {
             isCurrent = false;
             LOG.warn(
                     "this replica may be {} s behind its cluster; it ends its watches, and serves only serializable"
                             + " reads until it has caught up. Check the voters, the network path to them, and its disk",
-                    TimeUnit.NANOSECONDS.toSeconds(nowNs - currentAsOfNs));
+                    TimeUnit.NANOSECONDS.toSeconds(nowNs - currentAsOfNs.orElseThrow()));
         }
         if (isReading || nowNs - beganNs < (isCurrent ? INTERVAL_NS : retryNs)) {
             return 0;
@@ -81,7 +89,7 @@ final class ReplicaLag {
         if (outcome != ErrorCode.OK) {
             return;
         }
-        currentAsOfNs = beganNs;
+        currentAsOfNs = OptionalLong.of(beganNs);
         if (!isCurrent && clock.nanoTime() - beganNs < ageNsMax / CATCH_UP_DIVISOR) {
             isCurrent = true;
             LOG.info(

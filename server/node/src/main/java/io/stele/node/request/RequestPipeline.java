@@ -30,6 +30,7 @@ import io.stele.storage.file.StorageException;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.agrona.CloseHelper;
@@ -514,6 +515,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** See {@link CatchUp#lacksState}. */
     public boolean lacksState() {
         return catchUp.lacksState();
+    }
+
+    /** See {@link ReplicaLag#currentAsOfNs}. */
+    public OptionalLong currentAsOfNs() {
+        return replica.currentAsOfNs();
     }
 
     /** See {@link ReplicaLag}. */

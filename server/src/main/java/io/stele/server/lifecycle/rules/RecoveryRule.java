@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Decides whether a pod may follow a request to begin a new cluster. Neither silence nor a refused connection shows
@@ -61,6 +62,19 @@ public final class RecoveryRule {
             case MOVE -> newerVolume(moved, lost, survey);
             case RESTORE -> null;
         };
+    }
+
+    /**
+     * The read replicas that an accepted recovery keeps: those whose logs it has compared with its own. Any other may
+     * have served later writes, so it is declared lost and keeps its data.
+     */
+    public static List<PodStatus> keptReplicas(List<String> lost, int self, Survey survey) {
+        return IntStream.range(0, survey.pods().size())
+                .filter(pod -> pod != self && !lost.contains(survey.pod(pod).name()))
+                .filter(pod -> survey.pods().stream()
+                        .anyMatch(list -> list.listsReplicaAt(pod) && survey.isRunning(list, pod)))
+                .mapToObj(survey::pod)
+                .toList();
     }
 
     /** A list of which a majority is available, and waits for no lost writes; null if there is none. */

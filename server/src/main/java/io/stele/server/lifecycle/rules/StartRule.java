@@ -85,7 +85,7 @@ public final class StartRule {
             return new Decision(Action.DISCARD_REQUEST, "discarding the request for a new cluster: " + refusal);
         }
         return switch (volume.request().kind()) {
-            case RECOVER -> new Decision(Action.RECOVER, "as requested, removing all other members");
+            case RECOVER -> new Decision(Action.RECOVER, "as requested, beginning a cluster from this data");
             case MOVE -> new Decision(Action.MOVE, "as requested, continuing the data under this roster");
             case RESTORE -> new Decision(Action.RESTORE, "as requested, beginning a cluster from the restored data");
         };

@@ -154,6 +154,15 @@ class RulesTest {
     }
 
     /** Three voters and member 4, in a roster whose last two pods are for read replicas. */
+    @Test
+    void shouldKeepOnlyAReplicaThatAnswersAndIsNotGivenUp() {
+        Survey survey = withReplica("mm-m", 3, true, 1);
+        assertEquals(List.of(survey.pod(3)), RecoveryRule.keptReplicas(List.of("p2"), 0, survey));
+        assertEquals(List.of(), RecoveryRule.keptReplicas(List.of("p2", "p3"), 0, survey));
+        assertEquals(List.of(), RecoveryRule.keptReplicas(List.of("p2"), 3, survey));
+        assertEquals(List.of(), RecoveryRule.keptReplicas(List.of(), 0, withReplica("mm--", 3, true, 1)));
+    }
+
     private static Survey withReplica(String pods, int pod, boolean isReplica, int wantedCount) {
         List<ListedMember> members = new ArrayList<>(survey("QQQ").pod(0).members());
         members.add(new ListedMember(4, pod, !isReplica, true, "r", isReplica));
