@@ -140,6 +140,9 @@ id=$(id_of m3)
 run move-leader 'Leadership transferred'
 run 'stelectl compaction' 'compacted revision'
 
+page docs/replicas.md
+omit '^stele recover' 'needs a second site; the script "replicas" runs it'
+
 page docs/recovery.md
 omit '^stele continue' 'needs old disks on most members; the script "survivors" runs it'
 interrupt

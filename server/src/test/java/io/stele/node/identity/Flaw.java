@@ -51,8 +51,8 @@ enum Flaw {
     BELIEVES_THE_REMOVAL_OF_AN_OLD_DISK("Stop only on a record of the removal or recovery", Scenario.PROMOTION),
     LOST_MEMBER_SERVES("Stop only on a record of the removal or recovery", Scenario.RECOVERIES),
     COPY_PASSES_FOR_ITS_ORIGINAL("Stop only on a record of the removal or recovery", Scenario.RECOVERIES),
-    KEEPS_A_SILENT_REPLICA("Keep only the replicas whose logs were compared", Scenario.REPLICA),
-    BELIEVES_ANY_LIST_OF_THE_NEW_TIMELINE("Keep only the replicas whose logs were compared", Scenario.REPLICA);
+    KEEPS_A_SILENT_REPLICA("Keep only the replicas whose logs were compared", Scenario.KEPT_REPLICA),
+    BELIEVES_ANY_LIST_OF_THE_NEW_TIMELINE("Keep only the replicas whose logs were compared", Scenario.KEPT_REPLICA);
 
     /** The rule's title on the page. */
     final String rule;

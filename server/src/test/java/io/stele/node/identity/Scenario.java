@@ -30,6 +30,8 @@ enum Scenario {
     REPLICA(Start.THREE_AND_A_REPLICA, 1, 1, 1, Fault.general()),
     /** Two lost disks leave no intact voter, and the replica may have the only copy of a write. */
     REPLICA_OF_TWO(Start.TWO_AND_A_REPLICA, 2, 1, 1, Fault.CRASH, Fault.CUT_WAL, Fault.EMPTY_DISK, Fault.IMAGE),
+    /** A recovery from any one or two members, while the replica may have a write that they lack. */
+    KEPT_REPLICA(Start.THREE_AND_A_REPLICA, 1, 0, 1, Fault.RECOVERY),
     /** The replica may return to a disk from before its promotion. */
     PROMOTED_REPLICA(Start.TWO_AND_A_FUTURE_VOTER, 1, 1, 1, Fault.REVERT, Fault.EMPTY_DISK),
     GROWING_COPY(Start.COPIED, 1, 2, 1, Fault.CRASH),

@@ -316,7 +316,7 @@ final class Steps {
                 "the newer of A and B is recovered",
                 (world, a, b) -> areOneCluster(a, b),
                 recoveries::recover);
-        if (scenario.hasReplica()) {
+        if (scenario == Scenario.KEPT_REPLICA) {
             add(Fault.RECOVERY, "A is recovered alone", (world, a, b) -> areOneCluster(a, a), recoveries::recover);
         }
         add(
