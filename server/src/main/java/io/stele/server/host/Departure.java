@@ -63,7 +63,9 @@ public final class Departure {
             throw new IOException("this host cannot act as root in the cluster; run 'stelectl member remove "
                     + Long.toHexString(own.memberId()) + "', and then this command again");
         }
-        if (members.stream().allMatch(member -> member.equals(own) || isKeyless(host, MemberLists.url(member), member.isReplica()))) {
+        if (members.stream()
+                .allMatch(
+                        member -> member.equals(own) || isKeyless(host, MemberLists.url(member), member.isReplica()))) {
             throw new IOException("no other member has the CA's key, so none could renew its certificate; join a voter"
                     + " or a standby first");
         }

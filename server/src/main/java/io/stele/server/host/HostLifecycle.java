@@ -54,8 +54,8 @@ public final class HostLifecycle implements HostStop.Site {
     }
 
     /**
-     * Waits while the data directory is empty and no quorum lists this host. Returns the members to ask while the member
-     * has no list of its own.
+     * Waits while the data directory is empty and no quorum lists this host. Returns the members to ask while the
+     * member has no list of its own.
      */
     public String awaitStart() throws IOException, InterruptedException {
         String logged = "";
@@ -163,7 +163,9 @@ public final class HostLifecycle implements HostStop.Site {
                 .collect(Collectors.partitioningBy(pod -> host.hasCa()
                         && Departure.isKeyless(
                                 host,
-                                members.get(survey.pods().indexOf(pod)).peerUrls().get(0),
+                                members.get(survey.pods().indexOf(pod))
+                                        .peerUrls()
+                                        .get(0),
                                 true)));
         return Stream.of(false, true).map(byKeyless::get).flatMap(List::stream).toList();
     }
@@ -206,7 +208,8 @@ public final class HostLifecycle implements HostStop.Site {
         LOG.warn("stele recover: {}", decision.reason());
         if (decision.action() == StartRule.Action.RECOVER) {
             Owner.delete(host.records().role()); // a replica becomes the voter
-            settings.recovers(true).keptReplicas(kept.stream().map(PodStatus::memberId).toList());
+            settings.recovers(true)
+                    .keptReplicas(kept.stream().map(PodStatus::memberId).toList());
         }
     }
 

@@ -21,8 +21,8 @@ import org.agrona.collections.LongHashSet;
 /**
  * Sends this member's queries, and acts on what the {@link LineageRule} makes of the answers.
  *
- * <p>A member queries each peer once, for its lineage, and then whenever that peer is silent or refused. A peer that is silent
- * because its member list is old learns of the member from that query. A member that may be a copy also
+ * <p>A member queries each peer once, for its lineage, and then whenever that peer is silent or refused. A peer that
+ * is silent because its member list is old learns of the member from that query. A member that may be a copy also
  * queries its own listed URL.
  */
 public final class LineageCheck {

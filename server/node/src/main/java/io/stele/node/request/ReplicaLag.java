@@ -64,8 +64,10 @@ final class ReplicaLag {
 
     int onTick(long nowNs) {
         if (!isReplica()) {
-            isCurrent = false;
-            currentAsOfNs = OptionalLong.empty();
+            if (currentAsOfNs.isPresent()) { // it was promoted
+                isCurrent = false;
+                currentAsOfNs = OptionalLong.empty();
+            }
             return 0;
         }
         if (isCurrent && nowNs - currentAsOfNs.orElseThrow() >= ageNsMax) {
