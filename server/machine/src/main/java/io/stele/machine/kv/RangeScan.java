@@ -461,7 +461,7 @@ public final class RangeScan implements SlicedRead {
     }
 
     private void finishCollecting() {
-        sortedRows.order(query.sortTarget, query.sortOrder == SortOrder.DESCEND.value());
+        sortedRows.order(query.sortTarget, query.sortOrder == SortOrder.DESCEND.value(), query.pairLimit);
         more = sortedRows.count() > query.pairLimit;
         state = State.SORTING;
     }

@@ -1,6 +1,7 @@
 package io.stele.machine.kv;
 
-import io.stele.machine.record.Bytes;
+import static java.nio.ByteOrder.BIG_ENDIAN;
+
 import io.stele.machine.record.RevisionView;
 import io.stele.protocol.codec.SortTarget;
 import org.agrona.ExpandableDirectByteBuffer;
@@ -9,6 +10,11 @@ import org.agrona.MutableDirectBuffer;
 /**
  * The rows of a range that is not returned in key order: their revisions and sort keys, off heap. Equal rows stay in
  * key order.
+ *
+ * <p>A sort by value uses offset-value coding, so that it reads a value a few times and not for each comparison. Values
+ * are divided into columns. A row has the number and the content of the first column in which it differs from the row
+ * before it in its run. In a merge both candidates follow the same row, so the one that differs later comes first.
+ * Only if numbers and contents are equal are the two values read.
  */
 public final class SortedRows {
     private static final int ROW_LENGTH = 24;
@@ -16,7 +22,17 @@ public final class SortedRows {
     static final int BYTES_PER_ROW = ROW_LENGTH + 2 * Integer.BYTES;
 
     private static final int SUB = 8;
+    private static final int COLUMN = 12;
     private static final int SORT_KEY = 16;
+
+    /** The last byte of a sort key says how many of these the value has. */
+    private static final int COLUMN_LENGTH = Long.BYTES - 1;
+
+    /** As a column: the value has not been read. */
+    private static final int UNREAD = -1;
+
+    /** As a column: the value equals the one before it. */
+    private static final int EQUAL = Integer.MAX_VALUE;
 
     private final KeySpace space;
     private final RevisionView leftContent = new RevisionView();
@@ -27,6 +43,8 @@ public final class SortedRows {
     private int count;
     private boolean byValue;
     private boolean descending;
+    /** Only so many rows of a run are kept. */
+    private int wanted;
 
     // The merge sort's progress: the width of the runs that are being merged in pairs, and the first unmerged row.
     private int width;
@@ -47,13 +65,15 @@ public final class SortedRows {
         int at = count * ROW_LENGTH;
         rows.putLong(at, main);
         rows.putInt(at + SUB, sub);
+        rows.putInt(at + COLUMN, UNREAD);
         rows.putLong(at + SORT_KEY, sortKey);
         order.putInt(count * Integer.BYTES, count);
         count++;
     }
 
-    /** Sets the order that {@link #sort} will produce. */
-    void order(int target, boolean descendingOrder) {
+    /** Sets the order that {@link #sort} will produce in the first {@code limit} positions. */
+    void order(int target, boolean descendingOrder, long limit) {
+        wanted = (int) Math.min(count, limit);
         descending = descendingOrder;
         byValue = target == SortTarget.VALUE.value();
         from = 0;
@@ -69,7 +89,7 @@ public final class SortedRows {
 
     /** Sets the order to ascending sort keys. */
     public void orderBySortKey() {
-        order(SortTarget.MOD.value(), false);
+        order(SortTarget.MOD.value(), false, count);
     }
 
     /** Sorts for at most {@code steps} comparisons; true when the rows are in order. */
@@ -121,11 +141,14 @@ public final class SortedRows {
 
     /** Continues merging the two runs at {@code from}; returns the unused steps, or 0 if it may be unfinished. */
     private int merge(int steps) {
-        int middle = Math.min(count, from + width);
-        int end = Math.min(count, from + 2 * width);
+        int runLength = Math.min(width, wanted);
+        int leftEnd = Math.min(count, from + runLength);
+        int rightEnd = Math.min(count, from + width + runLength);
+        int end = Math.min(count, from + Math.min(2 * width, wanted));
         int stepsLeft = steps;
         while (to < end && stepsLeft > 0) {
-            boolean takeLeft = right >= end || (left < middle && compare(row(left), row(right)) <= 0);
+            boolean takeLeft = right >= rightEnd
+                    || (left < leftEnd && isFirst(row(left) * ROW_LENGTH, row(right) * ROW_LENGTH));
             spare.putInt(to * Integer.BYTES, row(takeLeft ? left++ : right++));
             to++;
             stepsLeft--;
@@ -133,25 +156,70 @@ public final class SortedRows {
         return to < end ? 0 : Math.max(1, stepsLeft);
     }
 
-    private int compare(int a, int b) {
-        int result;
+    /** Whether the row at offset {@code a} stays before the one at {@code b}. */
+    private boolean isFirst(int a, int b) {
+        long leftKey = rows.getLong(a + SORT_KEY);
+        long rightKey = rows.getLong(b + SORT_KEY);
         if (byValue) {
-            content(a, leftContent);
-            content(b, rightContent);
-            result = Bytes.compare(
-                    leftContent.buffer(),
-                    leftContent.valueOffset(),
-                    leftContent.valueLength(),
-                    rightContent.buffer(),
-                    rightContent.valueOffset(),
-                    rightContent.valueLength());
-        } else {
-            result = Long.compare(rows.getLong(a * ROW_LENGTH + SORT_KEY), rows.getLong(b * ROW_LENGTH + SORT_KEY));
+            int leftColumn = rows.getInt(a + COLUMN);
+            int rightColumn = rows.getInt(b + COLUMN);
+            if (leftColumn == UNREAD || rightColumn == UNREAD) {
+                return isFirstByValue(a, b, 0);
+            }
+            if (leftColumn != rightColumn || leftColumn == EQUAL) {
+                return leftColumn >= rightColumn;
+            }
+            if (leftKey == rightKey) {
+                return isFirstByValue(a, b, leftColumn);
+            }
         }
-        return descending ? -result : result;
+        return isInOrder(leftKey, rightKey);
     }
 
-    private void content(int row, RevisionView into) {
-        space.content(rows.getLong(row * ROW_LENGTH), rows.getInt(row * ROW_LENGTH + SUB), into);
+    private boolean isInOrder(long leftKey, long rightKey) {
+        return descending ? leftKey >= rightKey : leftKey <= rightKey;
+    }
+
+    /** Reads two values that agree before a column, and codes the later one against the earlier. */
+    private boolean isFirstByValue(int a, int b, int column) {
+        space.content(rows.getLong(a), rows.getInt(a + SUB), leftContent);
+        space.content(rows.getLong(b), rows.getInt(b + SUB), rightContent);
+        int differing = column;
+        long leftKey = sortKey(leftContent, differing);
+        long rightKey = sortKey(rightContent, differing);
+        code(a, column, leftKey);
+        code(b, column, rightKey);
+        while (leftKey == rightKey) {
+            if ((byte) leftKey < COLUMN_LENGTH) {
+                code(b, EQUAL, 0);
+                return true;
+            }
+            differing++;
+            leftKey = sortKey(leftContent, differing);
+            rightKey = sortKey(rightContent, differing);
+        }
+        boolean isFirst = isInOrder(leftKey, rightKey);
+        code(isFirst ? b : a, differing, isFirst ? rightKey : leftKey);
+        return isFirst;
+    }
+
+    private void code(int row, int column, long sortKey) {
+        rows.putInt(row + COLUMN, column);
+        rows.putLong(row + SORT_KEY, sortKey);
+    }
+
+    /** A column of a value, as a signed number in the same order. */
+    private static long sortKey(RevisionView content, int column) {
+        int offset = content.valueOffset() + column * COLUMN_LENGTH;
+        int length = content.valueLength() - column * COLUMN_LENGTH;
+        long bytes = 0;
+        if (length >= Long.BYTES) {
+            bytes = content.buffer().getLong(offset, BIG_ENDIAN) & ~0xFFL;
+        } else {
+            for (int i = 0; i < length; i++) {
+                bytes |= (content.buffer().getByte(offset + i) & 0xFFL) << (Byte.SIZE * (COLUMN_LENGTH - i));
+            }
+        }
+        return (bytes | Math.min(length, COLUMN_LENGTH)) ^ Long.MIN_VALUE;
     }
 }
