@@ -236,13 +236,12 @@ public final class KeySpace {
         if (!live && !findTombstone(key, offset, length, into)) {
             return false;
         }
-        return findOlder(into, atRevision, ALL_CHANGES, content);
+        return findOlder(into, atRevision, content);
     }
 
-    /** From a key's newest version, or its tombstone, goes back to its version after some changes of a revision. */
-    boolean findOlder(KeyRecord record, long atRevision, int changeCount, RevisionView content) {
-        if (!VersionChain.isAfter(record.modRevision, record.modSubRevision, atRevision, changeCount)
-                || !chain.find(record.modRevision, record.modSubRevision, atRevision, changeCount)) {
+    /** From a key's newest version, or its tombstone, goes back to its version at a revision. */
+    boolean findOlder(KeyRecord record, long atRevision, RevisionView content) {
+        if (record.modRevision <= atRevision || !chain.find(record.modRevision, record.modSubRevision, atRevision)) {
             return false;
         }
         record.modRevision = chain.main();

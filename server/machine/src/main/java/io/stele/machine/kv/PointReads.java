@@ -69,6 +69,6 @@ public final class PointReads {
 
     private boolean findOlder(KeyRange key, boolean isLive, long revision) {
         return (isLive || space.findTombstone(key.buffer(), key.keyOffset(), key.keyLength(), record))
-                && space.findOlder(record, revision, KeySpace.ALL_CHANGES, content);
+                && space.findOlder(record, revision, content);
     }
 }

@@ -388,9 +388,12 @@ public final class RangeScan implements SlicedRead {
     /** Returns true when no further row will be delivered. */
     private boolean onRow(ReplyEncoder reply) {
         rowsSeen++;
-        KeyRecord row = cursor.row();
-        if (more || query.countOnly || !query.accepts(row.modRevision, row.createRevision)) {
+        if (more || query.countOnly) {
             return more;
+        }
+        KeyRecord row = query.keysOnly || query.hasFilters() ? cursor.row() : cursor.rowRevision();
+        if (!query.accepts(row.modRevision, row.createRevision)) {
+            return false;
         }
         if (matched == query.pairLimit) {
             more = true;
@@ -403,7 +406,6 @@ public final class RangeScan implements SlicedRead {
         held.modRevision = row.modRevision;
         held.modSubRevision = row.modSubRevision;
         held.version = row.version;
-        held.lease = query.omitsLease() ? 0 : row.lease;
         if (query.keysOnly) {
             heldKeyLength = cursor.keyLength();
             heldKey.putBytes(0, cursor.keyBuffer(), cursor.keyOffset(), heldKeyLength);
@@ -418,7 +420,7 @@ public final class RangeScan implements SlicedRead {
         hasHeld = false;
         frameRows++;
         if (query.keysOnly) {
-            reply.keyOnly(heldKey, 0, heldKeyLength, held.createRevision, held.modRevision, held.version, held.lease);
+            reply.keyOnly(heldKey, 0, heldKeyLength, held.createRevision, held.modRevision, held.version, 0);
         } else {
             writePair(held.modRevision, held.modSubRevision, reply);
         }

@@ -141,8 +141,16 @@ public final class RowCursor {
         return END;
     }
 
-    /** Create, mod and sub-revision, version and lease of the row. */
+    /** Create, mod and sub-revision and version of the row. Its lease may be that of a later version. */
     public KeyRecord row() {
+        if (row.version <= 0) { // it was deleted next
+            space.fill(row, content);
+        }
+        return row;
+    }
+
+    /** Only the mod and sub-revision of the row, which cost no lookup. */
+    KeyRecord rowRevision() {
         return row;
     }
 
@@ -163,12 +171,17 @@ public final class RowCursor {
         takeHeadKey();
         if (head == TOMBSTONE) {
             TombstoneDescriptor.decode(tombstoneCursor.value(), row);
-            return space.findOlder(row, revision, changeCount, content);
+            row.version = 0;
+            return isChanged() && space.chain.goBack(row, revision, changeCount);
         }
         KeyDescriptor.decode(liveCursor.value(), row);
-        return !VersionChain.isAfter(row.modRevision, row.modSubRevision, revision, changeCount)
+        return !isChanged()
                 || (onlyCounts && row.createRevision < revision) // a live key has existed ever since
-                || space.findOlder(row, revision, changeCount, content);
+                || space.chain.goBack(row, revision, changeCount);
+    }
+
+    private boolean isChanged() {
+        return VersionChain.isAfter(row.modRevision, row.modSubRevision, revision, changeCount);
     }
 
     private void takeHeadKey() {

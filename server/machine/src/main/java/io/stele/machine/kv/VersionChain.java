@@ -126,6 +126,28 @@ public final class VersionChain {
         throw new IllegalArgumentException("version " + fromMain + " is not after " + atRevision);
     }
 
+    /**
+     * Like {@link #find}, from a key's record, which gets the mod and sub-revision. The version that is found is not
+     * read: its create revision and its number follow from its successor. If that is a tombstone, the number is not
+     * positive, and both are unknown.
+     */
+    boolean goBack(KeyRecord record, long atRevision, int changeCount) {
+        boolean anchorIsPrevious = record.version > 1 && record.depth % FAN == 1 && record.anchorRevision != 0;
+        if (anchorIsPrevious && !isAfter(record.anchorRevision, record.anchorSubRevision, atRevision, changeCount)) {
+            main = record.anchorRevision;
+            sub = record.anchorSubRevision;
+        } else if (find(record.modRevision, record.modSubRevision, atRevision, changeCount)) {
+            record.createRevision = content.createRevision();
+            record.version = content.version();
+        } else {
+            return false;
+        }
+        record.modRevision = main;
+        record.modSubRevision = sub;
+        record.version--;
+        return true;
+    }
+
     long main() {
         return main;
     }
