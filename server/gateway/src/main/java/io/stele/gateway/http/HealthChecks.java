@@ -117,53 +117,57 @@ final class HealthChecks {
         }
         names.removeAll(call.uri().parameters().getOrDefault("exclude", List.of()));
         boolean verbose = call.uri().parameters().containsKey("verbose");
-        new CheckSequence(
+        new CheckRun(
                         root,
                         names,
                         (report, passed) -> call.reply(
                                 passed ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                                 HttpReplies.TEXT,
                                 passed ? (verbose ? report : "") + "ok\n" : report + '\n'))
-                .next();
+                .start();
     }
 
     private interface Verdict {
         void onDone(String report, boolean passed);
     }
 
-    /** Runs the selected checks in sequence and collects their report. */
-    private final class CheckSequence {
+    /** Runs the selected checks together, on one status, and collects their report. */
+    private final class CheckRun {
         private final String root;
         private final List<String> names;
         private final Verdict verdict;
-        private final StringBuilder report = new StringBuilder();
-        private int position;
+        private final String[] lines;
+        private int doneCount;
         private boolean passed = true;
 
-        CheckSequence(String root, List<String> names, Verdict verdict) {
+        CheckRun(String root, List<String> names, Verdict verdict) {
             this.root = root;
             this.names = names;
             this.verdict = verdict;
+            lines = new String[names.size()];
         }
 
-        void next() {
-            if (position == names.size()) {
-                verdict.onDone(report.toString(), passed);
-                return;
+        void start() {
+            if (names.isEmpty()) {
+                verdict.onDone("", true);
+            } else {
+                status(status -> names.forEach(name -> check(name, status, failure -> onChecked(name, failure))));
             }
-            String name = names.get(position++);
-            check(name, failure -> {
-                passed &= failure == null;
-                counts.onCheck(root, name, failure == null);
-                report.append(failure == null ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + failure + '\n');
-                next();
-            });
         }
 
-        private void check(String name, Consumer<String> done) {
+        private void onChecked(String name, String failure) {
+            passed &= failure == null;
+            counts.onCheck(root, name, failure == null);
+            lines[names.indexOf(name)] =
+                    failure == null ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + failure + '\n';
+            if (++doneCount == lines.length) {
+                verdict.onDone(String.join("", lines), passed);
+            }
+        }
+
+        private void check(String name, MemberHealth status, Consumer<String> done) {
             switch (name) {
-                case "serializable_read" ->
-                    status(status -> {
+                case "serializable_read" -> {
                         if (!status.isDiskStalled()) { // otherwise the read might hang too
                             read(true, failure -> done.accept(isExcused(failure) ? null : textOrNull(failure)));
                         } else {
@@ -171,18 +175,16 @@ final class HealthChecks {
                             boolean isAlive = root.equals("/livez") && status.problem() != MemberProblem.DISK_HUNG;
                             done.accept(isAlive ? null : status.problemText());
                         }
-                    });
-                case "linearizable_read" ->
-                    status(status -> {
+                    }
+                case "linearizable_read" -> {
                         if (writeFailure(status) == null) {
                             read(false, failure -> done.accept(textOrNull(failure)));
                         } else {
                             done.accept(writeFailure(status));
                         }
-                    });
-                case "data_corruption" ->
-                    status(status -> done.accept(status.isCorrupt() ? "alarm activated: CORRUPT" : null));
-                default -> status(status -> done.accept(status.isLearner() ? "not ready to serve" : null));
+                    }
+                case "data_corruption" -> done.accept(status.isCorrupt() ? "alarm activated: CORRUPT" : null);
+                default -> done.accept(status.isLearner() ? "not ready to serve" : null);
             }
         }
 
