@@ -49,6 +49,8 @@ import org.slf4j.LoggerFactory;
  * A sole voter stops instead, because no other copy exists.
  */
 final class StorageRecovery implements AutoCloseable {
+    private static final int FOUND_VERSIONS_HEAP_SHARE = 32;
+
     private static final Logger LOG = LoggerFactory.getLogger(StorageRecovery.class);
 
     private static final int SPARE_SEGMENTS_MAX = 64;
@@ -118,6 +120,7 @@ final class StorageRecovery implements AutoCloseable {
                 .requestLengthMax(config.maxRequestBytes())
                 .txnOperationsMax(config.maxTxnOps())
                 .withFeatureLevelMax(context.featureLevel)
+                .foundVersionsLength(Runtime.getRuntime().maxMemory() / FOUND_VERSIONS_HEAP_SHARE)
                 .keySeed(context.seed)
                 .clusterVersion(Version.CLUSTER));
         SetAsideStates setAside = new SetAsideStates(context.files, metadata.isDiverged());

@@ -6,97 +6,162 @@ import java.util.ArrayDeque;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A queue of what the measuring pass of a range has found in the tree of revisions, for the pass that writes. That
- * pass looks up again whatever did not fit.
+ * A queue of the pairs that the measuring pass of a reply has found, so that the pass that writes reads no tree. It
+ * has all of them or none: when its memory runs out, it gives that back.
  *
  * <pre>
- *   0      8     12            16          17      49
- *   | main | sub | head length |   kind    | place | head: the header and key, or without a place the whole version |
+ *   0      8     12            16             20
+ *   | main | sub | head length | place length | head | [place] |
  * </pre>
+ *
+ * <p>The head is the version's header and key, and without a place also its value.
  */
 final class FoundVersions {
     private static final int SUB = 8;
     private static final int HEAD_LENGTH = 12;
-    private static final int KIND = 16;
-    private static final int PLACE = 17;
-    private static final int HEAD = PLACE + ExtentPlace.ENCODED_LENGTH;
-    private static final Found[] KINDS = {Found.WHOLE, Found.PLACE};
+    private static final int PLACE_LENGTH = 16;
+    private static final int HEAD = 20;
+    private static final int CHUNK_LENGTH = 256 * 1024;
 
-    private final Buffers buffers;
-    /** Null while the queue is empty. */
-    private UnsafeBuffer buffer;
+    private final Pool pool;
+    private final long poolBytesMax;
+    private final ArrayDeque<Chunk> chunks = new ArrayDeque<>(1);
+    private int count;
+    private boolean isComplete = true;
 
-    private int begin;
-    private int end;
+    private static final class Chunk {
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[CHUNK_LENGTH]);
+        int begin;
+        int end;
 
-    /** What the queue had of a version. */
-    enum Found {
-        NOTHING,
-        PLACE,
-        WHOLE
-    }
-
-    /** Bounds the memory of all queues, however many clients are slow. */
-    static final class Buffers {
-        private static final int COUNT_MAX = 8;
-        /** About two thousand places. */
-        private static final int CAPACITY = 256 * 1024;
-
-        private final ArrayDeque<UnsafeBuffer> free = new ArrayDeque<>();
-        private int count;
-
-        private UnsafeBuffer poll() {
-            if (!free.isEmpty() || count == COUNT_MAX) {
-                return free.pollLast();
-            }
-            count++;
-            return new UnsafeBuffer(new byte[CAPACITY]);
+        int after(int entry) {
+            return entry + HEAD + buffer.getInt(entry + HEAD_LENGTH) + buffer.getInt(entry + PLACE_LENGTH);
         }
     }
 
-    FoundVersions(Buffers buffers) {
-        this.buffers = buffers;
+    /** Bounds the memory of all queues, however many clients are slow. */
+    static final class Pool {
+        /** What an idle member keeps. */
+        private static final int FREE_MAX = 8;
+
+        private final ArrayDeque<Chunk> free = new ArrayDeque<>();
+        private long takenBytes;
+
+        private Chunk poll(long bytesMax) {
+            if (takenBytes + CHUNK_LENGTH > bytesMax) {
+                return null;
+            }
+            takenBytes += CHUNK_LENGTH;
+            return free.isEmpty() ? new Chunk() : free.removeLast();
+        }
+
+        private void giveBack(Chunk chunk) {
+            takenBytes -= CHUNK_LENGTH;
+            chunk.begin = 0;
+            chunk.end = 0;
+            if (free.size() < FREE_MAX) {
+                free.add(chunk);
+            }
+        }
+    }
+
+    FoundVersions(Pool pool, long poolBytesMax) {
+        this.pool = pool;
+        this.poolBytesMax = poolBytesMax;
+    }
+
+    /** Whether it has had room for every pair since it was cleared. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    int count() {
+        return count;
     }
 
     /** {@code place} is null if {@code head} is the whole version. */
     void add(long main, int sub, RevisionView head, ExtentPlace place) {
-        buffer = buffer == null ? buffers.poll() : buffer;
-        int length = head.slice.length();
-        if (buffer != null && end + HEAD + length <= buffer.capacity()) {
-            buffer.putLong(end, main);
-            buffer.putInt(end + SUB, sub);
-            buffer.putInt(end + HEAD_LENGTH, length);
-            buffer.putByte(end + KIND, (byte) (place == null ? 0 : 1));
-            if (place != null) {
-                place.encode(buffer, end + PLACE);
-            }
-            buffer.putBytes(end + HEAD, head.buffer(), head.slice.offset(), length);
-            end += HEAD + length;
+        int headLength = head.slice.length();
+        int placeLength = place == null ? 0 : ExtentPlace.ENCODED_LENGTH;
+        Chunk chunk = isComplete ? chunkFor(HEAD + headLength + placeLength) : null;
+        if (chunk == null) {
+            clear();
+            isComplete = false;
+            return;
         }
+        UnsafeBuffer buffer = chunk.buffer;
+        buffer.putLong(chunk.end, main);
+        buffer.putInt(chunk.end + SUB, sub);
+        buffer.putInt(chunk.end + HEAD_LENGTH, headLength);
+        buffer.putInt(chunk.end + PLACE_LENGTH, placeLength);
+        buffer.putBytes(chunk.end + HEAD, head.buffer(), head.slice.offset(), headLength);
+        if (place != null) {
+            place.encode(buffer, chunk.end + HEAD + headLength);
+        }
+        chunk.end = chunk.after(chunk.end);
+        count++;
     }
 
-    /** Takes this version if it is the first. Its head is valid until the next {@link #add} to any queue. */
-    Found take(long main, int sub, RevisionView head, ExtentPlace place) {
-        if (begin == end || buffer.getLong(begin) != main || buffer.getInt(begin + SUB) != sub) {
-            return Found.NOTHING;
+    private Chunk chunkFor(int length) {
+        if (!chunks.isEmpty() && chunks.getLast().end + length <= CHUNK_LENGTH) {
+            return chunks.getLast();
         }
-        Found found = KINDS[buffer.getByte(begin + KIND)];
-        place.decode(buffer, begin + PLACE);
-        head.slice.wrap(buffer, begin + HEAD, buffer.getInt(begin + HEAD_LENGTH));
+        Chunk chunk = length <= CHUNK_LENGTH ? pool.poll(poolBytesMax) : null;
+        if (chunk != null) {
+            chunks.add(chunk);
+        }
+        return chunk;
+    }
+
+    /** Of the first version. */
+    long main() {
+        return chunks.getFirst().buffer.getLong(chunks.getFirst().begin);
+    }
+
+    int sub() {
+        return chunks.getFirst().buffer.getInt(chunks.getFirst().begin + SUB);
+    }
+
+    /** Takes the first version; true if it has a place. Its head is valid until the next {@link #add} to any queue. */
+    boolean take(RevisionView head, ExtentPlace place) {
+        Chunk chunk = chunks.getFirst();
+        int headLength = chunk.buffer.getInt(chunk.begin + HEAD_LENGTH);
+        boolean hasPlace = chunk.buffer.getInt(chunk.begin + PLACE_LENGTH) > 0;
+        head.slice.wrap(chunk.buffer, chunk.begin + HEAD, headLength);
         head.wrap();
-        begin += HEAD + head.slice.length();
-        if (begin == end) {
-            clear();
+        if (hasPlace) {
+            place.decode(chunk.buffer, chunk.begin + HEAD + headLength);
         }
-        return found;
+        count--;
+        chunk.begin = chunk.after(chunk.begin);
+        if (chunk.begin == chunk.end) {
+            pool.giveBack(chunks.removeFirst());
+        }
+        return hasPlace;
+    }
+
+    /** In a dry run: looks up the values that the first versions lack, for a slice of these rows and bytes. */
+    void fetch(Prefetcher lookups, int rows, int bytes) {
+        int rowsLeft = rows;
+        for (Chunk chunk : chunks) {
+            for (int at = chunk.begin; at < chunk.end; at = chunk.after(at)) {
+                if (rowsLeft-- == 0 || lookups.isExhausted() || lookups.valueBytes() >= lookups.lead(bytes)) {
+                    return;
+                }
+                if (chunk.buffer.getInt(at + PLACE_LENGTH) > 0) {
+                    long main = chunk.buffer.getLong(at);
+                    int sub = chunk.buffer.getInt(at + SUB);
+                    lookups.dryRun.attempt(() -> lookups.version(main, sub));
+                }
+            }
+        }
     }
 
     void clear() {
-        if (buffer != null) {
-            buffers.free.add(buffer);
+        while (!chunks.isEmpty()) {
+            pool.giveBack(chunks.removeLast());
         }
-        buffer = null;
-        begin = 0;
-        end = 0;
+        count = 0;
+        isComplete = true;
     }
 }

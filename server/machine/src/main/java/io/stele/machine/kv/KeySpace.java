@@ -61,7 +61,7 @@ public final class KeySpace {
 
     final VersionChain chain;
     final SharedExtents extents;
-    final FoundVersions.Buffers foundBuffers = new FoundVersions.Buffers();
+    final FoundVersions.Pool foundPool = new FoundVersions.Pool();
     private final VersionSummary summary = new VersionSummary();
     private final EntryChecksum entry = new EntryChecksum();
     private final SplitValue version = new SplitValue();

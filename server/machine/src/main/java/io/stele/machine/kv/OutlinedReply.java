@@ -189,7 +189,7 @@ public final class OutlinedReply implements SlicedRead {
 
     /** Reads nothing from the store, so that a dry run can come first. */
     private void openNextSource() {
-        scan.close();
+        scan.closeSource();
         headsBegin = sequence.position();
         headsEnd = headsBegin;
         while (sequence.next() && sequence.templateId() != RangeRequestDecoder.TEMPLATE_ID) {
@@ -197,11 +197,16 @@ public final class OutlinedReply implements SlicedRead {
             headsEnd = sequence.position();
         }
         hasSource = sequence.templateId() == RangeRequestDecoder.TEMPLATE_ID;
-        if (hasSource) {
+        if (hasSource && !(isMeasured && scan.openFound(pairCount()))) {
             RangeQuery source =
                     scan.query().wrap(outline, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
             scan.openSource((int) source.correlationId, keyCount(), !isMeasured);
         }
+    }
+
+    /** The pairs of a source that has been measured. */
+    private long pairCount() {
+        return isRangeHead() ? rangeHead.wrapAndApplyHeader(outline, lastHeadAt, header).kvCount() : keyCount();
     }
 
     /** The keys in the source's range according to its head; -1 if they have not been counted. */

@@ -1,33 +1,63 @@
 package io.stele.machine.kv;
 
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineLimits;
+import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.ExtentPlace;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Writes the pairs of one range. Of a value in an extent it finds only the place, if the reply
- * {@linkplain ReplyEncoder#allowLoan allows} that. A range that is measured first looks each version up only once.
+ * {@linkplain ReplyEncoder#allowLoan allows} that. What it measures, it keeps in {@link #found}.
  */
 final class RangePairs {
+    final FoundVersions found;
+
     private final KeySpace space;
     private final RevisionView version = new RevisionView();
     private final ExtentPlace place = new ExtentPlace();
-    private final FoundVersions found;
+    private final ExpandableArrayBuffer keyOnly = new ExpandableArrayBuffer();
     private final MachineLimits limits;
     private long extentBytes;
 
     RangePairs(KeySpace space, MachineLimits limits) {
         this.limits = limits;
         this.space = space;
-        found = new FoundVersions(space.foundBuffers);
+        found = new FoundVersions(space.foundPool, limits.foundVersionsLength());
     }
 
-    void write(long main, int sub, ReplyEncoder reply) {
-        FoundVersions.Found kept = found.take(main, sub, version, place);
-        if (kept == FoundVersions.Found.WHOLE) {
-            reply.keyValue(version, main, sub);
-        } else if (kept == FoundVersions.Found.NOTHING || !space.extents.isCurrent(place) || !lend(main, sub, reply)) {
+    /** Writes or measures a pair. Only the frames of a range {@code mayLend}. */
+    void write(long main, int sub, ReplyEncoder reply, boolean mayLend) {
+        if (reply.measured() != null) {
+            measure(main, sub, reply);
+        } else if (mayLend) {
             lookUpAndWrite(main, sub, reply);
+        } else {
+            space.writePair(main, sub, reply);
+        }
+    }
+
+    /** Likewise without the value. */
+    void writeKey(DirectBuffer key, int offset, int length, KeyRecord row, ReplyEncoder reply) {
+        reply.keyOnly(key, offset, length, row.createRevision, row.modRevision, row.version, row.lease);
+        if (reply.measured() != null) {
+            int headerLength = RevisionDescriptor.encodeHeader(keyOnly, row, null, length);
+            keyOnly.putBytes(headerLength, key, offset, length);
+            version.slice.wrap(keyOnly, 0, headerLength + length);
+            found.add(row.modRevision, 0, version, null);
+        }
+    }
+
+    /** Writes the first pair of {@link #found}. */
+    void writeFound(ReplyEncoder reply, boolean mayLend) {
+        long main = found.main();
+        int sub = found.sub();
+        if (!found.take(version, place)) {
+            reply.keyValue(version, main, sub);
+        } else if (!mayLend || !space.extents.isCurrent(place) || !lend(main, sub, reply)) {
+            write(main, sub, reply, mayLend);
         }
     }
 
@@ -37,7 +67,7 @@ final class RangePairs {
         extentBytes = 0;
     }
 
-    void measure(long main, int sub, ReplyEncoder reply) {
+    private void measure(long main, int sub, ReplyEncoder reply) {
         found.add(main, sub, version, lookUp(main, sub) ? place : null);
         int length = space.revisions.foundValueLength() - (version.valueOffset() - version.slice.offset());
         reply.measured()

@@ -15,7 +15,8 @@ import org.agrona.ExpandableArrayBuffer;
 
 /**
  * A range read in slices at one revision, while the state machine keeps applying between them. Each slice is one
- * RangeReply. Only the position and, for a sorted range, the row order are kept between slices.
+ * RangeReply. Only the position, the row order of a sorted range, and the {@link FoundVersions} of a measured one are
+ * kept between slices.
  *
  * <p>The scan reads versions, not a frozen copy, and skips later changes. Removal of compacted versions stops at the
  * revision of the oldest open scan, so a scan must be closed.
@@ -41,6 +42,8 @@ public final class RangeScan implements SlicedRead {
         SORTING,
         /** Delivers sorted rows. */
         SORTED,
+        /** Delivers the rows that the measuring pass has kept. */
+        FOUND,
         DONE
     }
 
@@ -84,6 +87,7 @@ public final class RangeScan implements SlicedRead {
     private long matched;
     private boolean more;
     private int sortedPosition;
+    private long foundLeft;
     private int frameRows;
 
     public RangeScan(KeySpace space, MachineLimits limits, SortBudget sortBudget, PageCounts pageCounts) {
@@ -127,6 +131,17 @@ public final class RangeScan implements SlicedRead {
         start();
     }
 
+    /** Instead of {@link #openSource}, delivers the next pairs that were measured; false if they were not kept. */
+    boolean openFound(long pairCount) {
+        if (pairs.found.isComplete()) {
+            foundLeft = pairCount;
+            rowsSeen = pairCount;
+            suspended = false;
+            state = State.FOUND;
+        }
+        return pairs.found.isComplete();
+    }
+
     private void start() {
         rowsSeen = 0;
         matched = 0;
@@ -151,6 +166,9 @@ public final class RangeScan implements SlicedRead {
         isMeasuring = onlyMeasures;
         if (state == State.DONE) {
             knownCount = count();
+        }
+        if (!onlyMeasures && openFound(pairs.found.count())) {
+            return;
         }
         if (sortedRows == null) {
             start();
@@ -227,6 +245,8 @@ public final class RangeScan implements SlicedRead {
             cursor.fetchResumed(prefetcher, limits.scanRowsPerSlice(), bytes);
         } else if (state == State.SORTED && sortedRows != null) {
             fetchSorted(space.prefetcher, bytes);
+        } else if (state == State.FOUND) {
+            pairs.found.fetch(space.prefetcher, (int) Math.min(foundLeft, limits.scanRowsPerSlice()), bytes);
         }
     }
 
@@ -296,12 +316,13 @@ public final class RangeScan implements SlicedRead {
         int at = reply.beginRange(query.correlationId, headerRevision, false);
         hasOwnFrames = true;
         frameRows = 0;
+        boolean readsKeys = state != State.FOUND;
         if (!step(reply, bytes, limits.scanRowsPerSlice())) {
             byte[] text = TOO_MANY_TO_SORT.getBytes(StandardCharsets.US_ASCII);
             reply.error(ErrorCode.RESOURCE_EXHAUSTED, text, query.correlationId, headerRevision, true);
         } else if (state == State.DONE) {
             reply.endRange(at, frameRows, count(), more, false);
-            if (more && count() > limits.scanRowsPerSlice()) {
+            if (readsKeys && more && count() > limits.scanRowsPerSlice()) {
                 rememberCount();
             }
         } else if (frameRows > 0) {
@@ -312,15 +333,20 @@ public final class RangeScan implements SlicedRead {
         return state != State.DONE;
     }
 
-    /** Ends the scan. Its resources are used for the next one. */
-    @Override
-    public void close() {
-        pairs.clear();
+    /** Ends the source of a {@link ReplyOutline}. The pairs that were measured stay. */
+    void closeSource() {
         state = State.DONE;
         if (sortedRows != null) {
             sortBudget.giveBack(sortedRows.count());
             sortedRows = null;
         }
+    }
+
+    /** Ends the scan. Its resources are used for the next one. */
+    @Override
+    public void close() {
+        pairs.clear();
+        closeSource();
         if (onClose != null) {
             Consumer<RangeScan> taker = onClose;
             onClose = null;
@@ -362,6 +388,7 @@ public final class RangeScan implements SlicedRead {
             }
             case SORTING -> sort(reply, bytesEnd, rows);
             case SORTED -> deliverSorted(reply, bytesEnd, rows);
+            case FOUND -> deliverFound(reply, bytesEnd, rows);
             case DONE -> throw new IllegalStateException("the scan has ended");
         }
         return true;
@@ -406,6 +433,7 @@ public final class RangeScan implements SlicedRead {
         held.modRevision = row.modRevision;
         held.modSubRevision = row.modSubRevision;
         held.version = row.version;
+        held.lease = 0;
         if (query.keysOnly) {
             heldKeyLength = cursor.keyLength();
             heldKey.putBytes(0, cursor.keyBuffer(), cursor.keyOffset(), heldKeyLength);
@@ -420,19 +448,23 @@ public final class RangeScan implements SlicedRead {
         hasHeld = false;
         frameRows++;
         if (query.keysOnly) {
-            reply.keyOnly(heldKey, 0, heldKeyLength, held.createRevision, held.modRevision, held.version, 0);
+            pairs.writeKey(heldKey, 0, heldKeyLength, held, reply);
         } else {
-            writePair(held.modRevision, held.modSubRevision, reply);
+            pairs.write(held.modRevision, held.modSubRevision, reply, hasOwnFrames);
         }
     }
 
-    private void writePair(long main, int sub, ReplyEncoder reply) {
-        if (!hasOwnFrames) {
-            space.writePair(main, sub, reply);
-        } else if (reply.measured() != null) {
-            pairs.measure(main, sub, reply);
-        } else {
-            pairs.write(main, sub, reply);
+    private void deliverFound(ReplyEncoder reply, int bytesEnd, int rows) {
+        for (int seen = 0; foundLeft > 0 && seen < rows && reply.length() < bytesEnd; seen++) {
+            pairs.writeFound(reply, hasOwnFrames);
+            foundLeft--;
+            frameRows++;
+            if (space.prefetcher.shouldEndSlice(seen + 1)) {
+                break;
+            }
+        }
+        if (foundLeft == 0) {
+            state = State.DONE;
         }
     }
 
@@ -486,17 +518,13 @@ public final class RangeScan implements SlicedRead {
             sortedPosition++;
             frameRows++;
             if (query.keysOnly) {
-                space.header(main, sub, content);
-                reply.keyOnly(
-                        content.buffer(),
-                        content.keyOffset(),
-                        content.keyLength(),
-                        content.createRevision(),
-                        main,
-                        content.version(),
-                        query.omitsLease() ? 0 : content.lease());
+                held.modRevision = main;
+                held.modSubRevision = sub;
+                space.fill(held, content);
+                held.lease = query.omitsLease() ? 0 : held.lease;
+                pairs.writeKey(content.buffer(), content.keyOffset(), content.keyLength(), held, reply);
             } else {
-                writePair(main, sub, reply);
+                pairs.write(main, sub, reply, hasOwnFrames);
             }
         }
         if (sortedPosition >= total) {

@@ -29,6 +29,7 @@ public final class MachineLimits {
     private long leasesMax = 4_000_000;
     private int wholeReplyLength = SLICE_LENGTH;
     private int copiedValuesLength = 16 * 1024;
+    private long foundVersionsLength = 2 * 1024 * 1024;
     private int sessionReplyLength = 64 * 1024 * 1024;
     private int scanRowsPerSlice = 4096;
     private int sortedRowsMax = 4 * 1024 * 1024;
@@ -98,6 +99,12 @@ public final class MachineLimits {
      */
     public MachineLimits copiedValuesLength(int length) {
         copiedValuesLength = length;
+        return this;
+    }
+
+    /** The heap in which all measured replies keep their pairs, so as not to read them twice. Affects no result. */
+    public MachineLimits foundVersionsLength(long length) {
+        foundVersionsLength = length;
         return this;
     }
 
@@ -220,6 +227,10 @@ public final class MachineLimits {
 
     public long leasesMax() {
         return leasesMax;
+    }
+
+    public long foundVersionsLength() {
+        return foundVersionsLength;
     }
 
     public int copiedValuesLength() {

@@ -280,6 +280,7 @@ final class ClusterOptions {
         // Short enough, on most members, for ordinary replies to be cut and expanded from the history.
         limits.wholeReplyLength((int) Prng.logUniform(prng.stream(Decision.OPTIONS, 64, member), 16, 16 * 1024));
         limits.copiedValuesLength(0);
+        limits.foundVersionsLength(Prng.logUniform(prng.stream(Decision.OPTIONS, 65, member), 1 << 16, 1 << 22));
         if (workload.hasIndexes) {
             SplittableRandom random = prng.stream(Decision.OPTIONS, 24, member);
             limits.indexSliceEntries((int) Prng.logUniform(random, 1, 50))

@@ -8,6 +8,8 @@ import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
 import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.MachineFixture;
+import io.stele.machine.kv.MeasuredRead;
+import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.ReplyCodec;
 import io.stele.machine.model.Request;
@@ -50,6 +52,74 @@ class DifferentialTest {
     void shouldAnswerLikeTheModelWithAnIndexThatLeavesKeysOut() {
         run(201, 2500, () -> new HeapKeyIndex(3));
         run(202, 2500, AbsentKeyIndex::new);
+    }
+
+    /** The memory for measured pairs holds none of them, those of some ranges, or all. */
+    @Test
+    void shouldSortAndMeasureLongRangesOfSimilarValuesLikeTheModel() {
+        for (int seed = 0; seed < 6; seed++) {
+            Random random = new Random(seed);
+            MachineLimits limits = new MachineLimits()
+                    .scanRowsPerSlice(1 + random.nextInt(200))
+                    .wholeReplyLength(2000)
+                    .foundVersionsLength(new int[] {0, 256 * 1024, 1 << 24}[seed % 3]);
+            ReferenceModel model = new ReferenceModel();
+            try (MachineFixture fixture = new MachineFixture(limits).withExtents()) {
+                List<String> values = new ArrayList<>(List.of("", "p".repeat(900)));
+                for (int i = 0; i < 1500; i++) {
+                    String key = "k" + random.nextInt(1 + random.nextInt(600));
+                    values.add(similar(values.get(random.nextInt(values.size())), random));
+                    Request write =
+                            random.nextInt(10) == 0 ? Request.delete(key) : Request.put(key, values.get(i + 2));
+                    assertEquals(expect(model, write), fixture.ask(write));
+                }
+                for (int i = 0; i < 60; i++) {
+                    Request.Range range = longRange(model.revision(), random);
+                    assertEquals(expect(model, range), measured(fixture, range), "seed " + seed + " " + range);
+                    Request.Operation put = new Request.Put("k" + i, values.get(i), 0, true, false, false);
+                    Request txn = new Request.Txn(
+                            List.of(), List.of(range, put, longRange(model.revision(), random)), List.of());
+                    assertEquals(expect(model, txn), fixture.ask(txn), "seed " + seed + " " + txn);
+                }
+            }
+        }
+    }
+
+    /** A prefix of the value, often all of it, and then a few of the lowest and highest bytes or a long run. */
+    private static String similar(String value, Random random) {
+        int kept = value.length() - random.nextInt(1 + Math.min(value.length(), random.nextBoolean() ? 3 : 30));
+        String added = String.valueOf("\0\1\177\200\377".charAt(random.nextInt(5)));
+        return value.substring(0, kept) + added.repeat(random.nextInt(random.nextInt(20) == 0 ? 1000 : 9));
+    }
+
+    private static Request.Range longRange(long revision, Random random) {
+        return new Request.Range(
+                "k" + random.nextInt(3),
+                "l",
+                random.nextBoolean() ? 0 : 1 + random.nextLong(revision),
+                random.nextBoolean() ? 0 : 1 + random.nextInt(400),
+                0,
+                0,
+                random.nextInt(5) == 0 ? random.nextLong(revision) : 0,
+                0,
+                random.nextInt(3),
+                new int[] {0, 0, 1, 2, 3, 4, 4, 4}[random.nextInt(8)],
+                random.nextInt(3) == 0,
+                false,
+                false);
+    }
+
+    /** Reads as the node does for a gRPC client. */
+    private static Reply measured(MachineFixture fixture, Request range) {
+        SlicedRead read = fixture.startRead(range, 1);
+        while (read != null && fixture.encoder.length() == 0) {
+            fixture.next(read, 1);
+        }
+        if (read != null && !read.isDone()) {
+            fixture.encoder.reset();
+            read = new MeasuredRead(read);
+        }
+        return fixture.finish(read, 5000);
     }
 
     private static void run(long seed, int requests, Supplier<KeyIndex> indexes) {
