@@ -14,7 +14,8 @@ import org.agrona.MutableDirectBuffer;
  * <p>A sort by value uses offset-value coding, so that it reads a value a few times and not for each comparison. Values
  * are divided into columns. A row has the number and the content of the first column in which it differs from the row
  * before it in its run. In a merge both candidates follow the same row, so the one that differs later comes first.
- * Only if numbers and contents are equal are the two values read.
+ * Only if numbers and contents are equal are the two values read. The first row of a run is coded against one
+ * reference value instead, so that a prefix which most values share costs no further reads.
  */
 public final class SortedRows {
     private static final int ROW_LENGTH = 24;
@@ -31,10 +32,11 @@ public final class SortedRows {
     /** As a column: the value has not been read. */
     private static final int UNREAD = -1;
 
-    /** As a column: the value equals the one before it. */
+    /** As a column: the value equals the one that it is coded against. */
     private static final int EQUAL = Integer.MAX_VALUE;
 
     private final KeySpace space;
+    private final RevisionView reference = new RevisionView();
     private final RevisionView leftContent = new RevisionView();
     private final RevisionView rightContent = new RevisionView();
     private final MutableDirectBuffer rows = new ExpandableDirectByteBuffer(4096);
@@ -94,6 +96,9 @@ public final class SortedRows {
 
     /** Sorts for at most {@code steps} comparisons; true when the rows are in order. */
     public boolean sort(int steps) {
+        if (byValue && width < count) {
+            content(0, reference); // the store may have changed since the last call
+        }
         int stepsLeft = steps;
         while (width < count) {
             if (from >= count) {
@@ -158,49 +163,58 @@ public final class SortedRows {
 
     /** Whether the row at offset {@code a} stays before the one at {@code b}. */
     private boolean isFirst(int a, int b) {
-        long leftKey = rows.getLong(a + SORT_KEY);
-        long rightKey = rows.getLong(b + SORT_KEY);
-        if (byValue) {
-            int leftColumn = rows.getInt(a + COLUMN);
-            int rightColumn = rows.getInt(b + COLUMN);
-            if (leftColumn == UNREAD || rightColumn == UNREAD) {
-                return isFirstByValue(a, b, 0);
-            }
-            if (leftColumn != rightColumn || leftColumn == EQUAL) {
-                return leftColumn >= rightColumn;
-            }
-            if (leftKey == rightKey) {
-                return isFirstByValue(a, b, leftColumn);
-            }
-        }
-        return isInOrder(leftKey, rightKey);
+        return byValue ? isFirstByValue(a, b) : isInOrder(rows.getLong(a + SORT_KEY), rows.getLong(b + SORT_KEY));
     }
 
     private boolean isInOrder(long leftKey, long rightKey) {
         return descending ? leftKey >= rightKey : leftKey <= rightKey;
     }
 
-    /** Reads two values that agree before a column, and codes the later one against the earlier. */
-    private boolean isFirstByValue(int a, int b, int column) {
-        space.content(rows.getLong(a), rows.getInt(a + SUB), leftContent);
-        space.content(rows.getLong(b), rows.getInt(b + SUB), rightContent);
-        int differing = column;
-        long leftKey = sortKey(leftContent, differing);
-        long rightKey = sortKey(rightContent, differing);
-        code(a, column, leftKey);
-        code(b, column, rightKey);
-        while (leftKey == rightKey) {
-            if ((byte) leftKey < COLUMN_LENGTH) {
-                code(b, EQUAL, 0);
-                return true;
-            }
-            differing++;
-            leftKey = sortKey(leftContent, differing);
-            rightKey = sortKey(rightContent, differing);
+    /** Also codes the later row against the earlier one. */
+    private boolean isFirstByValue(int a, int b) {
+        int leftColumn = column(a);
+        int rightColumn = column(b);
+        int column = Math.min(leftColumn, rightColumn);
+        if (leftColumn != rightColumn && to > from) {
+            return leftColumn > rightColumn;
+        }
+        long leftKey = leftColumn == column ? rows.getLong(a + SORT_KEY) : sortKey(reference, column);
+        long rightKey = rightColumn == column ? rows.getLong(b + SORT_KEY) : sortKey(reference, column);
+        if (leftKey == rightKey && column != EQUAL) {
+            column = differingColumn(content(a, leftContent), content(b, rightContent), column);
+            leftKey = sortKey(leftContent, column);
+            rightKey = sortKey(rightContent, column);
         }
         boolean isFirst = isInOrder(leftKey, rightKey);
-        code(isFirst ? b : a, differing, isFirst ? rightKey : leftKey);
+        code(isFirst ? b : a, column, isFirst ? rightKey : leftKey);
         return isFirst;
+    }
+
+    private int column(int row) {
+        if (rows.getInt(row + COLUMN) == UNREAD) {
+            int column = differingColumn(reference, content(row, leftContent), 0);
+            code(row, column, sortKey(leftContent, column));
+        }
+        return rows.getInt(row + COLUMN);
+    }
+
+    private RevisionView content(int row, RevisionView into) {
+        return space.content(rows.getLong(row), rows.getInt(row + SUB), into);
+    }
+
+    /** Of two values that agree before the column {@code first}. */
+    private static int differingColumn(RevisionView a, RevisionView b, int first) {
+        int length = Math.min(a.valueLength(), b.valueLength());
+        int left = a.valueOffset();
+        int right = b.valueOffset();
+        int common = first * COLUMN_LENGTH;
+        while (common + Long.BYTES <= length && a.buffer().getLong(left + common) == b.buffer().getLong(right + common)) {
+            common += Long.BYTES;
+        }
+        while (common < length && a.buffer().getByte(left + common) == b.buffer().getByte(right + common)) {
+            common++;
+        }
+        return common == a.valueLength() && common == b.valueLength() ? EQUAL : common / COLUMN_LENGTH;
     }
 
     private void code(int row, int column, long sortKey) {
@@ -210,6 +224,9 @@ public final class SortedRows {
 
     /** A column of a value, as a signed number in the same order. */
     private static long sortKey(RevisionView content, int column) {
+        if (column == EQUAL) {
+            return 0;
+        }
         int offset = content.valueOffset() + column * COLUMN_LENGTH;
         int length = content.valueLength() - column * COLUMN_LENGTH;
         long bytes = 0;
