@@ -19,6 +19,9 @@ import java.util.function.Consumer;
  * and link is checked: a damaged file causes a {@link SnapshotException}, never a loop or a large allocation.
  */
 final class BoltFile {
+    /** The usual length of a page. The next page of a tree may be anywhere. */
+    private static final int WINDOW_LENGTH = 4096;
+
     private static final int DEPTH_MAX = 32;
     private static final int RECORD_LENGTH_MAX = 33 * 1024 * 1024;
 
@@ -27,6 +30,11 @@ final class BoltFile {
     private final int pageLength;
     private final long pageCount;
     private final long rootPage;
+
+    /** The bytes that were read last. A page's records then cost no system call each. */
+    private final ByteBuffer window = ByteBuffer.allocate(WINDOW_LENGTH).limit(0);
+
+    private long windowPosition;
 
     BoltFile(Path path, FileChannel channel) throws IOException {
         this.path = path;
@@ -71,15 +79,26 @@ final class BoltFile {
     }
 
     byte[] bytes(long position, int length) {
-        ByteBuffer buffer = ByteBuffer.allocate(length);
+        if (length > WINDOW_LENGTH) {
+            return fill(ByteBuffer.allocate(length), position, length).array();
+        }
+        if (position < windowPosition || position + length > windowPosition + window.limit()) {
+            windowPosition = position;
+            fill(window.clear(), position, length).flip();
+        }
+        int offset = (int) (position - windowPosition);
+        return Arrays.copyOfRange(window.array(), offset, offset + length);
+    }
+
+    private ByteBuffer fill(ByteBuffer buffer, long position, int lengthMin) {
         try {
-            while (buffer.hasRemaining()) {
+            while (buffer.position() < lengthMin) {
                 require(channel.read(buffer, position + buffer.position()) >= 0, "the file is truncated");
             }
         } catch (IOException e) {
             throw new SnapshotException(path + " cannot be read: " + e.getMessage(), e);
         }
-        return buffer.array();
+        return buffer;
     }
 
     void require(boolean holds, String problem) {
