@@ -37,8 +37,9 @@ import picocli.CommandLine.Command;
 
 /**
  * The CDS training run, which {@code bin/stele} starts once after each build. In a temporary directory and on the
- * loopback interface, it starts a member with mutual TLS from flags, and sends the sample load to a scratch
- * cluster with TLS. The JVM then archives the classes of all that. Flags in the environment have no effect on it.
+ * loopback interface, it starts a member with mutual TLS from flags, and restores its state as a snapshot, and sends
+ * the sample load to a scratch cluster with TLS. The JVM then archives the classes of all that. Flags in the
+ * environment have no effect on it.
  */
 @Command(name = "rehearse", hidden = true, description = "Runs the sample load once; for preparing fast starts.")
 final class CdsTrainingCommand implements Callable<Integer> {
@@ -71,6 +72,9 @@ final class CdsTrainingCommand implements Callable<Integer> {
             fetch(url + "/metrics", null);
             fetch(url + "/v3/kv/put", "{\"key\":\"aw==\"}");
         }
+        String snapshot = directory.resolve("snapshot").toString();
+        run("snapshot", "salvage", config.dataDirectory().resolve("pages").toString(), snapshot);
+        run("snapshot", "restore", snapshot, "--data-dir=" + directory.resolve("restored"));
         try (ScratchCluster cluster = new ScratchCluster(config, directory.resolve("scratch"));
                 SampleLoad load = new SampleLoad()) {
             cluster.start(Server.scratchLauncher(), load, FAIL, () -> false);
@@ -83,6 +87,12 @@ final class CdsTrainingCommand implements Callable<Integer> {
                         .notices(LoggerFactory.getLogger(CdsTrainingCommand.class)::warn))
                 .close();
         return 0;
+    }
+
+    private static void run(String... args) {
+        if (Main.commandLine(List.of(args)).execute(args) != 0) {
+            throw new IllegalStateException("stele " + String.join(" ", args) + " failed");
+        }
     }
 
     /** The first client URL has no TLS. */

@@ -66,8 +66,9 @@ final class Subcommands {
     /** Adds those that the arguments name; all of them for the help, or if arguments come from a file. */
     static void addTo(CommandLine parent, List<String> args) {
         boolean needsAll = !isFirst(args) && args.stream().anyMatch(arg -> arg.matches("(--?help|-h)(=.*)?|@.*"));
+        List<String> names = isFirst(args) ? args.subList(0, 1) : args; // "snapshot restore" is not "restore"
         for (Map.Entry<String, Class<?>> entry : ALL) {
-            if (needsAll || args.contains(entry.getKey())) {
+            if (needsAll || names.contains(entry.getKey())) {
                 parent.addSubcommand(entry.getKey(), entry.getValue());
             }
         }
