@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Measured ranges lend the places that their first pass has found, as far as those fit and are still right. */
+/** Measured ranges lend the places that their first pass has found, if those fit and are still right. */
 final class LentRangeTest {
     private static final int SLICE_BYTES = 50_000;
 

@@ -168,21 +168,21 @@ final class HealthChecks {
         private void check(String name, MemberHealth status, Consumer<String> done) {
             switch (name) {
                 case "serializable_read" -> {
-                        if (!status.isDiskStalled()) { // otherwise the read might hang too
-                            read(true, failure -> done.accept(isExcused(failure) ? null : textOrNull(failure)));
-                        } else {
-                            // A restart does not help a disk that is slow.
-                            boolean isAlive = root.equals("/livez") && status.problem() != MemberProblem.DISK_HUNG;
-                            done.accept(isAlive ? null : status.problemText());
-                        }
+                    if (!status.isDiskStalled()) { // otherwise the read might hang too
+                        read(true, failure -> done.accept(isExcused(failure) ? null : textOrNull(failure)));
+                    } else {
+                        // A restart does not help a disk that is slow.
+                        boolean isAlive = root.equals("/livez") && status.problem() != MemberProblem.DISK_HUNG;
+                        done.accept(isAlive ? null : status.problemText());
                     }
+                }
                 case "linearizable_read" -> {
-                        if (writeFailure(status) == null) {
-                            read(false, failure -> done.accept(textOrNull(failure)));
-                        } else {
-                            done.accept(writeFailure(status));
-                        }
+                    if (writeFailure(status) == null) {
+                        read(false, failure -> done.accept(textOrNull(failure)));
+                    } else {
+                        done.accept(writeFailure(status));
                     }
+                }
                 case "data_corruption" -> done.accept(status.isCorrupt() ? "alarm activated: CORRUPT" : null);
                 default -> done.accept(status.isLearner() ? "not ready to serve" : null);
             }

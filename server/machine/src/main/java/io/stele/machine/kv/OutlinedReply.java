@@ -206,7 +206,9 @@ public final class OutlinedReply implements SlicedRead {
 
     /** The pairs of a source that has been measured. */
     private long pairCount() {
-        return isRangeHead() ? rangeHead.wrapAndApplyHeader(outline, lastHeadAt, header).kvCount() : keyCount();
+        return isRangeHead()
+                ? rangeHead.wrapAndApplyHeader(outline, lastHeadAt, header).kvCount()
+                : keyCount();
     }
 
     /** The keys in the source's range according to its head; -1 if they have not been counted. */

@@ -152,8 +152,8 @@ public final class SortedRows {
         int end = Math.min(count, from + Math.min(2 * width, wanted));
         int stepsLeft = steps;
         while (to < end && stepsLeft > 0) {
-            boolean takeLeft = right >= rightEnd
-                    || (left < leftEnd && isFirst(row(left) * ROW_LENGTH, row(right) * ROW_LENGTH));
+            boolean takeLeft =
+                    right >= rightEnd || (left < leftEnd && isFirst(row(left) * ROW_LENGTH, row(right) * ROW_LENGTH));
             spare.putInt(to * Integer.BYTES, row(takeLeft ? left++ : right++));
             to++;
             stepsLeft--;
@@ -208,10 +208,12 @@ public final class SortedRows {
         int left = a.valueOffset();
         int right = b.valueOffset();
         int common = first * COLUMN_LENGTH;
-        while (common + Long.BYTES <= length && a.buffer().getLong(left + common) == b.buffer().getLong(right + common)) {
+        while (common + Long.BYTES <= length
+                && a.buffer().getLong(left + common) == b.buffer().getLong(right + common)) {
             common += Long.BYTES;
         }
-        while (common < length && a.buffer().getByte(left + common) == b.buffer().getByte(right + common)) {
+        while (common < length
+                && a.buffer().getByte(left + common) == b.buffer().getByte(right + common)) {
             common++;
         }
         return common == a.valueLength() && common == b.valueLength() ? EQUAL : common / COLUMN_LENGTH;

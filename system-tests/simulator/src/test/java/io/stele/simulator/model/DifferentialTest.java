@@ -69,8 +69,7 @@ class DifferentialTest {
                 for (int i = 0; i < 1500; i++) {
                     String key = "k" + random.nextInt(1 + random.nextInt(600));
                     values.add(similar(values.get(random.nextInt(values.size())), random));
-                    Request write =
-                            random.nextInt(10) == 0 ? Request.delete(key) : Request.put(key, values.get(i + 2));
+                    Request write = random.nextInt(10) == 0 ? Request.delete(key) : Request.put(key, values.get(i + 2));
                     assertEquals(expect(model, write), fixture.ask(write));
                 }
                 for (int i = 0; i < 60; i++) {
