@@ -8,6 +8,7 @@ start_etcd() {
 
 page docs/migration.md
 if [[ -n $(missing etcdutl) ]]; then omit '^etcdutl' 'needs etcdutl, which comes with etcd 3.5 and later'; fi
+omit '^stele migrate|following[.]db' 'needs two clusters and etcd 3.5; the script "follow-etcd" runs them'
 start_etcd original.etcd
 etcdctl put greeting from-etcd
 run 'stelectl get' greeting

@@ -136,6 +136,12 @@
   or after the change, flagged `entered` or `left` where that differs. It needs the state before its first event, so its
   startRevision must be above the compacted revision; WatchCanceledReply.compactRevision is the first one that is.
 
+  FOLLOWING ETCD (feature level 7). A cluster that follows etcd refuses requests for keys, leases and watches with
+  ErrorReply{UNAVAILABLE, learner, succeeded}. A connection that has sent a FollowRequest may read ranges and leases.
+        | FollowRequest{CHANGES, number, part=0, partial} ===> |   any number of parts, in order
+        | FollowRequest{CHANGES, number, part=1}         ====> |   the last one makes the revision
+        | <====  FollowReply                                   |   one for each
+
   REPLIES all start alike: correlationId, revision, raftTerm, flags. `revision` is the key space's revision when the
   reply was made, 0 where it does not apply.
 
@@ -293,6 +299,14 @@
             <validValue name="RENEW" description="Restarts the TTL of the token issued at logIndex">2</validValue>
             <validValue name="EXPIRE" description="Removes tokens last issued or renewed at or before logIndex">3</validValue>
         </enum>
+        <enum name="FollowAction" encodingType="uint8" description="What a FollowRequest does">
+            <validValue name="REPORT" description="Records that etcd had the revision `number` at timeMs; with 0 it only asks for the reply">0</validValue>
+            <validValue name="CHANGES" description="The records are the changes of the revision `number`, unless the cluster has it already">1</validValue>
+            <validValue name="ACCESS" description="The records replace all users and roles, if `number` is above the reply's accessNumber">2</validValue>
+            <validValue name="LEASES" description="The records grant leases, or end leases that have no keys">3</validValue>
+            <validValue name="COMPACT" description="Compacts at the revision `number`, if that is possible">4</validValue>
+            <validValue name="SERVE" description="Stops following and serves clients, if the newest revision is `number`">5</validValue>
+        </enum>
         <enum name="MemberOperation" encodingType="uint8" description="What a MemberChangeRequest does">
             <validValue name="ADD" description="Adds a voter">1</validValue>
             <validValue name="ADD_LEARNER" description="Adds a learner">2</validValue>
@@ -380,8 +394,8 @@
         </set>
         <set name="ReplyFlags" encodingType="uint8" description="The flags of all replies">
             <choice name="partial" description="More frames follow for this correlationId">0</choice>
-            <choice name="more" description="RangeReply: the limit left keys out. StatusReply on the peer port: the member is adding pods to its new cluster. ErrorReply: the member is overloaded">1</choice>
-            <choice name="succeeded" description="TxnReply, and ErrorReply with previous: all comparisons held">2</choice>
+            <choice name="more" description="RangeReply: the limit left keys out. FollowReply: the cluster follows etcd. StatusReply on the peer port: the member is adding pods to its new cluster. ErrorReply: the member is overloaded">1</choice>
+            <choice name="succeeded" description="TxnReply, and ErrorReply with previous: all comparisons held. ErrorReply with learner: the cluster follows etcd">2</choice>
             <choice name="previous" description="PutReply: the previous pair follows as one KeyValue. ErrorReply: a previous attempt has run the write, whose pairs have been compacted">3</choice>
             <choice name="notApplied" description="ErrorReply: had no effect and never will; safe to retry">4</choice>
             <choice name="learner" description="StatusReply: the member is a learner. ErrorReply: it is a read replica that is behind; use another member">5</choice>
@@ -734,6 +748,17 @@
         <field name="correlationId" id="1" type="int64" description="0"/>
         <field name="entryLimit" id="2" type="int32" description="Entries at most"/>
     </sbe:message>
+    <sbe:message name="FollowRequest" id="47" semanticType="REQUEST" sinceVersion="6" description="From feature level 7: copies a change from etcd. It has no effect on a cluster that does not follow etcd">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
+        <field name="sessionId" id="2" type="int64" description="0"/>
+        <field name="sequence" id="3" type="int64" description="0"/>
+        <field name="number" id="4" type="int64" description="See FollowAction"/>
+        <field name="timeMs" id="5" type="int64" description="REPORT: milliseconds since 1970"/>
+        <field name="part" id="6" type="int32" description="How many parts of these records were sent before"/>
+        <field name="partial" id="7" type="uint8" description="1: more parts follow, and this one is only stored"/>
+        <field name="action" id="8" type="FollowAction" description="What to do"/>
+        <data name="records" id="9" type="varBytes" description="See io.stele.machine.follow.FollowRecords"/>
+    </sbe:message>
 
     <!-- Parts of replies -->
 
@@ -990,6 +1015,14 @@
         <field name="raftTerm" id="3" type="int64" description="0"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
         <data name="report" id="5" type="varBytes" description="See LineageDescriptor"/>
+    </sbe:message>
+    <sbe:message name="FollowReply" id="147" semanticType="REPLY" sinceVersion="6" description="The state after a FollowRequest">
+        <field name="correlationId" id="1" type="int64" description="The request's"/>
+        <field name="revision" id="2" type="int64" description="Newest revision"/>
+        <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
+        <field name="flags" id="4" type="ReplyFlags" description="more: the cluster follows etcd"/>
+        <field name="compactRevision" id="5" type="int64" description="Oldest revision that is readable; -1: never compacted"/>
+        <field name="accessNumber" id="6" type="int64" description="Twice the auth revision, plus 1 if authentication is enabled"/>
     </sbe:message>
     <sbe:message name="WatchCreatedReply" id="140" semanticType="REPLY" description="The watch exists">
         <field name="correlationId" id="1" type="int64" description="The request's"/>

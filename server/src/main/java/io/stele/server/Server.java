@@ -477,7 +477,8 @@ public final class Server implements AutoCloseable {
                     link,
                     identity.clusterId(),
                     identity.memberId(),
-                    () -> opened != null && opened.status().lacksState());
+                    () -> opened != null && opened.status().lacksState(),
+                    () -> opened != null && opened.status().followsEtcd());
             return link;
         }
     }

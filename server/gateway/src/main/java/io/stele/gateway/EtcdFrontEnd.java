@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.gateway.port.GatewayThreads;
+import io.stele.gateway.port.HeldConnection;
 import io.stele.gateway.port.Http1Protocol;
 import io.stele.gateway.port.Http2Protocol;
 import io.stele.transport.client.PortProtocol;
@@ -40,6 +41,7 @@ public final class EtcdFrontEnd implements FrontEnd {
     private CompletableFuture<Gateway> opening;
     private boolean isClosed;
     private volatile BooleanSupplier lacksState = () -> false;
+    private volatile BooleanSupplier followsEtcd = () -> false;
 
     public EtcdFrontEnd() {
         this(task -> new DefaultThreadFactory("stele-etcd-start", true)
@@ -60,11 +62,18 @@ public final class EtcdFrontEnd implements FrontEnd {
     @Override
     public List<PortProtocol> protocols(PortUse use) {
         Http2Protocol http2 = new Http2Protocol((channel, received) -> {
+            Adoption adoption = (gateway, moved, bytes) -> gateway.adoptHttp2(moved, bytes, use);
             // etcd's clients use every member that they can connect to, and repeat no refused write elsewhere.
-            if (use != PortUse.METRICS && lacksState.getAsBoolean()) {
+            if (use != PortUse.METRICS && followsEtcd.getAsBoolean()) {
+                move(
+                        channel,
+                        received,
+                        (gateway, moved, bytes) ->
+                                HeldConnection.hold(moved, bytes, followsEtcd, () -> adoption.adopt(gateway, moved, bytes)));
+            } else if (use != PortUse.METRICS && lacksState.getAsBoolean()) {
                 refuse(channel, received);
             } else {
-                move(channel, received, (gateway, moved, bytes) -> gateway.adoptHttp2(moved, bytes, use));
+                move(channel, received, adoption);
             }
         });
         return switch (use) {
@@ -80,6 +89,7 @@ public final class EtcdFrontEnd implements FrontEnd {
         GatewayThreads started = new GatewayThreads(context.link());
         threads = started;
         lacksState = context.lacksState();
+        followsEtcd = context.followsEtcd();
         started.start();
         opening = CompletableFuture.supplyAsync(
                 () -> {

@@ -67,7 +67,8 @@ final class CommitHealthTest implements ClientHandler {
                 line -> {},
                 List::of,
                 List.of(),
-                () -> false));
+                () -> false,
+() -> false));
     }
 
     @AfterEach

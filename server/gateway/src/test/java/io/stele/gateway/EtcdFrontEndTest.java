@@ -56,7 +56,8 @@ class EtcdFrontEndTest {
                 line -> {},
                 List::of,
                 List.of(),
-                () -> false));
+                () -> false,
+() -> false));
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", link.ports()[0])
                 .usePlaintext()
                 .build();
@@ -100,7 +101,8 @@ class EtcdFrontEndTest {
                     line -> {},
                     List::of,
                     List.of(),
-                    lacksState::get));
+                    lacksState::get,
+() -> false));
             assertEquals(-1, answerToPreface(link.ports()[0]));
             lacksState.set(false);
             assertNotEquals(-1, answerToPreface(link.ports()[0]));

@@ -9,6 +9,7 @@ import io.stele.machine.auth.TokenTable;
 import io.stele.machine.cluster.AlarmRules;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.cluster.StopQueue;
+import io.stele.machine.follow.FollowOperations;
 import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.Compactor;
 import io.stele.machine.kv.KeySpace;
@@ -57,6 +58,7 @@ final class Commands {
     private final TokenTable tokens;
     private final Compactor compactor;
     private final MemberTable members;
+    private final FollowOperations follow;
     private final PrincipalEntry principals = new PrincipalEntry();
     private final CompactRequestDecoder compact = new CompactRequestDecoder();
     private final OpenSessionRequestDecoder openSession = new OpenSessionRequestDecoder();
@@ -90,6 +92,7 @@ final class Commands {
         tokens = state.tokens;
         compactor = state.compactor;
         members = state.members;
+        follow = state.follow;
     }
 
     void yieldHook(YieldHook value) {
@@ -246,6 +249,7 @@ final class Commands {
             case FEATURE_LEVEL -> raiseFeatureLevel();
             case STOP_QUEUE -> changeStopQueue(reply);
             case REVISION_JUMP -> jumpRevision();
+            case FOLLOW -> follow.execute(sequence, logIndex, yieldHook, reply);
             case OPEN_SESSION -> executeOpenSession(principal, logIndex, reply);
             case CLOSE_SESSION -> executeCloseSession(principal, reply);
             case SESSION_EXPIRE -> {

@@ -16,6 +16,8 @@ import io.stele.protocol.codec.AuthChangeRequestDecoder;
 import io.stele.protocol.codec.DowngradeAction;
 import io.stele.protocol.codec.DowngradeRequestDecoder;
 import io.stele.protocol.codec.FeatureLevelRequestDecoder;
+import io.stele.protocol.codec.FollowAction;
+import io.stele.protocol.codec.FollowRequestDecoder;
 import io.stele.protocol.codec.IndexCreateRequestDecoder;
 import io.stele.protocol.codec.LabelFormat;
 import io.stele.protocol.codec.MessageHeaderDecoder;
@@ -45,6 +47,7 @@ public final class EntryLevel {
     private final DowngradeRequestDecoder downgrade = new DowngradeRequestDecoder();
     private final IndexCreateRequestDecoder indexCreate = new IndexCreateRequestDecoder();
     private final TokenRequestDecoder token = new TokenRequestDecoder();
+    private final FollowRequestDecoder follow = new FollowRequestDecoder();
 
     /**
      * Returns the level that the entry needs. Allocates only for a membership change.
@@ -155,6 +158,10 @@ public final class EntryLevel {
             case TOKEN -> {
                 token.wrapAndApplyHeader(buffer, offset, header);
                 requireKnown("token action", token.actionRaw(), TokenAction.EXPIRE.value());
+            }
+            case FOLLOW -> {
+                follow.wrapAndApplyHeader(buffer, offset, header);
+                requireKnown("follow action", follow.actionRaw(), FollowAction.SERVE.value());
             }
             default -> {} // has no such field
         }

@@ -37,6 +37,9 @@ public final class FeatureLevel {
     /** A deduplication session keeps a summary of each reply that it cannot store, so a retry gets that reply too. */
     public static final int REPLY_SUMMARIES = 7;
 
+    /** A cluster can follow etcd. */
+    public static final int FOLLOW_ETCD = 7;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

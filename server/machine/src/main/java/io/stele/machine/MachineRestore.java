@@ -48,6 +48,13 @@ public final class MachineRestore {
         metadata.installed();
     }
 
+    /** Makes the cluster follow etcd from its start. A running cluster cannot begin to: its clients have seen it. */
+    public static void followEtcd(PageStore store) {
+        MachineMetadata metadata = new MachineMetadata(store.userMetadata());
+        metadata.featureLevel(Math.max(metadata.featureLevel(), FeatureLevel.FOLLOW_ETCD));
+        metadata.followsEtcd(true);
+    }
+
     /** Adds to the newest revision. A state machine that has the store open does not notice. */
     public static void bump(PageStore store, long revisionBump, boolean marksCompacted) {
         MachineMetadata metadata = new MachineMetadata(store.userMetadata());

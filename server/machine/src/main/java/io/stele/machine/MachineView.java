@@ -5,6 +5,7 @@ import io.stele.machine.auth.Authorizer;
 import io.stele.machine.auth.TokensView;
 import io.stele.machine.cluster.AlarmsView;
 import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.follow.FollowState;
 import io.stele.machine.index.IndexesView;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.kv.CountsView;
@@ -68,6 +69,12 @@ public interface MachineView {
     MemberTable members();
 
     AlarmsView alarms();
+
+    /** Whether the cluster follows etcd, and so serves no clients. Once false, it stays so. */
+    boolean followsEtcd();
+
+    /** All zero unless the cluster follows etcd. */
+    FollowState followState();
 
     /** The announced downgrade target. */
     DowngradeView downgrade();

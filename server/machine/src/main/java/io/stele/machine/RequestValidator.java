@@ -2,6 +2,7 @@ package io.stele.machine;
 
 import io.stele.machine.auth.AuthCheck;
 import io.stele.machine.cluster.AlarmTable;
+import io.stele.machine.follow.FollowRecords;
 import io.stele.machine.kv.LeaseTable;
 import io.stele.machine.legacy.DowngradeTarget;
 import io.stele.machine.record.KeyDescriptor;
@@ -15,6 +16,8 @@ import io.stele.protocol.codec.CompareDecoder;
 import io.stele.protocol.codec.DeleteRangeRequestDecoder;
 import io.stele.protocol.codec.DowngradeAction;
 import io.stele.protocol.codec.DowngradeRequestDecoder;
+import io.stele.protocol.codec.FollowAction;
+import io.stele.protocol.codec.FollowRequestDecoder;
 import io.stele.protocol.codec.IndexCreateRequestDecoder;
 import io.stele.protocol.codec.LabelFormat;
 import io.stele.protocol.codec.LeaseGrantRequestDecoder;
@@ -52,6 +55,7 @@ final class RequestValidator {
     private final IndexCreateRequestDecoder indexCreate = new IndexCreateRequestDecoder();
     private final AlarmRequestDecoder alarm = new AlarmRequestDecoder();
     private final DowngradeRequestDecoder downgrade = new DowngradeRequestDecoder();
+    private final FollowRequestDecoder follow = new FollowRequestDecoder();
     private final AuthCheck authCheck;
     private final Level[] levels = new Level[MachineLimits.TXN_DEPTH_MAX + 1];
     private DirectBuffer buffer;
@@ -95,8 +99,9 @@ final class RequestValidator {
             case INDEX_CREATE -> checkIndexFormat();
             case SELECT -> checkKeyRange();
             case DOWNGRADE -> checkDowngrade();
+            case FOLLOW -> checkFollow();
         };
-        if (error != null || validator == Validator.NONE) {
+        if (error != null || validator == Validator.NONE || validator == Validator.FOLLOW) {
             return error;
         }
         return keyTooLong || RequestSize.exceeds(limits.requestLengthMax(), request, offset, length)
@@ -115,6 +120,13 @@ final class RequestValidator {
     private ApiError checkIndexFormat() {
         int format = sequence.decode(indexCreate).formatRaw();
         return format > LabelFormat.KUBERNETES.value() ? ApiError.INDEX_FORMAT_UNKNOWN : null;
+    }
+
+    private ApiError checkFollow() {
+        if (sequence.decode(follow).actionRaw() > FollowAction.SERVE.value()) {
+            return ApiError.UNIMPLEMENTED;
+        }
+        return follow.recordsLength() > FollowRecords.PART_LENGTH ? ApiError.REQUEST_TOO_LARGE : null;
     }
 
     private ApiError checkAlarm() {

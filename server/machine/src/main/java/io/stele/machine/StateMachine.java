@@ -7,6 +7,7 @@ import io.stele.machine.auth.PrincipalEntry;
 import io.stele.machine.auth.TokenTable;
 import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.follow.FollowState;
 import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.kv.IndexedReads;
@@ -199,7 +200,7 @@ public final class StateMachine implements MachineView {
     }
 
     long systemDigestHigh() {
-        return state.members.digestHigh() + state.alarms.digestHigh() + state.downgrade.digest();
+        return state.members.digestHigh() + state.alarms.digestHigh() + state.downgrade.digest() + (followsEtcd() ? 1 : 0);
     }
 
     @Override
@@ -225,6 +226,16 @@ public final class StateMachine implements MachineView {
     @Override
     public AlarmTable alarms() {
         return state.alarms;
+    }
+
+    @Override
+    public boolean followsEtcd() {
+        return state.metadata.followsEtcd();
+    }
+
+    @Override
+    public FollowState followState() {
+        return new FollowState(Math.max(0, state.metadata.etcdRevision() - revision()), state.metadata.reportTimeMs());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.stele.machine.auth.TokenTable;
 import io.stele.machine.cluster.AlarmRules;
 import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.follow.FollowOperations;
 import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.Compactor;
 import io.stele.machine.kv.KeySpace;
@@ -49,6 +50,7 @@ final class StateParts {
     final RangeScan txnScan;
     final Txn txn;
     final Compactor compactor;
+    final FollowOperations follow;
 
     StateParts(PageStore store, KeyIndex index, MachineLimits limits) {
         this.store = store;
@@ -59,7 +61,7 @@ final class StateParts {
         leases = new LeaseTable(store, metadata, digest);
         members = new MemberTable(store);
         alarms = new AlarmTable(store);
-        alarmRules = new AlarmRules(alarms);
+        alarmRules = new AlarmRules(alarms, metadata);
         downgrade = new DowngradeTarget(store);
         systemOperations = new SystemOperations(alarms, downgrade);
         space = new KeySpace(store, index, metadata, digest, leases);
@@ -79,5 +81,9 @@ final class StateParts {
         txnScan = new RangeScan(space, limits, txnSortBudget, null);
         txn = new Txn(space, leases, operations, txnScan, null);
         compactor = new Compactor(space, metadata);
+        follow = new FollowOperations(
+                store,
+                metadata,
+                new FollowOperations.Targets(space, operations, leaseOperations, auth, authTable, compactor));
     }
 }

@@ -120,7 +120,7 @@ public final class NodeAgent implements Agent {
 
     private boolean hasSentHeartbeat;
     private long sleepNs;
-    private volatile NodeStatus status = new NodeStatus(false, false, 0, 0, false, false, false, false);
+    private volatile NodeStatus status = new NodeStatus(false, false, false, 0, 0, false, false, false, false);
     private volatile boolean isPublished;
 
     NodeAgent(Owners owners, MemberMetadata metadata, SnapshotReceiver receiver, NanoClock cpuClock) {
@@ -289,7 +289,7 @@ public final class NodeAgent implements Agent {
         int workCount = pipeline.serve(nowNs) + (areTimersDue ? runTimers(nowNs) : 0);
         pipeline.flush();
         peers.flush();
-        if (!status.ready() || !state.serves()) {
+        if (!status.ready() || !state.serves() || status.followsEtcd() != state.machine().followsEtcd()) {
             publishStatus(nowNs);
         } else if (!isPublished) {
             isPublished = config.isListedIn(state.machine().members());
@@ -395,6 +395,7 @@ public final class NodeAgent implements Agent {
         status = new NodeStatus(
                 ready,
                 pipeline.lacksState(),
+                state.machine().followsEtcd(),
                 state.machine().revision(),
                 appliedIndex,
                 led,

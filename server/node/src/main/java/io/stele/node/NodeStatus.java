@@ -5,6 +5,7 @@ package io.stele.node;
  *
  * @param ready whether it serves: it has caught up, knows a leader and has applied all that it knows to be committed
  * @param lacksState whether it refuses clients until its cluster has given it a state
+ * @param followsEtcd whether it refuses clients until its cluster has taken over from etcd
  * @param revision newest revision of its key space
  * @param appliedIndex last log entry applied
  * @param led whether it leads or knows the leader
@@ -15,6 +16,7 @@ package io.stele.node;
 public record NodeStatus(
         boolean ready,
         boolean lacksState,
+        boolean followsEtcd,
         long revision,
         long appliedIndex,
         boolean led,

@@ -2,20 +2,17 @@ package io.stele.server.cli;
 
 import io.stele.server.host.FileAccess;
 import io.stele.settings.ClusterConfig;
-import io.stele.settings.ConfigException;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
 import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceException;
-import io.stele.transport.source.KeySourceProvider;
-import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -32,31 +29,14 @@ import picocli.CommandLine.Spec;
             "It refuses an etcd that has authentication enabled, unless you give --allow-auth-disabled."
         })
 final class ImportCommand implements Callable<Integer> {
-    private static final String SOURCE = "etcd";
-
     private static final String AUTH_NOT_COPIED = "users and roles are not copied, and authentication is disabled in"
             + " the new cluster: create them and run 'stelectl auth enable' before opening it to clients";
 
     @Option(names = "--endpoint", required = true, description = "Client URL of etcd: http[s]://host:port.")
     private String endpoint;
 
-    @Option(
-            names = "--user",
-            description =
-                    "name:password of a user that may read all keys, or name with the password in ETCDCTL_PASSWORD.")
-    private String user;
-
-    @Option(names = "--cacert", description = "CA bundle that verifies etcd's certificate (default: the JVM's).")
-    private Path caFile;
-
-    @Option(names = "--cert", description = "Client certificate to present to etcd.")
-    private Path certFile;
-
-    @Option(names = "--key", description = "Private key of --cert.")
-    private Path keyFile;
-
-    @Option(names = "--insecure-skip-tls-verify", description = "Do not verify etcd's certificate, as with --auto-tls.")
-    private boolean skipsVerification;
+    @Mixin
+    private EtcdAccess etcd;
 
     @Option(
             names = "--allow-auth-disabled",
@@ -98,7 +78,7 @@ final class ImportCommand implements Callable<Integer> {
                 DataImport.checkEmpty(path);
                 return null;
             });
-            try (KeySource source = provider().open(endpoint, credentials(), revision, tls())) {
+            try (KeySource source = EtcdAccess.provider().open(endpoint, etcd.credentials(), revision, etcd.tls())) {
                 printLine(
                         out,
                         source.description() + ": " + source.keyCount() + " keys at revision " + source.revision());
@@ -124,31 +104,6 @@ final class ImportCommand implements Callable<Integer> {
                     + " so the new cluster would be open to all clients; migrate a snapshot with 'stele snapshot"
                     + " restore', which keeps them, or give --allow-auth-disabled");
         }
-    }
-
-    private String credentials() {
-        String password = System.getenv("ETCDCTL_PASSWORD");
-        return user == null || user.contains(":") || password == null ? user : user + ':' + password;
-    }
-
-    private TlsSettings tls() {
-        if ((certFile == null) != (keyFile == null)) {
-            throw new ConfigException("--cert and --key must be given together");
-        }
-        return TlsSettings.builder()
-                .trustedCaFile(caFile)
-                .certificate(certFile, keyFile)
-                .insecureSkipVerify(skipsVerification)
-                .build();
-    }
-
-    private static KeySourceProvider provider() {
-        for (KeySourceProvider provider : ServiceLoader.load(KeySourceProvider.class)) {
-            if (provider.name().equals(SOURCE)) {
-                return provider;
-            }
-        }
-        throw new ConfigException("this build cannot read etcd: it lacks stele-gateway");
     }
 
     private ClusterConfig cluster() {

@@ -34,6 +34,12 @@ final class RestoreSourceOptions {
             description = "Replace a cluster that has authentication enabled with data that has it disabled.")
     private boolean allowsAuthDisabled;
 
+    @Option(
+            names = "--follow-etcd",
+            description = "With an etcd --snapshot: keep its revision, and serve no clients until 'stele migrate"
+                    + " take-over'.")
+    private boolean followsEtcd;
+
     @Parameters(
             paramLabel = "FLAG",
             description = "Flags of 'stele backup restore', such as --to-time, or of 'stele snapshot restore'.")
@@ -50,13 +56,18 @@ final class RestoreSourceOptions {
             }
         }
         List<String> arguments = new ArrayList<>();
+        if (followsEtcd && snapshot == null) {
+            throw new ConfigException("--follow-etcd needs --snapshot, with a snapshot of that etcd");
+        }
         if (snapshot == null) {
             arguments.addAll(List.of("backup", "restore"));
             arguments.addAll(backupFlags(server));
         } else {
             arguments.addAll(
                     List.of("snapshot", "restore", snapshot.toAbsolutePath().toString()));
-            if (more.stream().noneMatch(flag -> flag.matches("--?bump-revision(=.*)?"))) {
+            if (followsEtcd) {
+                arguments.add("--follow-etcd");
+            } else if (more.stream().noneMatch(flag -> flag.matches("--?(bump-revision|follow-etcd)(=.*)?"))) {
                 arguments.addAll(List.of("--bump-revision=" + ClusterConfig.REVISION_BUMP_DEFAULT, "--mark-compacted"));
             }
         }

@@ -3,12 +3,15 @@ package io.stele.server.cli;
 import io.stele.backup.etcd.EtcdSnapshot;
 import io.stele.backup.snapshot.RestoreSource;
 import io.stele.backup.snapshot.SteleSnapshotSource;
+import io.stele.machine.MachineRestore;
 import io.stele.node.platform.EvictionBehind;
 import io.stele.node.snapshot.RevisionJump;
 import io.stele.protocol.snapshot.SnapshotReader;
 import io.stele.server.host.FileAccess;
 import io.stele.settings.ConfigException;
+import io.stele.storage.page.PageStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -50,6 +53,12 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                     "Compact at the increased revision, so that watchers must list again." + " Needs --bump-revision.")
     private boolean markCompacted;
 
+    @Option(
+            names = "--follow-etcd",
+            description = "For an etcd snapshot: the cluster follows that etcd, and serves no clients until 'stele"
+                    + " migrate take-over'.")
+    private boolean followsEtcd;
+
     @Spec
     private CommandSpec spec;
 
@@ -59,6 +68,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         if (bump < 0 || (bump > 0) != markCompacted) {
             throw new ConfigException("--mark-compacted and a positive --bump-revision must be used together");
         }
+        if (followsEtcd && bump > 0) {
+            throw new ConfigException("--follow-etcd keeps etcd's revisions, so it cannot have --bump-revision");
+        }
         member.check();
         return FileAccess.use(input, this::restore);
     }
@@ -66,8 +78,10 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     private int restore(Path file) throws IOException {
         if (EtcdSnapshot.recognizes(file)) {
             try (EtcdSnapshot snapshot = EtcdSnapshot.open(file, !skipHashCheck, this::print)) {
-                run(snapshot);
+                run(followsEtcd ? new Following(snapshot) : snapshot);
             }
+        } else if (followsEtcd && Files.exists(file)) {
+            throw new ConfigException("--follow-etcd needs a snapshot from 'etcdctl snapshot save'");
         } else {
             try (SnapshotReader snapshot =
                     skipHashCheck ? SnapshotReader.open(file, false) : SnapshotReader.stream(file)) {
@@ -81,7 +95,21 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     }
 
     private void run(RestoreSource source) throws IOException {
-        print(member.describe(member.restore(source, bumpRevision, RevisionJump.UNKNOWN)));
+        print(member.describe(member.restore(source, followsEtcd ? Long.valueOf(0) : bumpRevision, RevisionJump.UNKNOWN)));
+    }
+
+    /** Its fingerprint differs, so that members which were restored with and without the flag form no cluster. */
+    private record Following(RestoreSource source) implements RestoreSource {
+        @Override
+        public String fingerprint() {
+            return source.fingerprint() + "/follow";
+        }
+
+        @Override
+        public void load(PageStore store) {
+            source.load(store);
+            MachineRestore.followEtcd(store);
+        }
     }
 
     private void print(String line) {

@@ -27,6 +27,7 @@ final class Subcommands {
             Map.entry("snapshot", SnapshotCommand.class),
             Map.entry("backup", BackupCommand.class),
             Map.entry("cluster", ClusterCommand.class),
+            Map.entry("migrate", MigrateCommand.class),
             Map.entry("import-etcd", ImportCommand.class),
             Map.entry("rehearse", CdsTrainingCommand.class));
 

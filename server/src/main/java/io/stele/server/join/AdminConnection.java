@@ -52,13 +52,19 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ToIntBiFunction;
+import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A blocking connection to a member's peer or client port, for the few requests that concern membership. */
 public final class AdminConnection implements AutoCloseable {
     private static final int FRAME_LENGTH_MAX = 16 * 1024 * 1024;
+
+    /** A pair that is longer than the frames that were asked for still arrives in one. */
+    private static final int RECEIVED_LENGTH_MAX = 4 * FRAME_LENGTH_MAX;
 
     /**
      * A member list.
@@ -331,8 +337,18 @@ public final class AdminConnection implements AutoCloseable {
 
     private UnsafeBuffer call(int limit, int replyTemplateId) throws IOException {
         send(limit);
+        return receive(replyTemplateId);
+    }
+
+    /** Sends a request without waiting for a reply. {@code request} encodes it at an offset, and returns its limit. */
+    public void send(ToIntBiFunction<MutableDirectBuffer, Integer> request) throws IOException {
+        send(request.applyAsInt(buffer, Integer.BYTES));
+    }
+
+    /** The next frame, which must begin with one of these messages. */
+    public UnsafeBuffer receive(int... replyTemplateIds) throws IOException {
         int length = Integer.reverseBytes(in.readInt());
-        if (length < MessageHeaderDecoder.ENCODED_LENGTH || length > FRAME_LENGTH_MAX) {
+        if (length < MessageHeaderDecoder.ENCODED_LENGTH || length > RECEIVED_LENGTH_MAX) {
             throw new IOException("the response is not from a Stele member; check the URL");
         }
         byte[] bytes = new byte[length];
@@ -343,7 +359,7 @@ public final class AdminConnection implements AutoCloseable {
             ErrorReplyDecoder error = new ErrorReplyDecoder().wrapAndApplyHeader(frame, 0, header);
             throw new RefusedException(error.code(), error.text());
         }
-        if (templateId != replyTemplateId) {
+        if (IntStream.of(replyTemplateIds).noneMatch(id -> id == templateId)) {
             throw new IOException("the request was refused; check the URL's scheme and that member's log");
         }
         return frame;

@@ -91,7 +91,7 @@ public final class ClientListeners implements AutoCloseable {
     }
 
     /** Starts the front ends, once the link listens. */
-    public void start(NettyClientLink link, long clusterId, long memberId, BooleanSupplier lacksState) {
+    public void start(NettyClientLink link, long clusterId, long memberId, BooleanSupplier lacksState, BooleanSupplier followsEtcd) {
         ports = link.ports();
         for (FrontEnd frontEnd : frontEnds) {
             frontEnd.start(new FrontEndContext(
@@ -108,7 +108,8 @@ public final class ClientListeners implements AutoCloseable {
                     config.advertiseClientUrls().stream()
                             .map(ListenUrl::toString)
                             .toList(),
-                    lacksState));
+                    lacksState,
+                    followsEtcd));
         }
     }
 

@@ -106,6 +106,16 @@ public enum ApiError {
             ErrorCode.UNAVAILABLE,
             Prefix.STELE,
             "this replica is behind or cut off, and serves only serializable reads"),
+    /** Its reply has the flags {@code learner} and {@code succeeded}. */
+    FOLLOWS_ETCD(
+            ErrorCode.UNAVAILABLE,
+            Prefix.STELE,
+            "this cluster follows etcd, and serves no clients until 'stele migrate take-over' has run"),
+    /** These three refuse a {@code FollowRequest}. */
+    FOLLOW_OUT_OF_ORDER(ErrorCode.ABORTED, Prefix.STELE, "the cluster is at another revision than the request expects"),
+    FOLLOW_DIVERGED(ErrorCode.DATA_LOSS, Prefix.STELE, "etcd's next revision does not fit this cluster's keys"),
+    FOLLOW_INVALID(
+            ErrorCode.INVALID_ARGUMENT, Prefix.STELE, "a key, value, user or role from etcd is too long or malformed"),
     /** The member's budget has no room for a watch now. Clients try again. */
     TOO_MANY_WATCHES(ErrorCode.RESOURCE_EXHAUSTED, Prefix.STELE, "too many watches on this member"),
     /** Sent with a detail that names the members to upgrade. */

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
  * @param certificates the TLS certificates that are in use now
  * @param advertisedUrls the client URLs that the member advertises
  * @param lacksState whether the member refuses clients until it has caught up; any thread may ask
+ * @param followsEtcd whether the member refuses clients until it has taken over from etcd; any thread may ask
  */
 public record FrontEndContext(
         LocalLink link,
@@ -36,4 +37,5 @@ public record FrontEndContext(
         Consumer<String> log,
         Supplier<List<CertificateExpiry>> certificates,
         List<String> advertisedUrls,
-        BooleanSupplier lacksState) {}
+        BooleanSupplier lacksState,
+        BooleanSupplier followsEtcd) {}

@@ -16,4 +16,7 @@ public interface KeySourceProvider {
      * @param tls the CA and client certificate for an https endpoint
      */
     KeySource open(String endpoint, String user, long revision, TlsSettings tls);
+
+    /** Opens a member, to follow its cluster. It connects at the first call. */
+    SourceMember openMember(String endpoint, String user, TlsSettings tls);
 }

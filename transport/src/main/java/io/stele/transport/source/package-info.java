@@ -1,2 +1,2 @@
-/** The interface through which an import reads another store. The gateway implements it for etcd. */
+/** The interfaces through which a migration reads another store. The gateway implements them for etcd. */
 package io.stele.transport.source;

@@ -1,6 +1,7 @@
 package io.stele.backup.etcd;
 
 import io.stele.backup.snapshot.RestoreSource;
+import io.stele.machine.follow.FollowRecords;
 import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.protocol.snapshot.SnapshotSummary;
 import io.stele.storage.page.PageStore;
@@ -92,6 +93,17 @@ public final class EtcdSnapshot implements RestoreSource, AutoCloseable {
         database.roles((name, role) -> {});
         int shortHash = HexFormat.fromHexDigits(fingerprint, 0, 2 * Integer.BYTES);
         return new SnapshotSummary(shortHash, keys.revision(), keys.count(), fileLength, SnapshotSummary.ETCD_FORMAT);
+    }
+
+    /** Passes on the users and roles as {@link FollowRecords}. */
+    public void access(Consumer<byte[]> records) {
+        database.users((name, user) -> FollowRecords.user(name, user, records));
+        database.roles((name, role) -> FollowRecords.role(name, role, records));
+    }
+
+    /** See {@link FollowRecords#accessNumber}. */
+    public long accessNumber() {
+        return FollowRecords.accessNumber(database.authRevision(), database.isAuthEnabled());
     }
 
     @Override

@@ -178,7 +178,7 @@ public final class Replay implements RestoreSource {
         RequestType type = RequestType.of(entry.buffer(), entry.offset());
         return type == null
                 || switch (type) {
-                    case PUT, DELETE_RANGE, TXN, LEASE_REVOKE, LEASE_EXPIRE, REVISION_JUMP -> true;
+                    case PUT, DELETE_RANGE, TXN, LEASE_REVOKE, LEASE_EXPIRE, REVISION_JUMP, FOLLOW -> true;
                     default -> false;
                 };
     }

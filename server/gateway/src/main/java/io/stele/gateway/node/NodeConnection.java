@@ -392,7 +392,7 @@ public final class NodeConnection implements LocalHandler {
 
     private Status errorStatus() {
         if (error.flags().learner()) {
-            return Statuses.REPLICA_BEHIND;
+            return error.flags().succeeded() ? Statuses.FOLLOWS_ETCD : Statuses.REPLICA_BEHIND;
         }
         return error.flags().more()
                 ? Statuses.OVERLOADED

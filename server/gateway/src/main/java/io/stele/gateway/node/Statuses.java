@@ -21,6 +21,9 @@ public final class Statuses {
     /** The refusal of a read replica that is behind. The request has had no effect. */
     static final Status REPLICA_BEHIND = of(ApiError.REPLICA_BEHIND);
 
+    /** The same for a cluster that follows etcd. */
+    static final Status FOLLOWS_ETCD = of(ApiError.FOLLOWS_ETCD);
+
     private Statuses() {}
 
     public static Status of(ApiError error) {
@@ -34,7 +37,7 @@ public final class Statuses {
 
     /** A {@link Status} equals only itself, so this does not depend on its text. */
     public static boolean isReplicaBehind(Status status) {
-        return REPLICA_BEHIND.equals(status);
+        return REPLICA_BEHIND.equals(status) || FOLLOWS_ETCD.equals(status);
     }
 
     /** Whether credentials were missing, wrong or insufficient. */

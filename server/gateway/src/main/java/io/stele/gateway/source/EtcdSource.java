@@ -92,26 +92,28 @@ final class EtcdSource implements KeySource {
 
     /** Turns a gRPC failure into a message for the operator. */
     private KeySourceException explain(Status failure) {
-        String text = failure.getDescription() == null ? failure.getCode().toString() : failure.getDescription();
-        if (ErrorTexts.etcdError(text) == ApiError.COMPACTED) {
+        if (ErrorTexts.etcdError(failure.getDescription()) == ApiError.COMPACTED) {
             return new KeySourceException("revision " + revision + " was compacted at " + endpoint
                     + " before it was copied: try again, with automatic compaction paused or less often");
         }
+        return new KeySourceException(describe(endpoint, failure));
+    }
+
+    static String describe(String endpoint, Status failure) {
+        String text = failure.getDescription() == null ? failure.getCode().toString() : failure.getDescription();
         if (TlsFailures.isRejection(failure.getCause())) {
-            return new KeySourceException(
-                    "TLS handshake with " + endpoint + " failed: " + TlsFailures.describe(failure.getCause()));
+            return "TLS handshake with " + endpoint + " failed: " + TlsFailures.describe(failure.getCause());
         }
         if (ErrorTexts.etcdError(text) == ApiError.USER_NAME_EMPTY) {
-            return new KeySourceException(endpoint + " has authentication enabled: give --user, or --cert and --key");
+            return endpoint + " has authentication enabled: give --user, or --cert and --key";
         }
         return switch (failure.getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED ->
-                new KeySourceException("cannot reach etcd at " + endpoint + ": " + rootCause(failure, text));
+                "cannot reach etcd at " + endpoint + ": " + rootCause(failure, text);
             case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT, OUT_OF_RANGE, FAILED_PRECONDITION ->
-                new KeySourceException(endpoint + " refused the request: " + text);
+                endpoint + " refused the request: " + text;
             default ->
-                new KeySourceException(
-                        endpoint + " sent an unexpected response (check the port, and http or https): " + text);
+                endpoint + " sent an unexpected response (check the port, and http or https): " + text;
         };
     }
 
@@ -230,15 +232,7 @@ final class EtcdSource implements KeySource {
         } catch (StatusRuntimeException e) {
             throw explain(e.getStatus());
         }
-        for (KeyValue pair : page.getKvsList()) {
-            keys.onKey(new SourceKey(
-                    pair.getKey().asReadOnlyByteBuffer(),
-                    pair.getValue().asReadOnlyByteBuffer(),
-                    pair.getCreateRevision(),
-                    pair.getModRevision(),
-                    pair.getVersion(),
-                    pair.getLease()));
-        }
+        page.getKvsList().forEach(pair -> keys.onKey(key(pair)));
         if (!page.getMore() || page.getKvsCount() == 0) {
             return false;
         }
@@ -246,6 +240,16 @@ final class EtcdSource implements KeySource {
         long bytesPerKey = Math.max(1, page.getSerializedSize() / page.getKvsCount());
         pageKeys = (int) Math.max(1, Math.min(Math.min(PAGE_KEYS_MAX, 2L * pageKeys), PAGE_BYTES / bytesPerKey));
         return true;
+    }
+
+    static SourceKey key(KeyValue pair) {
+        return new SourceKey(
+                pair.getKey().asReadOnlyByteBuffer(),
+                pair.getValue().asReadOnlyByteBuffer(),
+                pair.getCreateRevision(),
+                pair.getModRevision(),
+                pair.getVersion(),
+                pair.getLease());
     }
 
     @Override

@@ -39,7 +39,8 @@ public abstract class PlayedMember implements ClientHandler {
                         line -> {},
                         List::of,
                         List.of(),
-                        () -> false),
+                        () -> false,
+() -> false),
                 thread,
                 new RevisionBudget(Budgets.account(), (128 << 20) / divisor),
                 Budgets.unlogged());

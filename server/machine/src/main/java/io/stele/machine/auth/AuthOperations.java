@@ -11,7 +11,9 @@ import io.stele.protocol.codec.PermissionType;
 import io.stele.protocol.view.AuthChangeView;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.agrona.ExpandableArrayBuffer;
 
 /** Executes changes and reads of users and roles, with etcd's order of checks. The caller is already authorized. */
 public final class AuthOperations {
@@ -68,6 +70,30 @@ public final class AuthOperations {
         } else {
             reply.auth(change.correlationId(), space.revision(), table.revision(), table.isEnabled(), 0);
         }
+    }
+
+    /** Replaces all users and roles, and ends all logins. False, with no change, if they cannot be stored. */
+    public boolean replaceAll(
+            Map<byte[], AuthRecord.User> users, Map<byte[], AuthRecord.Role> roles, long revision, boolean isEnabled) {
+        ExpandableArrayBuffer scratch = new ExpandableArrayBuffer();
+        if ((isEnabled && !(users.containsKey(ROOT) && users.get(ROOT).hasRole(ROOT)))
+                || users.values().stream().anyMatch(each -> each.encode(scratch) > AuthTable.RECORD_LENGTH_MAX)
+                || roles.values().stream().anyMatch(each -> each.encode(scratch) > AuthTable.RECORD_LENGTH_MAX)) {
+            return false;
+        }
+        tokens.removeAll();
+        for (byte[] old = table.userAfter(null); old != null; old = table.userAfter(old)) {
+            table.removeUser(old);
+            yieldHook.run();
+        }
+        for (byte[] old = table.roleAfter(null); old != null; old = table.roleAfter(old)) {
+            table.removeRole(old);
+            yieldHook.run();
+        }
+        users.forEach(table::putUser);
+        roles.forEach(table::putRole);
+        table.adopt(revision, isEnabled);
+        return true;
     }
 
     private void decode(MessageSequence request) {

@@ -86,6 +86,13 @@ public final class AuthTable {
         commit();
     }
 
+    /** Takes over another store's auth revision and setting. */
+    void adopt(long newRevision, boolean isEnabled) {
+        revision = newRevision;
+        enabledRevision = isEnabled ? newRevision : 0;
+        putState();
+    }
+
     /** Counts one more change. */
     void commit() {
         revision++;

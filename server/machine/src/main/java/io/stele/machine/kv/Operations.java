@@ -102,6 +102,27 @@ public final class Operations {
         }
     }
 
+    /** Whether the key's next change can give it this version and create revision. Version 0 is its deletion. */
+    public boolean leadsTo(DirectBuffer key, long version, long createRevision) {
+        if (!space.find(key, 0, key.capacity(), record)) {
+            return version == 1 && createRevision == space.committedRevision() + 1;
+        }
+        return version == 0 || (version == record.version + 1 && createRevision == record.createRevision);
+    }
+
+    /** Sets a key without a request. Its lease must exist. */
+    public void put(DirectBuffer key, DirectBuffer value, long lease) {
+        counts.puts++;
+        counts.putBytes += key.capacity() + value.capacity();
+        KeyRecord existing = space.findForPut(key, 0, key.capacity(), record) ? record : null;
+        space.put(key, 0, key.capacity(), existing, value, 0, value.capacity(), lease);
+    }
+
+    /** Deletes a key without a request. */
+    public void delete(DirectBuffer key) {
+        counts.deletes += space.delete(key, 0, key.capacity()) ? 1 : 0;
+    }
+
     /** In a dry run: what {@link #checkPut} and {@link #put} read. */
     public void fetchPut(MessageSequence sequence, boolean hasReply) {
         DirectBuffer buffer = sequence.buffer();

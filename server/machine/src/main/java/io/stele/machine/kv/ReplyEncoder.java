@@ -19,6 +19,7 @@ import io.stele.protocol.codec.DeleteRangeReplyEncoder;
 import io.stele.protocol.codec.DowngradeReplyEncoder;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.protocol.codec.ErrorReplyEncoder;
+import io.stele.protocol.codec.FollowReplyEncoder;
 import io.stele.protocol.codec.IndexItemEncoder;
 import io.stele.protocol.codec.IndexReplyEncoder;
 import io.stele.protocol.codec.KeyValueEncoder;
@@ -175,7 +176,11 @@ public final class ReplyEncoder {
             errorTexts.put(error, text);
         }
         error(error.code(), text, correlationId, revision, !error.leavesOutcomeOpen());
-        errorReply.flags().more(error == ApiError.OVERLOADED).learner(error == ApiError.REPLICA_BEHIND);
+        errorReply
+                .flags()
+                .more(error == ApiError.OVERLOADED)
+                .learner(error == ApiError.REPLICA_BEHIND || error == ApiError.FOLLOWS_ETCD)
+                .succeeded(error == ApiError.FOLLOWS_ETCD);
     }
 
     /** Replaces the reply so far with an error whose text ends with a detail. */
@@ -407,6 +412,14 @@ public final class ReplyEncoder {
         compactReply.correlationId(correlationId).revision(revision).raftTerm(raftTerm);
         compactReply.flags().clear();
         position = compactReply.limit();
+    }
+
+    public void follow(long correlationId, long revision, boolean follows, long compactRevision, long accessNumber) {
+        FollowReplyEncoder reply = new FollowReplyEncoder().wrapAndApplyHeader(buffer, position, header);
+        reply.correlationId(correlationId).revision(revision).raftTerm(raftTerm);
+        reply.compactRevision(compactRevision).accessNumber(accessNumber);
+        reply.flags().clear().more(follows);
+        position = reply.limit();
     }
 
     public void leaseGrant(long correlationId, long revision, long leaseId, long ttl) {

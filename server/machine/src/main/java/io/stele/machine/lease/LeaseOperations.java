@@ -90,6 +90,34 @@ public final class LeaseOperations {
         }
     }
 
+    /**
+     * While following etcd: creates the lease of a key if it is missing. Until {@link #copy} gives it its TTL it has
+     * the highest, because etcd never expires a key whose lease it has lost.
+     */
+    public void ensure(long leaseId, long logIndex) {
+        if (leaseId != 0 && !leases.exists(leaseId)) {
+            copy(leaseId, MachineLimits.LEASE_TTL_MAX, logIndex);
+        }
+    }
+
+    /**
+     * While following etcd: grants or renews a lease. The TTL 0 ends it instead, unless it has keys: only a revision of
+     * etcd deletes those.
+     */
+    public void copy(long leaseId, long ttl, long logIndex) {
+        if (leases.exists(leaseId) && (ttl > 0 || leases.keyCount(leaseId) == 0)) {
+            leases.remove(leaseId);
+        }
+        if (ttl > 0) {
+            record.leaseId = leaseId;
+            record.ttl = Math.max(ttl, MachineLimits.LEASE_TTL_MIN);
+            record.remaining = record.ttl;
+            record.grantedIndex = logIndex;
+            record.epoch = logIndex;
+            leases.grant(record);
+        }
+    }
+
     public void revoke(MessageSequence request, ReplyEncoder reply) {
         request.decode(revoke);
         if (!leases.exists(revoke.leaseId())) {

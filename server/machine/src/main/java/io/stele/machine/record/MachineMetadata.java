@@ -21,6 +21,9 @@ import org.agrona.MutableDirectBuffer;
  *   | installedIndex| indexBytes    | indexDropRev  | compactedBytes| purgeRevision | replyBytes |
  *   +---------------+---------------+---------------+---------------+---------------+------------+
  *   88              96              104             112             120             128          136
+ *   | followsEtcd   | etcdRevision  | reportTimeMs  |
+ *   +---------------+---------------+---------------+
+ *   136             144             152             160
  * </pre>
  *
  * <p>format: six bytes of magic, then the cluster's feature level plus 1, so that a release refuses newer state.
@@ -34,6 +37,9 @@ import org.agrona.MutableDirectBuffer;
  * removed once the sweep has passed this revision. Both are 0 below feature level 3, and differ between members.
  *
  * <p>replyBytes: the sum of the charges in the slots of all sessions; 0 below feature level 6.
+ *
+ * <p>followsEtcd: 1 while the cluster follows etcd. etcdRevision and reportTimeMs: the last report of etcd's revision.
+ * All are 0 below feature level 7.
  */
 public final class MachineMetadata {
     /** The highest feature level whose state this build can read. */
@@ -64,6 +70,9 @@ public final class MachineMetadata {
     private static final int COMPACTED_BYTES = 112;
     private static final int PURGE_REVISION = 120;
     private static final int REPLY_BYTES = 128;
+    private static final int FOLLOWS_ETCD = 136;
+    private static final int ETCD_REVISION = 144;
+    private static final int REPORT_TIME_MS = 152;
 
     private static final long FIRST_REVISION = 1;
     private static final long NEVER_COMPACTED = -1;
@@ -222,6 +231,28 @@ public final class MachineMetadata {
 
     public void replyBytes(long bytes) {
         put(REPLY_BYTES, bytes);
+    }
+
+    public boolean followsEtcd() {
+        return at(FOLLOWS_ETCD) != 0;
+    }
+
+    public void followsEtcd(boolean follows) {
+        put(FOLLOWS_ETCD, follows ? 1 : 0);
+        etcdReport(0, 0);
+    }
+
+    public long etcdRevision() {
+        return at(ETCD_REVISION);
+    }
+
+    public long reportTimeMs() {
+        return at(REPORT_TIME_MS);
+    }
+
+    public void etcdReport(long etcdRevision, long timeMs) {
+        put(ETCD_REVISION, etcdRevision);
+        put(REPORT_TIME_MS, timeMs);
     }
 
     private long at(int offset) {

@@ -14,6 +14,7 @@ import io.stele.protocol.codec.DeleteRangeRequestDecoder;
 import io.stele.protocol.codec.DiagnosticsRequestDecoder;
 import io.stele.protocol.codec.DowngradeRequestDecoder;
 import io.stele.protocol.codec.FeatureLevelRequestDecoder;
+import io.stele.protocol.codec.FollowRequestDecoder;
 import io.stele.protocol.codec.HashKvRequestDecoder;
 import io.stele.protocol.codec.IndexBuildRequestDecoder;
 import io.stele.protocol.codec.IndexCreateRequestDecoder;
@@ -464,6 +465,15 @@ public enum RequestType {
             Permission.WATCH,
             Effect.NONE,
             QuotaCost.NONE),
+    FOLLOW(
+            FollowRequestDecoder.TEMPLATE_ID,
+            7,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.FOLLOW,
+            Permission.ROOT,
+            Effect.ADDS,
+            QuotaCost.KEY_VALUE),
     LINEAGE(
             LineageRequestDecoder.TEMPLATE_ID,
             1,

@@ -1,6 +1,6 @@
 package io.stele.machine.request;
 
-/** The checks on a request's content that need no data. All but {@link #NONE} include its length. */
+/** The checks on a request's content that need no data. Most include its length. */
 public enum Validator {
     LENGTH_ONLY,
     /** Exempt from {@code --max-request-bytes}, which must not stop internal work, watches or monitoring. */
@@ -15,5 +15,7 @@ public enum Validator {
     INDEX_CREATE,
     SELECT,
     ALARM,
-    DOWNGRADE
+    DOWNGRADE,
+    /** A part has a limit of its own, in place of {@code --max-request-bytes}. */
+    FOLLOW
 }

@@ -5,6 +5,7 @@ import io.stele.protocol.codec.AlarmRequestDecoder;
 import io.stele.protocol.codec.AuthChange;
 import io.stele.protocol.codec.AuthChangeRequestDecoder;
 import io.stele.protocol.codec.CompactRequestDecoder;
+import io.stele.protocol.codec.FollowRequestDecoder;
 import io.stele.protocol.codec.MemberChangeRequestDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.MoveLeaderRequestDecoder;
@@ -63,6 +64,10 @@ public final class AuditDetails {
             case RANGE, DELETE_RANGE, WATCH_CREATE, ACCESS_CHECK, SELECT, SELECT_WATCH -> parts("key", "range_end");
             case INDEX_CREATE -> parts("name", "prefix");
             case INDEX_DROP -> parts("name");
+            case FOLLOW -> {
+                FollowRequestDecoder follow = new FollowRequestDecoder().wrapAndApplyHeader(buffer, offset, header);
+                action(follow.action(), follow.actionRaw());
+            }
             case AUTH_CHANGE -> {
                 AuthChangeRequestDecoder change =
                         new AuthChangeRequestDecoder().wrapAndApplyHeader(buffer, offset, header);

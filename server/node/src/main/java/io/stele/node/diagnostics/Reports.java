@@ -2,6 +2,7 @@ package io.stele.node.diagnostics;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.cluster.AlarmTable;
+import io.stele.machine.follow.FollowState;
 import io.stele.node.envelope.Envelope;
 import io.stele.node.envelope.Origin;
 import io.stele.node.envelope.Responder;
@@ -19,6 +20,7 @@ import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.MetricsReplyEncoder;
 import io.stele.protocol.codec.StatusReplyEncoder;
 import io.stele.settings.Version;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -92,6 +94,7 @@ public final class Reports {
                 .more(request.origin() == Origin.PEER_PORT && config.inviting().getAsBoolean());
         List<String> errors = new ArrayList<>();
         reportAlarms(errors);
+        reportFollowing(errors);
         reportOutage(errors, survivor);
         encoder.serverVersion(Version.NUMBER).storageVersion(Version.STORAGE).errors(String.join("\n", errors));
         responder.complete(request, buffer, 0, encoder.limit());
@@ -151,6 +154,17 @@ public final class Reports {
             errors.add("NOSPACE: the disk of this member is nearly full: writes are refused unless a quorum has room");
         }
         encoder.noSpace((short) (hasNoSpace ? 1 : 0)).corrupt((short) (isCorrupt ? 1 : 0));
+    }
+
+    private void reportFollowing(List<String> errors) {
+        if (state.machine().followsEtcd()) {
+            FollowState follow = state.machine().followState();
+            errors.add("stele: this cluster follows etcd and serves no clients; "
+                    + (follow.reportTimeMs() == 0
+                            ? "'stele migrate follow' has not run yet"
+                            : "it is " + follow.lag() + " revisions behind what etcd had at "
+                                    + Instant.ofEpochSecond(follow.reportTimeMs() / 1000)));
+        }
     }
 
     /** Adds the lines that say why writes fail, and encodes their codes. */

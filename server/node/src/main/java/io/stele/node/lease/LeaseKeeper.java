@@ -82,9 +82,12 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         return timers != null && leads() && term == raft.term() && machine == state.machine();
     }
 
-    /** Whether this member leads and is not fenced; otherwise every cycle would hit the damaged pages again. */
+    /**
+     * Whether this member leads and is not fenced; otherwise every cycle would hit the damaged pages again. While the
+     * cluster follows etcd no timer runs, so every lease begins anew when it takes over.
+     */
     private boolean leads() {
-        return raft.isLeader() && !state.isFenced();
+        return raft.isLeader() && !state.isFenced() && !state.machine().followsEtcd();
     }
 
     public LeaseTimers timers() {

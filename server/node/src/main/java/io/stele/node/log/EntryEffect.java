@@ -4,6 +4,8 @@ import io.stele.machine.StateMachine;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.request.RequestType;
+import io.stele.protocol.codec.FollowAction;
+import io.stele.protocol.codec.FollowRequestDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.TokenAction;
 import io.stele.protocol.codec.TokenRequestDecoder;
@@ -31,6 +33,11 @@ enum EntryEffect {
             TokenRequestDecoder token = new TokenRequestDecoder()
                     .wrapAndApplyHeader(entry.buffer(), entry.offset(), new MessageHeaderDecoder());
             return token.action() == TokenAction.EXPIRE ? TOKEN_EXPIRY : NONE;
+        }
+        if (type == RequestType.FOLLOW) {
+            FollowRequestDecoder follow = new FollowRequestDecoder()
+                    .wrapAndApplyHeader(entry.buffer(), entry.offset(), new MessageHeaderDecoder());
+            return follow.action() == FollowAction.ACCESS ? ACCESS : NONE;
         }
         return type == RequestType.AUTH_CHANGE ? ACCESS : NONE;
     }

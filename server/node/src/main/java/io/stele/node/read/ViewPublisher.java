@@ -69,8 +69,9 @@ public final class ViewPublisher {
     public void publishState() {
         MachineView current = state.machine();
         long changeCount = current.authorizer().changeCount() + current.tokens().changeCount();
-        boolean isOpen =
-                log.authFloor().isReachedBy(current) && !current.alarms().isRaised(AlarmTable.CORRUPT);
+        boolean isOpen = log.authFloor().isReachedBy(current)
+                && !current.alarms().isRaised(AlarmTable.CORRUPT)
+                && !current.followsEtcd();
         if (current == machine && changeCount == accessChangeCount && isOpen == mayPermit) {
             view.onApplied(current.appliedIndex(), current.revision());
         } else {

@@ -12,6 +12,7 @@ import io.stele.node.envelope.Responder;
 import io.stele.node.state.StateView;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.Limit;
+import org.agrona.collections.LongHashSet;
 
 /** Decides from the request table whether this member accepts a request, and how it is routed. */
 final class Admission {
@@ -25,6 +26,9 @@ final class Admission {
     private final ReplicaLag replica;
     private final CatchUp catchUp;
     private final Router router = new Router();
+
+    /** The connections that have sent a {@code FollowRequest}. They may read what they copy from etcd. */
+    private final LongHashSet copyingConnections = new LongHashSet();
 
     Admission(
             RaftStatus raft,
@@ -79,6 +83,9 @@ final class Admission {
         if (catchUp.bars(request) || (state.areFilesLost() && !isServedWithoutFiles(request))) {
             return ApiError.UNHEALTHY;
         }
+        if (request.origin() == Origin.CLIENT && state.machine().followsEtcd() && !isServedWhileFollowing(request)) {
+            return ApiError.FOLLOWS_ETCD;
+        }
         if (request.origin() == Origin.INTERNAL || servesAsFollower()) {
             return null;
         }
@@ -86,6 +93,17 @@ final class Admission {
             return isServedWhileBehind(request) ? null : ApiError.REPLICA_BEHIND;
         }
         return isServedByLearner(request) ? null : ApiError.NOT_FOR_LEARNER;
+    }
+
+    /** Call it once the request is authorized. */
+    void onFollowRequest(Envelope request) {
+        if (request.origin() == Origin.CLIENT) {
+            copyingConnections.add(request.connectionId());
+        }
+    }
+
+    void onDisconnected(long connectionId) {
+        copyingConnections.remove(connectionId);
     }
 
     /** False for an ordinary learner, and for a read replica that is behind. */
@@ -150,6 +168,18 @@ final class Admission {
         return tableRoute(request) == Route.LOCAL
                 && request.type() != RequestType.WATCH_CREATE
                 && request.type() != RequestType.SELECT_WATCH;
+    }
+
+    /** Operators and health checks are served, and nothing that concerns keys or leases. */
+    private boolean isServedWhileFollowing(Envelope request) {
+        RequestType type = request.type();
+        if (type == RequestType.RANGE || type == RequestType.LEASE_LEASES) {
+            return request.caller().isProbe() || copyingConnections.contains(request.connectionId());
+        }
+        return switch (type.permission()) {
+            case KEYS, WATCH, LEASE_REVOKE, LEASE_KEEP_ALIVE, LEASE_TIME_TO_LIVE -> false;
+            default -> true; // the leader refuses the other changes, by the AlarmRules
+        };
     }
 
     private boolean isServedByLearner(Envelope request) {

@@ -113,6 +113,7 @@ final class Handlers {
                     INDEX_DROP,
                     INDEX_BUILD,
                     INDEX_PURGE,
+                    FOLLOW,
                     MEMBER_CHANGE ->
                 throw new IllegalStateException(request.type() + " must be routed through the log");
         }

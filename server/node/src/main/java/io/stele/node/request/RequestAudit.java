@@ -11,6 +11,9 @@ import io.stele.node.envelope.ReplyListener;
 import io.stele.node.state.StateView;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.ErrorCode;
+import io.stele.protocol.codec.FollowAction;
+import io.stele.protocol.codec.FollowRequestDecoder;
+import io.stele.protocol.codec.MessageHeaderDecoder;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 
@@ -55,6 +58,12 @@ final class RequestAudit implements AutoCloseable {
         RequestType type = request.type();
         if (type == null) {
             return false;
+        }
+        if (type == RequestType.FOLLOW) { // most of them copy writes of keys, which have no line either
+            FollowAction action = new FollowRequestDecoder()
+                    .wrapAndApplyHeader(request.buffer(), request.offset(), new MessageHeaderDecoder())
+                    .action();
+            return action == FollowAction.ACCESS || action == FollowAction.SERVE;
         }
         return type.permission() == Permission.ALARM
                 ? router.route(type, request.buffer(), request.offset(), request.length()) == Route.PROPOSE

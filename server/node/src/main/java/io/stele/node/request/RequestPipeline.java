@@ -264,6 +264,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         Route route = admission.route(request);
         if (route != Route.PROPOSE && (request.type() == RequestType.RANGE || request.type() == RequestType.TXN)) {
             ioThreads.onAdmitted(request, nowNs);
+        } else if (request.type() == RequestType.FOLLOW) {
+            admission.onFollowRequest(request);
         }
         switch (route) {
             case LOCAL -> {
@@ -570,6 +572,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         @Override
         public void onDisconnected(long connectionId) {
             counters.onDisconnected();
+            admission.onDisconnected(connectionId);
             handlers.onDisconnected(connectionId);
             responder.onDisconnected(connectionId);
         }

@@ -1,0 +1,190 @@
+package io.stele.gateway;
+
+import static io.stele.gateway.Rpc.compaction;
+import static io.stele.gateway.Rpc.delete;
+import static io.stele.gateway.Rpc.put;
+import static io.stele.gateway.Rpc.putOp;
+import static io.stele.gateway.Rpc.range;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.gateway.etcdserverpb.AuthGrpc;
+import io.stele.gateway.etcdserverpb.AuthRoleAddRequest;
+import io.stele.gateway.etcdserverpb.AuthRoleListRequest;
+import io.stele.gateway.etcdserverpb.HashKVRequest;
+import io.stele.gateway.etcdserverpb.KVGrpc;
+import io.stele.gateway.etcdserverpb.LeaseTimeToLiveRequest;
+import io.stele.gateway.etcdserverpb.TxnRequest;
+import io.stele.gateway.source.EtcdSourceProvider;
+import io.stele.server.cli.Main;
+import io.stele.server.follow.Clusters;
+import io.stele.server.follow.Comparison;
+import io.stele.server.follow.Follower;
+import io.stele.server.follow.TakeOver;
+import io.stele.transport.source.KeySourceException;
+import io.stele.transport.tls.TlsSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code stele migrate}, with a node of this build as the etcd that it follows. */
+@Tag("slow")
+final class MigrateTest {
+    private static final String FENCED = "etcd is fenced at";
+
+    @TempDir
+    private Path directory;
+
+    private TestNode etcd;
+    private TestNode stele;
+    private Clusters clusters;
+
+    @BeforeEach
+    void restore() throws IOException {
+        etcd = new TestNode(directory.resolve("etcd"), "--grpc-snapshot-format=etcd", "--max-txn-ops=5000");
+        etcd.put("first", "1");
+        etcd.grant(5, 500);
+        Path snapshot = Files.write(directory.resolve("etcd.db"), etcd.snapshot());
+        String data = "--data-dir=" + directory.resolve("stele/data");
+        assertEquals(0, Main.run(new String[] {"snapshot", "restore", snapshot.toString(), "--follow-etcd", data}));
+        stele = new TestNode(directory.resolve("stele"), "--max-request-bytes=4096");
+        clusters = new Clusters(new EtcdSourceProvider(), access(etcd), access(stele));
+    }
+
+    @AfterEach
+    void close() {
+        CloseHelper.closeAll(etcd, stele);
+    }
+
+    @Test
+    void shouldMoveHistoryLeasesAndRolesAndThenAnswerAWaitingClient() throws Exception {
+        etcd.revoke(5);
+        etcd.grant(6, 600);
+        etcd.grant(7, 700);
+        TxnRequest.Builder many = TxnRequest.newBuilder();
+        for (int i = 0; i < 4000; i++) {
+            many.addSuccess(putOp(put("k".repeat(100) + i, "v").toBuilder()
+                    .setLease(i % 2 * 6L)
+                    .build()));
+        }
+        etcd.kv().txn(many.build());
+        etcd.revoke(6);
+        etcd.put("long", "v".repeat(1_000_000));
+        etcd.kv().deleteRange(delete("k", "l").build());
+        etcd.kv().compact(compaction(3).build());
+        AuthGrpc.newBlockingStub(etcd.channel()).roleAdd(role("added"));
+        long last = etcd.put("last", "1");
+        int history = hash(etcd);
+        var waiting = KVGrpc.newFutureStub(stele.channel()).range(range("last", "").build());
+        assertTrue(stele.post("/v3/kv/range", "{\"key\":\"AA==\"}").body().contains("follows etcd"));
+        assertTrue(stele.metrics().contains("\nstele_follows_etcd 1\n"));
+
+        takeOver(line -> {
+            assertFalse(waiting.isDone());
+            assertFails("corrupt cluster", () -> etcd.put("fenced", "1"));
+            stopEtcd();
+        });
+
+        assertEquals(last, waiting.get().getKvs(0).getModRevision());
+        assertEquals(history, hash(stele));
+        assertEquals(List.of(0L, 0L, 700L), List.of(grantedTtl(5), grantedTtl(6), grantedTtl(7)));
+        assertEquals(
+                List.of("added"),
+                AuthGrpc.newBlockingStub(stele.channel())
+                        .roleList(AuthRoleListRequest.getDefaultInstance())
+                        .getRolesList());
+        assertEquals(last + 1, stele.put("next", "1"));
+        new TakeOver(clusters, line -> assertTrue(line.contains("serves clients"), line)).run("false");
+    }
+
+    @Test
+    void shouldLiftTheFenceAfterAFailure() throws Exception {
+        assertFails("exit code 3", () -> new TakeOver(clusters, line -> {}).run("exit 3"));
+        etcd.put("after", "a failed stop");
+
+        AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(etcd.channel());
+        assertFails("users or roles were changed", () -> takeOver(line -> auth.roleAdd(role("unexpected"))));
+        etcd.put("after", "a change of roles");
+        assertTrue(stele.metrics().contains("\nstele_follows_etcd 1\n"));
+    }
+
+    @Test
+    void shouldNeedTheOperatorsWordOnceEtcdHasStopped() throws Exception {
+        assertFails("etcd still runs", () -> new TakeOver(clusters, line -> {}).finish(2));
+        stopEtcd();
+        assertFails("see --stopped-at", () -> new TakeOver(clusters, line -> {}).run("true"));
+        assertFails("not at revision 3", () -> new TakeOver(clusters, line -> {}).finish(3));
+        new TakeOver(clusters, line -> {}).finish(2);
+        assertEquals(3, stele.put("next", "1"));
+    }
+
+    @Test
+    void shouldSayThatEtcdHasCompactedWhatItNeeds() {
+        etcd.put("a", "1");
+        etcd.kv().compact(compaction(etcd.put("a", "2")).build());
+        try (Follower follower = new Follower(clusters, line -> {})) {
+            assertFails("compacted its history up to revision 4, and Stele has only revision 2", follower::follow);
+        }
+    }
+
+    @Test
+    void shouldNotTakeOverFromAnotherEtcd() throws IOException {
+        assertEquals("etcd and Stele have the same 1 keys at revision 2", Comparison.run(clusters));
+        try (TestNode other = new TestNode(directory.resolve("other"))) {
+            other.put("first", "2");
+            Clusters wrong = new Clusters(clusters.provider(), access(other), clusters.stele());
+            KeySourceException failure =
+                    assertThrows(KeySourceException.class, () -> new TakeOver(wrong, line -> {}).run("true"));
+            assertTrue(failure.getMessage().contains("differ at revision 2: etcd has 'first'"), failure.getMessage());
+            assertEquals(3, other.put("not", "fenced"));
+        }
+    }
+
+    private void takeOver(Consumer<String> onFenced) throws IOException, InterruptedException {
+        new TakeOver(clusters, line -> {
+                    if (line.startsWith(FENCED)) {
+                        onFenced.accept(line);
+                    }
+                })
+                .run(null);
+    }
+
+    private void stopEtcd() {
+        etcd.close();
+        etcd = null;
+    }
+
+    private long grantedTtl(long leaseId) {
+        return stele.leases()
+                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(leaseId).build())
+                .getGrantedTTL();
+    }
+
+    private static int hash(TestNode node) {
+        return node.maintenance().hashKV(HashKVRequest.getDefaultInstance()).getHash();
+    }
+
+    private static AuthRoleAddRequest role(String name) {
+        return AuthRoleAddRequest.newBuilder().setName(name).build();
+    }
+
+    private static Clusters.Access access(TestNode node) {
+        return new Clusters.Access(List.of("http://127.0.0.1:" + node.port()), null, TlsSettings.NONE);
+    }
+
+    private static void assertFails(String text, Executable call) {
+        String message = assertThrows(Exception.class, call).getMessage();
+        assertTrue(message.contains(text), message);
+    }
+}

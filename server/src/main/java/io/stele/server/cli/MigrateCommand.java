@@ -1,0 +1,152 @@
+package io.stele.server.cli;
+
+import io.stele.server.follow.Clusters;
+import io.stele.server.follow.Comparison;
+import io.stele.server.follow.Follower;
+import io.stele.server.follow.TakeOver;
+import io.stele.settings.ConfigException;
+import io.stele.settings.ListenUrl;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code stele migrate}: the commands for a cluster that was restored with {@code --follow-etcd}. */
+@Command(
+        name = "migrate",
+        mixinStandardHelpOptions = true,
+        description = "Follow a running etcd, and take over from it. First restore its snapshot with --follow-etcd.",
+        subcommands = {MigrateCommand.Follow.class, MigrateCommand.Compare.class, MigrateCommand.Take.class},
+        synopsisSubcommandLabel = "COMMAND")
+final class MigrateCommand {
+    /** The flags of all three commands. */
+    static final class Both {
+        @Option(names = "--endpoints", required = true, description = "Client URLs of etcd, comma-separated.")
+        private String endpoints;
+
+        @Mixin
+        private EtcdAccess etcd;
+
+        @Option(names = "--stele-endpoints", required = true, description = "Client URLs of Stele, comma-separated.")
+        private String steleEndpoints;
+
+        @Option(names = "--stele-user", description = "name:password for Stele (default: --user, unless --stele-cert).")
+        private String user;
+
+        @Option(names = "--stele-cacert", description = "CA bundle that verifies Stele (default: --cacert).")
+        private Path caFile;
+
+        @Option(names = "--stele-cert", description = "Client certificate to present to Stele (default: --cert).")
+        private Path certFile;
+
+        @Option(names = "--stele-key", description = "Private key of --stele-cert.")
+        private Path keyFile;
+
+        @Spec(Spec.Target.MIXEE)
+        private CommandSpec spec;
+
+        Clusters clusters() {
+            if ((certFile == null) != (keyFile == null)) {
+                throw new ConfigException("--stele-cert and --stele-key must be given together");
+            }
+            String steleUser = user != null || certFile != null ? user : etcd.credentials();
+            if (steleUser != null && steleUser.indexOf(':') <= 0) {
+                throw new ConfigException((user == null ? "--user" : "--stele-user") + " must be name:password");
+            }
+            return new Clusters(
+                    EtcdAccess.provider(),
+                    new Clusters.Access(urls("--endpoints", endpoints), etcd.credentials(), etcd.tls()),
+                    new Clusters.Access(
+                            urls("--stele-endpoints", steleEndpoints),
+                            steleUser,
+                            etcd.tlsWith(caFile, certFile, keyFile)));
+        }
+
+        private static List<String> urls(String flag, String text) {
+            return ListenUrl.parseList(flag, text).stream().map(ListenUrl::toString).toList();
+        }
+
+        void print(String line) {
+            spec.commandLine().getOut().println(line);
+            spec.commandLine().getOut().flush();
+        }
+    }
+
+    /** {@code stele migrate follow}. */
+    @Command(
+            name = "follow",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Copy etcd's changes into Stele, until Stele has taken over.")
+    static final class Follow implements Callable<Integer> {
+        @Mixin
+        private Both both;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            try (Follower follower = new Follower(both.clusters(), both::print)) {
+                follower.follow();
+            }
+            return 0;
+        }
+    }
+
+    /** {@code stele migrate compare}. */
+    @Command(
+            name = "compare",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Compare all keys of etcd and Stele at the newest revision that both have.")
+    static final class Compare implements Callable<Integer> {
+        @Mixin
+        private Both both;
+
+        @Override
+        public Integer call() throws IOException {
+            both.print(Comparison.run(both.clusters()));
+            return 0;
+        }
+    }
+
+    /** {@code stele migrate take-over}. */
+    @Command(
+            name = "take-over",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Compare the clusters, fence etcd's writes, catch up, and serve once etcd has stopped."
+                    + " Until then, a failure or Ctrl-C lifts the fence.")
+    static final class Take implements Callable<Integer> {
+        @Mixin
+        private Both both;
+
+        @Option(
+                names = "--stop-command",
+                paramLabel = "COMMAND",
+                description = "Shell command that stops all of etcd's members for good (default: wait until you have).")
+        private String stopCommand;
+
+        @Option(
+                names = "--stopped-at",
+                paramLabel = "REVISION",
+                description = "Finish a take-over that was killed after it had printed that etcd is fenced at this"
+                        + " revision. You vouch that all of etcd's members have stopped with that fence in place.")
+        private Long stoppedAt;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            TakeOver takeOver = new TakeOver(both.clusters(), both::print);
+            if (stoppedAt != null) {
+                takeOver.finish(stoppedAt);
+            } else {
+                Runtime.getRuntime().addShutdownHook(new Thread(takeOver::abort, "stele-abort"));
+                takeOver.run(stopCommand);
+            }
+            return 0;
+        }
+    }
+}

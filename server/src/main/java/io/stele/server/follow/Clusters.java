@@ -1,0 +1,39 @@
+package io.stele.server.follow;
+
+import io.stele.transport.source.KeySourceProvider;
+import io.stele.transport.source.SourceMember;
+import io.stele.transport.tls.TlsSettings;
+import java.io.IOException;
+import java.util.List;
+
+/** How to reach the two clusters of a migration. */
+public record Clusters(KeySourceProvider provider, Access etcd, Access stele) {
+    /**
+     * One cluster's client URLs and credentials.
+     *
+     * @param user {@code name:password}, or null
+     */
+    public record Access(List<String> endpoints, String user, TlsSettings tls) {
+        @Override
+        public String toString() {
+            return endpoints.toString();
+        }
+    }
+
+    AnyMember<SourceMember> etcdMember() {
+        return new AnyMember<>(etcd.endpoints, endpoint -> {
+            SourceMember member = provider.openMember(endpoint, etcd.user, etcd.tls);
+            try {
+                member.revision();
+                return member;
+            } catch (IOException | RuntimeException e) {
+                member.close();
+                throw e;
+            }
+        });
+    }
+
+    AnyMember<SteleMember> steleMember() {
+        return new AnyMember<>(stele.endpoints, endpoint -> new SteleMember(endpoint, stele));
+    }
+}

@@ -1,0 +1,230 @@
+package io.stele.server.follow;
+
+import io.stele.backup.etcd.EtcdSnapshot;
+import io.stele.machine.follow.FollowRecords;
+import io.stele.protocol.codec.FollowAction;
+import io.stele.transport.source.KeySourceException;
+import io.stele.transport.source.SourceKey;
+import io.stele.transport.source.SourceMember;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Copies etcd's changes into the cluster that follows it: revisions from a watch, and everything else in rounds. Any
+ * number may run at once.
+ */
+public final class Follower implements AutoCloseable {
+    static final String BEGIN_AGAIN = "; to begin again, restore a new snapshot of etcd with --follow-etcd";
+
+    private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_MS = 100;
+    private static final int LEASES_PER_REQUEST = FollowRecords.PART_LENGTH / FollowRecords.HEADER_LENGTH;
+
+    /** A step that can be repeated. */
+    interface Step<T> {
+        T run() throws IOException;
+    }
+
+    final AnyMember<SourceMember> etcd;
+    final AnyMember<SteleMember> stele;
+    private final Consumer<String> out;
+
+    /** Leases whose TTL has been copied. A put takes its lease out, because the ID may have been granted anew. */
+    private final Set<Long> copiedLeases = new HashSet<>();
+
+    /** The last revision that the watch has delivered whole; 0 without a watch. */
+    private long watchedRevision;
+
+    /** The revision after that, if some of its events have arrived. */
+    private PartSender open;
+
+    private String lastFailure;
+
+    /** {@code out} gets lines for the operator. */
+    public Follower(Clusters clusters, Consumer<String> out) {
+        etcd = clusters.etcdMember();
+        stele = clusters.steleMember();
+        this.out = out;
+    }
+
+    /** Returns when the cluster has taken over. It gives up on a member only if none has answered yet. */
+    public void follow() throws IOException, InterruptedException {
+        boolean follows = stele.get().state().follows();
+        if (follows) {
+            out.accept("following etcd, which is at revision " + etcd.get().revision() + ", from revision "
+                    + stele.get().state().revision());
+        }
+        while (follows) {
+            follows = retry(Long.MAX_VALUE, () -> {
+                if (stele.get().state().follows() && round()) {
+                    replay(Long.MAX_VALUE);
+                }
+                return stele.get().state().follows();
+            });
+        }
+        out.accept("this cluster serves clients, and does not follow etcd");
+    }
+
+    /** Repeats a step on new connections, until it succeeds or the time is over. */
+    <T> T retry(long timeoutNs, Step<T> step) throws IOException, InterruptedException {
+        long beganNs = System.nanoTime();
+        while (true) {
+            try {
+                T result = step.run();
+                if (lastFailure != null) {
+                    lastFailure = null;
+                    out.accept("connected again");
+                }
+                return result;
+            } catch (IOException e) {
+                close();
+                if (System.nanoTime() - beganNs >= timeoutNs) {
+                    throw e;
+                }
+                if (!String.valueOf(e.getMessage()).equals(lastFailure)) {
+                    lastFailure = String.valueOf(e.getMessage());
+                    out.accept(lastFailure + "; trying again");
+                }
+                Thread.sleep(RETRY_MS);
+            }
+        }
+    }
+
+    /** Copies users, leases and the compaction, and revisions for a second. True if it has reached etcd's revision. */
+    boolean round() throws IOException {
+        SteleMember.State before = stele.get().awaitReplies(); // first, or another follower could take it past etcd's
+        long revision = etcd.get().revision();
+        long accessNumber = accessNumber(etcd.get());
+        if (before.revision() > revision || before.accessNumber() > accessNumber) {
+            throw new KeySourceException("Stele has changes that etcd lacks (their revisions are " + before.revision()
+                    + " and " + revision + "), so one of them was restored, or this is another etcd" + BEGIN_AGAIN);
+        }
+        long compactRevision = etcd.get().compactRevision(before.compactRevision());
+        SteleMember.State now = stele.get().call(FollowAction.REPORT, revision);
+        if (watchedRevision == 0) { // an open watch may still deliver what is compacted; if not, it ends
+            if (compactRevision > now.revision() + 1) {
+                throw new KeySourceException("etcd has compacted its history up to revision " + compactRevision
+                        + ", and Stele has only revision " + now.revision() + BEGIN_AGAIN);
+            }
+            watchedRevision = now.revision();
+            etcd.get().watch(watchedRevision + 1);
+        }
+        replay(revision);
+        copyLeases();
+        if (compactRevision > now.compactRevision()) {
+            stele.get().call(FollowAction.COMPACT, Math.min(compactRevision, watchedRevision));
+        }
+        if (accessNumber > now.accessNumber()) {
+            copyAccess();
+        }
+        return watchedRevision >= revision;
+    }
+
+    static long accessNumber(SourceMember member) throws IOException {
+        SourceMember.Auth auth = member.auth();
+        return FollowRecords.accessNumber(auth.revision(), auth.isEnabled());
+    }
+
+    /** Afterwards Stele has {@link #watchedRevision}. */
+    private void replay(long lastRevision) throws IOException {
+        long endNs = System.nanoTime() + ROUND_NS;
+        for (long leftNs = ROUND_NS; watchedRevision < lastRevision && leftNs > 0; leftNs = endNs - System.nanoTime()) {
+            SourceMember.Changes changes = etcd.get().poll(leftNs);
+            if (changes != null) {
+                for (SourceKey event : changes.events()) {
+                    add(event);
+                }
+                if (!changes.isCut() && !changes.events().isEmpty()) {
+                    finishRevision();
+                }
+            }
+        }
+        stele.get().awaitReplies();
+    }
+
+    private void add(SourceKey event) throws IOException {
+        if (open != null && event.modRevision() != open.number()) {
+            finishRevision();
+        }
+        if (event.modRevision() != watchedRevision + 1) { // older releases lose a deletion at the compact revision
+            throw new KeySourceException("etcd's history goes from revision " + watchedRevision + " to "
+                    + event.modRevision() + BEGIN_AGAIN);
+        }
+        if (open == null) {
+            open = new PartSender(stele.get(), FollowAction.CHANGES, event.modRevision());
+        }
+        open.add(FollowRecords.change(
+                event.version(), event.createRevision(), event.lease(), event.key(), event.value()));
+        copiedLeases.remove(event.lease());
+    }
+
+    private void finishRevision() throws IOException {
+        open.finish();
+        watchedRevision = open.number();
+        open = null;
+    }
+
+    /** Stele's list is read first, so a lease that is missing from etcd's has ended. */
+    private void copyLeases() throws IOException {
+        Set<Long> inStele = stele.get().leaseIds();
+        Set<Long> inEtcd = new HashSet<>(etcd.get().leaseIds());
+        copiedLeases.removeIf(leaseId -> !inStele.contains(leaseId) || !inEtcd.contains(leaseId));
+        Map<Long, Long> ttls = new HashMap<>(etcd.get()
+                .leaseTtls(inEtcd.stream().filter(id -> !copiedLeases.contains(id)).toList()));
+        copiedLeases.addAll(ttls.keySet());
+        inStele.stream().filter(id -> !inEtcd.contains(id)).forEach(id -> ttls.put(id, 0L));
+        List<Long> changed = List.copyOf(ttls.keySet());
+        for (int first = 0; first < changed.size(); first += LEASES_PER_REQUEST) {
+            PartSender sender = new PartSender(stele.get(), FollowAction.LEASES, 0);
+            for (long leaseId : changed.subList(first, Math.min(changed.size(), first + LEASES_PER_REQUEST))) {
+                sender.add(FollowRecords.lease(leaseId, ttls.get(leaseId)));
+            }
+            sender.finish();
+        }
+        stele.get().awaitReplies();
+    }
+
+    /** etcd gives out the hashes of passwords only in a snapshot. */
+    private void copyAccess() throws IOException {
+        out.accept("etcd's users or roles have changed; reading them from a snapshot");
+        List<byte[]> records = new ArrayList<>();
+        long number;
+        Path file = Files.createTempFile("stele-etcd-", ".db"); // only its owner can read it
+        try {
+            file.toFile().deleteOnExit();
+            etcd.get().saveSnapshot(file);
+            try (EtcdSnapshot snapshot = EtcdSnapshot.open(file, true, line -> {})) {
+                snapshot.access(records::add);
+                number = snapshot.accessNumber();
+            }
+        } finally {
+            Files.deleteIfExists(file);
+        }
+        PartSender sender = new PartSender(stele.get(), FollowAction.ACCESS, number);
+        for (byte[] record : records) {
+            sender.add(record);
+        }
+        sender.finish();
+        stele.get().awaitReplies();
+        close(); // the change has ended the login
+    }
+
+    /** Disconnects. The next step connects again, and resumes where Stele is. */
+    @Override
+    public void close() {
+        etcd.close();
+        stele.close();
+        watchedRevision = 0;
+        open = null;
+        copiedLeases.clear();
+    }
+}
