@@ -157,7 +157,7 @@ final class FollowEtcdTest {
         cluster.rounds(3000);
         assertEquals(1, leader.machine().leases().count());
         assertEquals(2, leader.machine().revision());
-        assertEquals(-1, leader.machine().compactRevision());
+        assertEquals(1, leader.machine().compactRevision());
 
         assertEquals(OK, send(leader, FollowAction.SERVE, 2));
         cluster.rounds(1900);

@@ -26,7 +26,7 @@ public final class Follower implements AutoCloseable {
     static final String BEGIN_AGAIN = "; to begin again, restore a new snapshot of etcd with --follow-etcd";
 
     private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long RETRY_MS = 100;
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int LEASES_PER_REQUEST = FollowRecords.PART_LENGTH / FollowRecords.HEADER_LENGTH;
 
     /** A step that can be repeated. */
@@ -87,14 +87,15 @@ public final class Follower implements AutoCloseable {
                 return result;
             } catch (IOException e) {
                 close();
-                if (System.nanoTime() - beganNs >= timeoutNs) {
+                long failingNs = System.nanoTime() - beganNs;
+                if (failingNs >= timeoutNs) {
                     throw e;
                 }
                 if (!String.valueOf(e.getMessage()).equals(lastFailure)) {
                     lastFailure = String.valueOf(e.getMessage());
                     out.accept(lastFailure + "; trying again");
                 }
-                Thread.sleep(RETRY_MS);
+                TimeUnit.NANOSECONDS.sleep(Math.min(ROUND_NS, Math.max(RETRY_NS, failingNs / 2)));
             }
         }
     }

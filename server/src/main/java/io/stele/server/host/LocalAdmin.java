@@ -114,7 +114,9 @@ public final class LocalAdmin implements JoinAdmission.Members {
                 change(member -> member.requireRole(role), null);
             }
         }
-        change(member -> member.changeAuth(AuthChange.USER_ADD, user, ""), ApiError.USER_EXISTS);
+        if (!users().contains(user)) { // a cluster that follows etcd has etcd's users, and refuses to add one
+            change(member -> member.changeAuth(AuthChange.USER_ADD, user, ""), ApiError.USER_EXISTS);
+        }
         for (String role : roles) {
             change(member -> member.changeAuth(AuthChange.USER_GRANT, user, role), null);
         }

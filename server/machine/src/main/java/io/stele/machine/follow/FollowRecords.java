@@ -25,8 +25,11 @@ import java.util.function.IntFunction;
  * </pre>
  */
 public final class FollowRecords {
-    /** The length of every part but the last. Two senders cut alike, so each can complete the other's records. */
-    public static final int PART_LENGTH = 256 * 1024;
+    /**
+     * The length of every part but the last. It fits a log entry under any {@code --max-request-bytes}. Two senders cut
+     * alike, so each can complete the other's records.
+     */
+    public static final int PART_LENGTH = 32 * 1024;
 
     public static final int HEADER_LENGTH = 3 * Long.BYTES + 2 * Integer.BYTES;
 
