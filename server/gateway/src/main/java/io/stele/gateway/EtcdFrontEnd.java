@@ -68,8 +68,8 @@ public final class EtcdFrontEnd implements FrontEnd {
                 move(
                         channel,
                         received,
-                        (gateway, moved, bytes) ->
-                                HeldConnection.hold(moved, bytes, followsEtcd, () -> adoption.adopt(gateway, moved, bytes)));
+                        (gateway, moved, bytes) -> HeldConnection.hold(
+                                moved, bytes, followsEtcd, () -> adoption.adopt(gateway, moved, bytes)));
             } else if (use != PortUse.METRICS && lacksState.getAsBoolean()) {
                 refuse(channel, received);
             } else {

@@ -68,7 +68,7 @@ final class CommitHealthTest implements ClientHandler {
                 List::of,
                 List.of(),
                 () -> false,
-() -> false));
+                () -> false));
     }
 
     @AfterEach

@@ -57,7 +57,7 @@ class EtcdFrontEndTest {
                 List::of,
                 List.of(),
                 () -> false,
-() -> false));
+                () -> false));
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", link.ports()[0])
                 .usePlaintext()
                 .build();
@@ -102,7 +102,7 @@ class EtcdFrontEndTest {
                     List::of,
                     List.of(),
                     lacksState::get,
-() -> false));
+                    () -> false));
             assertEquals(-1, answerToPreface(link.ports()[0]));
             lacksState.set(false);
             assertNotEquals(-1, answerToPreface(link.ports()[0]));

@@ -86,7 +86,8 @@ final class MigrateTest {
         AuthGrpc.newBlockingStub(etcd.channel()).roleAdd(role("added"));
         long last = etcd.put("last", "1");
         int history = hash(etcd);
-        var waiting = KVGrpc.newFutureStub(stele.channel()).range(range("last", "").build());
+        var waiting =
+                KVGrpc.newFutureStub(stele.channel()).range(range("last", "").build());
         assertTrue(stele.post("/v3/kv/range", "{\"key\":\"AA==\"}").body().contains("follows etcd"));
         assertTrue(stele.metrics().contains("\nstele_follows_etcd 1\n"));
 
@@ -167,7 +168,8 @@ final class MigrateTest {
 
     private long grantedTtl(long leaseId) {
         return stele.leases()
-                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(leaseId).build())
+                .leaseTimeToLive(
+                        LeaseTimeToLiveRequest.newBuilder().setID(leaseId).build())
                 .getGrantedTTL();
     }
 

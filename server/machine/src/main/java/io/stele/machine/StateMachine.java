@@ -200,7 +200,10 @@ public final class StateMachine implements MachineView {
     }
 
     long systemDigestHigh() {
-        return state.members.digestHigh() + state.alarms.digestHigh() + state.downgrade.digest() + (followsEtcd() ? 1 : 0);
+        return state.members.digestHigh()
+                + state.alarms.digestHigh()
+                + state.downgrade.digest()
+                + (followsEtcd() ? 1 : 0);
     }
 
     @Override

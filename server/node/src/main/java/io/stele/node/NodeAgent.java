@@ -289,7 +289,9 @@ public final class NodeAgent implements Agent {
         int workCount = pipeline.serve(nowNs) + (areTimersDue ? runTimers(nowNs) : 0);
         pipeline.flush();
         peers.flush();
-        if (!status.ready() || !state.serves() || status.followsEtcd() != state.machine().followsEtcd()) {
+        if (!status.ready()
+                || !state.serves()
+                || status.followsEtcd() != state.machine().followsEtcd()) {
             publishStatus(nowNs);
         } else if (!isPublished) {
             isPublished = config.isListedIn(state.machine().members());

@@ -66,7 +66,10 @@ final class FollowEtcdTest {
             assertEquals(OK, send(member, FollowAction.REPORT, 0));
             assertEquals("k", member.getNow("k", false)); // the follower's own connection
             for (Request request : List.of(
-                    Request.put("k", "v"), Request.range("k", ""), Request.delete("k"), Request.txn(Request.delete("k")))) {
+                    Request.put("k", "v"),
+                    Request.range("k", ""),
+                    Request.delete("k"),
+                    Request.txn(Request.delete("k")))) {
                 assertEquals(ApiError.FOLLOWS_ETCD, asClient(member, AuthRequests.of(request)), request.toString());
             }
             for (RequestType type : List.of(
@@ -151,9 +154,12 @@ final class FollowEtcdTest {
         cluster.members.forEach(Member::restart);
         Member leader = cluster.leader();
         assertEquals(OK, changes(leader, 2, put("k", 1, 2, LEASE)));
-        assertEquals(OK, send(leader, FollowAction.LEASES, 0, FollowRecords.lease(LEASE, 2), FollowRecords.lease(8, 2)));
-        assertEquals(OK, send(leader, FollowAction.LEASES, 0, FollowRecords.lease(LEASE, 0), FollowRecords.lease(8, 0)));
-        assertEquals(INVALID, send(leader, FollowAction.LEASES, 0, FollowRecords.lease(9, 2), FollowRecords.lease(0, 2)));
+        assertEquals(
+                OK, send(leader, FollowAction.LEASES, 0, FollowRecords.lease(LEASE, 2), FollowRecords.lease(8, 2)));
+        assertEquals(
+                OK, send(leader, FollowAction.LEASES, 0, FollowRecords.lease(LEASE, 0), FollowRecords.lease(8, 0)));
+        assertEquals(
+                INVALID, send(leader, FollowAction.LEASES, 0, FollowRecords.lease(9, 2), FollowRecords.lease(0, 2)));
         cluster.rounds(3000);
         assertEquals(1, leader.machine().leases().count());
         assertEquals(2, leader.machine().revision());

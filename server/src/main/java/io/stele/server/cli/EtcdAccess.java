@@ -13,8 +13,7 @@ final class EtcdAccess {
 
     @Option(
             names = "--user",
-            description =
-                    "name:password of a user of etcd, or name with the password in ETCDCTL_PASSWORD.")
+            description = "name:password of a user of etcd, or name with the password in ETCDCTL_PASSWORD.")
     private String user;
 
     @Option(names = "--cacert", description = "CA bundle that verifies etcd's certificate (default: the JVM's).")
@@ -46,7 +45,8 @@ final class EtcdAccess {
         return TlsSettings.builder()
                 .trustedCaFile(otherCaFile == null ? caFile : otherCaFile)
                 .certificate(
-                        otherCertFile == null ? certFile : otherCertFile, otherCertFile == null ? keyFile : otherKeyFile)
+                        otherCertFile == null ? certFile : otherCertFile,
+                        otherCertFile == null ? keyFile : otherKeyFile)
                 .insecureSkipVerify(skipsVerification && otherCaFile == null)
                 .build();
     }

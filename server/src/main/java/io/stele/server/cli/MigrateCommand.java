@@ -68,7 +68,9 @@ final class MigrateCommand {
         }
 
         private static List<String> urls(String flag, String text) {
-            return ListenUrl.parseList(flag, text).stream().map(ListenUrl::toString).toList();
+            return ListenUrl.parseList(flag, text).stream()
+                    .map(ListenUrl::toString)
+                    .toList();
         }
 
         void print(String line) {

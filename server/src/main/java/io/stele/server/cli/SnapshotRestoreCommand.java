@@ -95,7 +95,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     }
 
     private void run(RestoreSource source) throws IOException {
-        print(member.describe(member.restore(source, followsEtcd ? Long.valueOf(0) : bumpRevision, RevisionJump.UNKNOWN)));
+        print(member.describe(
+                member.restore(source, followsEtcd ? Long.valueOf(0) : bumpRevision, RevisionJump.UNKNOWN)));
     }
 
     /** Its fingerprint differs, so that members which were restored with and without the flag form no cluster. */

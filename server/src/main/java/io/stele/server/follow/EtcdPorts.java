@@ -45,7 +45,10 @@ final class EtcdPorts {
                 .map(url -> CompletableFuture.supplyAsync(
                         () -> mayRun(url, trustsSilence) ? url : null, probe -> new Thread(probe).start()))
                 .toList();
-        return probes.stream().map(CompletableFuture::join).filter(url -> url != null).toList();
+        return probes.stream()
+                .map(CompletableFuture::join)
+                .filter(url -> url != null)
+                .toList();
     }
 
     private static boolean mayRun(ListenUrl url, boolean trustsSilence) {

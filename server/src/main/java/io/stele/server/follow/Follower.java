@@ -180,7 +180,8 @@ public final class Follower implements AutoCloseable {
         Set<Long> inEtcd = new HashSet<>(etcd.get().leaseIds());
         copiedLeases.removeIf(leaseId -> !inStele.contains(leaseId) || !inEtcd.contains(leaseId));
         Map<Long, Long> ttls = new HashMap<>(etcd.get()
-                .leaseTtls(inEtcd.stream().filter(id -> !copiedLeases.contains(id)).toList()));
+                .leaseTtls(
+                        inEtcd.stream().filter(id -> !copiedLeases.contains(id)).toList()));
         copiedLeases.addAll(ttls.keySet());
         inStele.stream().filter(id -> !inEtcd.contains(id)).forEach(id -> ttls.put(id, 0L));
         List<Long> changed = List.copyOf(ttls.keySet());

@@ -62,7 +62,8 @@ final class SteleMember implements AutoCloseable {
         PeerDialer dialer = new PeerDialer(url.isTls() ? TlsContext.forClient(access.tls()) : null);
         try {
             try {
-                connection = AdminConnection.open(dialer, new PeerAddress(url.host(), url.port(), url.isTls()), TIMEOUT_MS);
+                connection =
+                        AdminConnection.open(dialer, new PeerAddress(url.host(), url.port(), url.isTls()), TIMEOUT_MS);
                 if (hasUser) {
                     String[] user = access.user().split(":", 2);
                     connection.logIn(user[0], user[1]);
@@ -132,7 +133,9 @@ final class SteleMember implements AutoCloseable {
                 .limit());
         Set<Long> leaseIds = new HashSet<>();
         LeaseItemDecoder item = new LeaseItemDecoder();
-        receiveParts(LeaseLeasesReplyDecoder.TEMPLATE_ID, part -> leaseIds.add(part.decode(item).leaseId()));
+        receiveParts(
+                LeaseLeasesReplyDecoder.TEMPLATE_ID,
+                part -> leaseIds.add(part.decode(item).leaseId()));
         return leaseIds;
     }
 
@@ -144,7 +147,9 @@ final class SteleMember implements AutoCloseable {
             range.correlationId(++correlationId).revision(revision).pairLimit(limit);
             range.minModRevision(0).maxModRevision(0).minCreateRevision(0).maxCreateRevision(0);
             range.sortOrder(SortOrder.NONE).sortTarget(SortTarget.KEY).flags().clear();
-            return range.putKey(from, 0, from.length).putRangeEnd(new byte[1], 0, 1).limit();
+            return range.putKey(from, 0, from.length)
+                    .putRangeEnd(new byte[1], 0, 1)
+                    .limit();
         });
         List<SourceKey> keys = new ArrayList<>();
         KeyValueDecoder pair = new KeyValueDecoder();

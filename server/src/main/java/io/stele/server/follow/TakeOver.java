@@ -108,13 +108,16 @@ public final class TakeOver {
                 follower.retry(PATIENCE_NS, () -> follower.etcd.get().memberUrls()));
         catchUp();
         SteleMember.State fenced = follower.retry(PATIENCE_NS, this::fence);
-        out.accept("etcd is fenced at revision " + fenced.revision() + ", and Stele has the same revision, leases, users"
-                + " and roles");
+        out.accept("etcd is fenced at revision " + fenced.revision()
+                + ", and Stele has the same revision, leases, users" + " and roles");
         Thread guard = new Thread(() -> guard(fenced), "stele-take-over");
         guard.setDaemon(true);
         guard.start();
         if (stopCommand != null) {
-            int exitCode = new ProcessBuilder("sh", "-c", stopCommand).inheritIO().start().waitFor();
+            int exitCode = new ProcessBuilder("sh", "-c", stopCommand)
+                    .inheritIO()
+                    .start()
+                    .waitFor();
             if (exitCode != 0) {
                 throw new KeySourceException("--stop-command has failed with exit code " + exitCode);
             }
@@ -135,7 +138,8 @@ public final class TakeOver {
             }
             previousNs = hasCaughtUp ? tookNs : Long.MAX_VALUE;
             if (!hasCaughtUp) {
-                out.accept("catching up: Stele is at revision " + follower.stele.get().state().revision());
+                out.accept("catching up: Stele is at revision "
+                        + follower.stele.get().state().revision());
             }
         }
     }
@@ -152,7 +156,8 @@ public final class TakeOver {
             throw new KeySourceException("etcd's users or roles have just changed; take over again");
         }
         while (!follower.round()) {
-            out.accept("catching up: Stele is at revision " + follower.stele.get().state().revision());
+            out.accept("catching up: Stele is at revision "
+                    + follower.stele.get().state().revision());
         }
         SteleMember.State state = follower.stele.get().state();
         if (!follower.stele.get().leaseIds().containsAll(follower.etcd.get().leaseIds())) {

@@ -91,7 +91,12 @@ public final class ClientListeners implements AutoCloseable {
     }
 
     /** Starts the front ends, once the link listens. */
-    public void start(NettyClientLink link, long clusterId, long memberId, BooleanSupplier lacksState, BooleanSupplier followsEtcd) {
+    public void start(
+            NettyClientLink link,
+            long clusterId,
+            long memberId,
+            BooleanSupplier lacksState,
+            BooleanSupplier followsEtcd) {
         ports = link.ports();
         for (FrontEnd frontEnd : frontEnds) {
             frontEnd.start(new FrontEndContext(

@@ -197,7 +197,8 @@ final class EtcdMember implements SourceMember {
                             : ": " + response.getCancelReason()));
         }
         if (response.getEventsCount() > 0) {
-            nextRevision = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
+            nextRevision =
+                    response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
         }
         return new Changes(
                 Lists.transform(response.getEventsList(), event -> EtcdSource.key(event.getKv())),
@@ -224,7 +225,8 @@ final class EtcdMember implements SourceMember {
         MemberListRequest request =
                 MemberListRequest.newBuilder().setLinearizable(true).build();
         return attempt(() -> call(ClusterGrpc.getMemberListMethod(), request)).getMembersList().stream()
-                .flatMap(member -> Stream.concat(member.getClientURLsList().stream(), member.getPeerURLsList().stream()))
+                .flatMap(
+                        member -> Stream.concat(member.getClientURLsList().stream(), member.getPeerURLsList().stream()))
                 .toList();
     }
 
@@ -237,7 +239,8 @@ final class EtcdMember implements SourceMember {
     public boolean isFenced() throws IOException {
         List<AlarmMember> alarms = alarms(AlarmAction.GET);
         if (alarms.stream().anyMatch(alarm -> alarm.getMemberID() != FENCE_MEMBER_ID)) {
-            throw new KeySourceException("etcd has a CORRUPT alarm of its own, so its data is in doubt; repair it first");
+            throw new KeySourceException(
+                    "etcd has a CORRUPT alarm of its own, so its data is in doubt; repair it first");
         }
         return !alarms.isEmpty();
     }

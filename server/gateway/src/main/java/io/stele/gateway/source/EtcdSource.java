@@ -108,12 +108,10 @@ final class EtcdSource implements KeySource {
             return endpoint + " has authentication enabled: give --user, or --cert and --key";
         }
         return switch (failure.getCode()) {
-            case UNAVAILABLE, DEADLINE_EXCEEDED ->
-                "cannot reach etcd at " + endpoint + ": " + rootCause(failure, text);
+            case UNAVAILABLE, DEADLINE_EXCEEDED -> "cannot reach etcd at " + endpoint + ": " + rootCause(failure, text);
             case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT, OUT_OF_RANGE, FAILED_PRECONDITION ->
                 endpoint + " refused the request: " + text;
-            default ->
-                endpoint + " sent an unexpected response (check the port, and http or https): " + text;
+            default -> endpoint + " sent an unexpected response (check the port, and http or https): " + text;
         };
     }
 

@@ -40,7 +40,7 @@ public abstract class PlayedMember implements ClientHandler {
                         List::of,
                         List.of(),
                         () -> false,
-() -> false),
+                        () -> false),
                 thread,
                 new RevisionBudget(Budgets.account(), (128 << 20) / divisor),
                 Budgets.unlogged());

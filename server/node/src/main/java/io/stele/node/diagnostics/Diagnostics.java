@@ -233,7 +233,10 @@ public final class Diagnostics {
         page.gauge("stele_commit_stalled", "1 while writes cannot be committed.", quorum.problem() == null ? 0 : 1);
         page.gauge("stele_replica_behind", "1 while this read replica is behind or cut off.", isBehind ? 1 : 0);
         FollowState follow = state.machine().followState();
-        page.gauge("stele_follows_etcd", "1 while the cluster follows etcd.", state.machine().followsEtcd() ? 1 : 0);
+        page.gauge(
+                "stele_follows_etcd",
+                "1 while the cluster follows etcd.",
+                state.machine().followsEtcd() ? 1 : 0);
         page.gauge("stele_follow_lag_revisions", "Revisions of etcd that this member lacks.", follow.lag());
         page.gauge(
                 "stele_follow_report_timestamp_seconds",
