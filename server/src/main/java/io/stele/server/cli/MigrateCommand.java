@@ -141,6 +141,10 @@ final class MigrateCommand {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
+            if (stoppedAt != null && stopCommand != null) {
+                throw new ConfigException(
+                        "--stopped-at is for an etcd that has stopped, so it takes no --stop-command");
+            }
             TakeOver takeOver = new TakeOver(both.clusters(), both::print);
             if (stoppedAt != null) {
                 takeOver.finish(stoppedAt);

@@ -50,7 +50,7 @@ final class SteleMember implements AutoCloseable {
     private final String endpoint;
     private final boolean hasUser;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private AdminConnection connection;
+    private final AdminConnection connection;
     private State state = new State(true, 0, -1, 0);
     private long correlationId;
     private int inFlightCount;
@@ -61,20 +61,26 @@ final class SteleMember implements AutoCloseable {
         ListenUrl url = ListenUrl.parse("--stele-endpoints", endpoint);
         PeerDialer dialer = new PeerDialer(url.isTls() ? TlsContext.forClient(access.tls()) : null);
         try {
-            try {
-                connection =
-                        AdminConnection.open(dialer, new PeerAddress(url.host(), url.port(), url.isTls()), TIMEOUT_MS);
-                if (hasUser) {
-                    String[] user = access.user().split(":", 2);
-                    connection.logIn(user[0], user[1]);
-                }
-            } catch (IOException e) {
-                throw explain(e);
+            connection = AdminConnection.open(dialer, new PeerAddress(url.host(), url.port(), url.isTls()), TIMEOUT_MS);
+        } catch (IOException e) {
+            throw explain(e);
+        }
+        try {
+            if (hasUser) {
+                logIn(access.user().split(":", 2));
             }
             call(FollowAction.REPORT, 0);
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
+        }
+    }
+
+    private void logIn(String[] nameAndPassword) throws IOException {
+        try {
+            connection.logIn(nameAndPassword[0], nameAndPassword[1]);
+        } catch (IOException e) {
+            throw explain(e);
         }
     }
 

@@ -103,11 +103,11 @@ public final class TakeOver {
         catchUp();
         follower.close(); // etcd would keep the watch's events meanwhile
         out.accept(follower.retry(PATIENCE_NS, () -> Comparison.run(clusters)));
+        catchUp();
+        SteleMember.State fenced = follower.retry(PATIENCE_NS, this::fence);
         EtcdPorts ports = new EtcdPorts(
                 clusters.etcd().endpoints(),
                 follower.retry(PATIENCE_NS, () -> follower.etcd.get().memberUrls()));
-        catchUp();
-        SteleMember.State fenced = follower.retry(PATIENCE_NS, this::fence);
         out.accept("etcd is fenced at revision " + fenced.revision()
                 + ", and Stele has the same revision, leases, users" + " and roles");
         Thread guard = new Thread(() -> guard(fenced), "stele-take-over");
