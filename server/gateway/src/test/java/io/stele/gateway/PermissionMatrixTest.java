@@ -29,6 +29,8 @@ import io.stele.protocol.codec.AuthChange;
 import io.stele.protocol.codec.AuthQuestion;
 import io.stele.protocol.codec.CloseSessionRequestEncoder;
 import io.stele.protocol.codec.DowngradeAction;
+import io.stele.protocol.codec.FollowAction;
+import io.stele.protocol.codec.FollowRequestEncoder;
 import io.stele.protocol.codec.LineageRequestEncoder;
 import io.stele.protocol.codec.MemberOperation;
 import io.stele.protocol.codec.MessageHeaderEncoder;
@@ -252,6 +254,7 @@ final class PermissionMatrixTest {
                 ok(Role.NO_ROLE, out.status()),
                 ok(Role.ANONYMOUS, out.metrics()),
                 ok(Role.ROOT, out.diagnostics()),
+                follow(out),
                 ok(Role.ROOT, out.snapshot()),
                 ok(Role.ROOT, out.defragment()),
                 ok(Role.ROOT, out.hashKv(0)),
@@ -271,6 +274,19 @@ final class PermissionMatrixTest {
     private static NativeCase of(Role least, Status.Code allowed, RequestWriter request) {
         return new NativeCase(
                 least, allowed, ByteString.copyFrom(request.buffer().byteArray(), 0, request.length()));
+    }
+
+    private static NativeCase follow(RequestWriter out) {
+        int length = new FollowRequestEncoder()
+                .wrapAndApplyHeader(out.buffer(), 0, new MessageHeaderEncoder())
+                .correlationId(0)
+                .sessionId(0)
+                .sequence(0)
+                .action(FollowAction.REPORT)
+                .putRecords(new byte[0], 0, 0)
+                .limit();
+        return new NativeCase(
+                Role.ROOT, Status.Code.OK, ByteString.copyFrom(out.buffer().byteArray(), 0, length));
     }
 
     /** A message without variable parts, with every field zero. */

@@ -27,6 +27,7 @@ public final class Follower implements AutoCloseable {
 
     private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long LINE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int LEASES_PER_REQUEST = FollowRecords.PART_LENGTH / FollowRecords.HEADER_LENGTH;
 
     /** A step that can be repeated. */
@@ -46,8 +47,6 @@ public final class Follower implements AutoCloseable {
 
     /** The revision after that, if some of its events have arrived. */
     private PartSender open;
-
-    private String lastFailure;
 
     /** {@code out} gets lines for the operator. */
     public Follower(Clusters clusters, Consumer<String> out) {
@@ -77,11 +76,11 @@ public final class Follower implements AutoCloseable {
     /** Repeats a step on new connections, until it succeeds or the time is over. */
     <T> T retry(long timeoutNs, Step<T> step) throws IOException, InterruptedException {
         long beganNs = System.nanoTime();
+        long nextLineNs = 0;
         while (true) {
             try {
                 T result = step.run();
-                if (lastFailure != null) {
-                    lastFailure = null;
+                if (nextLineNs > 0) {
                     out.accept("connected again");
                 }
                 return result;
@@ -91,9 +90,9 @@ public final class Follower implements AutoCloseable {
                 if (failingNs >= timeoutNs) {
                     throw e;
                 }
-                if (!String.valueOf(e.getMessage()).equals(lastFailure)) {
-                    lastFailure = String.valueOf(e.getMessage());
-                    out.accept(lastFailure + "; trying again");
+                if (failingNs >= nextLineNs) {
+                    nextLineNs = failingNs + LINE_INTERVAL_NS;
+                    out.accept(e.getMessage() + "; trying again");
                 }
                 TimeUnit.NANOSECONDS.sleep(Math.min(ROUND_NS, Math.max(RETRY_NS, failingNs / 2)));
             }
