@@ -152,6 +152,18 @@ final class MigrateTest {
         }
     }
 
+    @Test
+    void shouldNotReportSuccessWhileBothClustersServe() throws IOException {
+        try (TestNode ordinary = new TestNode(directory.resolve("ordinary"))) {
+            Clusters wrong = new Clusters(clusters.provider(), clusters.etcd(), access(ordinary));
+            assertFails("but etcd runs at", () -> new TakeOver(wrong, line -> {}).run("true"));
+            assertFails("but etcd runs at", () -> new TakeOver(wrong, line -> {}).finish(1));
+            try (Follower follower = new Follower(wrong, line -> {})) {
+                assertFails("but etcd runs at", follower::follow);
+            }
+        }
+    }
+
     private void takeOver(Consumer<String> onFenced) throws IOException, InterruptedException {
         new TakeOver(clusters, line -> {
                     if (line.startsWith(FENCED)) {

@@ -3,6 +3,7 @@ package io.stele.server.follow;
 import io.stele.backup.etcd.EtcdSnapshot;
 import io.stele.machine.follow.FollowRecords;
 import io.stele.protocol.codec.FollowAction;
+import io.stele.settings.ListenUrl;
 import io.stele.transport.source.KeySourceException;
 import io.stele.transport.source.SourceKey;
 import io.stele.transport.source.SourceMember;
@@ -25,6 +26,7 @@ import java.util.function.Consumer;
 public final class Follower implements AutoCloseable {
     static final String BEGIN_AGAIN = "; to begin again, restore a new snapshot of etcd with --follow-etcd";
 
+    private static final String SERVES = "this cluster serves clients, and does not follow etcd";
     private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LINE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
@@ -37,6 +39,7 @@ public final class Follower implements AutoCloseable {
 
     final AnyMember<SourceMember> etcd;
     final AnyMember<SteleMember> stele;
+    private final Clusters clusters;
     private final Consumer<String> out;
 
     /** Leases whose TTL has been copied. A put takes its lease out, because the ID may have been granted anew. */
@@ -52,16 +55,18 @@ public final class Follower implements AutoCloseable {
     public Follower(Clusters clusters, Consumer<String> out) {
         etcd = clusters.etcdMember();
         stele = clusters.steleMember();
+        this.clusters = clusters;
         this.out = out;
     }
 
     /** Returns when the cluster has taken over. It gives up on a member only if none has answered yet. */
     public void follow() throws IOException, InterruptedException {
-        boolean follows = stele.get().state().follows();
-        if (follows) {
-            out.accept("following etcd, which is at revision " + etcd.get().revision() + ", from revision "
-                    + stele.get().state().revision());
+        if (isDone()) {
+            return;
         }
+        out.accept("following etcd, which is at revision " + etcd.get().revision() + ", from revision "
+                + stele.get().state().revision());
+        boolean follows = true;
         while (follows) {
             follows = retry(Long.MAX_VALUE, () -> {
                 if (stele.get().state().follows() && round()) {
@@ -70,7 +75,21 @@ public final class Follower implements AutoCloseable {
                 return stele.get().state().follows();
             });
         }
-        out.accept("this cluster serves clients, and does not follow etcd");
+        out.accept(SERVES);
+    }
+
+    /** Whether Stele has taken over. Throws if it serves beside etcd, as a cluster that has never followed would. */
+    boolean isDone() throws IOException {
+        if (stele.get().state().follows()) {
+            return false;
+        }
+        List<ListenUrl> running = new EtcdPorts(clusters.etcd().endpoints(), List.of()).running(true);
+        if (!running.isEmpty()) {
+            throw new KeySourceException(SERVES + ", but etcd runs at " + running + ". If Stele has taken over, stop"
+                    + " etcd; otherwise check --stele-endpoints, and that the restore had --follow-etcd");
+        }
+        out.accept(SERVES);
+        return true;
     }
 
     /** Repeats a step on new connections, until it succeeds or the time is over. */

@@ -49,7 +49,7 @@ public final class TakeOver {
     /** {@code stopCommand} stops all of etcd's members; with null, the operator does. */
     public void run(String stopCommand) throws IOException, InterruptedException {
         try (follower) {
-            if (isDone()) {
+            if (follower.isDone()) {
                 return;
             }
             long revision;
@@ -66,7 +66,7 @@ public final class TakeOver {
     /** Finishes a take-over that ended after etcd had stopped, with the revision that it had printed. */
     public void finish(long revision) throws IOException, InterruptedException {
         try (follower) {
-            if (isDone()) {
+            if (follower.isDone()) {
                 return;
             }
             List<ListenUrl> running = new EtcdPorts(clusters.etcd().endpoints(), List.of()).running(true);
@@ -80,14 +80,6 @@ public final class TakeOver {
             }
             serve(revision);
         }
-    }
-
-    private boolean isDone() throws IOException {
-        boolean isDone = !follower.stele.get().state().follows();
-        if (isDone) {
-            out.accept("this cluster serves clients, and does not follow etcd");
-        }
-        return isDone;
     }
 
     /** Returns the revision at which both clusters are. */
