@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthRoleAddRequest;
@@ -162,6 +163,21 @@ final class MigrateTest {
                 assertFails("but etcd runs at", follower::follow);
             }
         }
+    }
+
+    @Test
+    void shouldCopyNothingFromAnotherEtcd() throws Exception {
+        try (TestNode other = new TestNode(directory.resolve("other"))) {
+            other.put("foreign", "1");
+            other.put("foreign too", "1");
+            Clusters wrong = new Clusters(clusters.provider(), access(other), clusters.stele());
+            assertFails("check --endpoints", () -> new TakeOver(wrong, line -> {}).run("true"));
+            try (Follower follower = new Follower(wrong, line -> fail(line))) {
+                assertFails("check --endpoints", follower::follow);
+            }
+        }
+        assertEquals("etcd and Stele have the same 1 keys at revision 2", Comparison.run(clusters));
+        assertTrue(stele.metrics().contains("\netcd_debugging_mvcc_current_revision 2\n"));
     }
 
     private void takeOver(Consumer<String> onFenced) throws IOException, InterruptedException {

@@ -24,16 +24,30 @@ public final class Comparison {
             long revision = Math.min(stele.get().state().revision(), etcd.get().revision());
             Clusters.Access access = clusters.etcd();
             try (KeySource source = clusters.provider().open(etcd.endpoint(), access.user(), revision, access.tls())) {
-                return "etcd and Stele have the same " + compare(source, stele.get(), revision) + " keys at revision "
+                return "etcd and Stele have the same " + compare(source, stele.get(), revision, true) + " keys at revision "
                         + revision;
             }
         }
     }
 
-    private static long compare(KeySource etcd, SteleMember stele, long revision) throws IOException {
+    /**
+     * Compares the first page, so that nothing is copied from another etcd. If etcd lacks Stele's revision, the follower
+     * says why.
+     */
+    static void sample(Clusters clusters, AnyMember<SourceMember> etcd, SteleMember stele) throws IOException {
+        long revision = stele.awaitReplies().revision();
+        if (revision <= etcd.get().revision() && revision >= etcd.get().compactRevision(-1)) {
+            Clusters.Access access = clusters.etcd();
+            try (KeySource source = clusters.provider().open(etcd.endpoint(), access.user(), revision, access.tls())) {
+                compare(source, stele, revision, false);
+            }
+        }
+    }
+
+    private static long compare(KeySource etcd, SteleMember stele, long revision, boolean isWhole) throws IOException {
         byte[] from = new byte[1];
         long count = 0;
-        for (boolean hasMore = true; hasMore; ) {
+        for (boolean hasMore = true; hasMore; hasMore &= isWhole) {
             List<SourceKey> expected = new ArrayList<>();
             hasMore = etcd.next(expected::add);
             List<SourceKey> found = stele.keys(from, revision, expected.size() + (hasMore ? 0 : 1));
@@ -42,7 +56,7 @@ public final class Comparison {
                 SourceKey inStele = i < found.size() ? found.get(i) : null;
                 if (inEtcd == null || !inEtcd.equals(inStele)) {
                     throw new KeySourceException("the clusters differ at revision " + revision + ": etcd has "
-                            + describe(inEtcd) + " where Stele has " + describe(inStele) + Follower.BEGIN_AGAIN);
+                            + describe(inEtcd) + " where Stele has " + describe(inStele) + "; check --endpoints" + Follower.BEGIN_AGAIN);
                 }
             }
             if (hasMore) {

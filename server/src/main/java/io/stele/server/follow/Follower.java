@@ -64,6 +64,7 @@ public final class Follower implements AutoCloseable {
         if (isDone()) {
             return;
         }
+        Comparison.sample(clusters, etcd, stele.get());
         out.accept("following etcd, which is at revision " + etcd.get().revision() + ", from revision "
                 + stele.get().state().revision());
         boolean follows = true;
