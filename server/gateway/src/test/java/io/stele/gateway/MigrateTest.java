@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import com.google.common.reflect.Reflection;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthRoleAddRequest;
 import io.stele.gateway.etcdserverpb.AuthRoleListRequest;
@@ -24,7 +25,10 @@ import io.stele.server.follow.Clusters;
 import io.stele.server.follow.Comparison;
 import io.stele.server.follow.Follower;
 import io.stele.server.follow.TakeOver;
+import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceException;
+import io.stele.transport.source.KeySourceProvider;
+import io.stele.transport.source.SourceMember;
 import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -178,6 +182,56 @@ final class MigrateTest {
         }
         assertEquals("etcd and Stele have the same 1 keys at revision 2", Comparison.run(clusters));
         assertTrue(stele.metrics().contains("\netcd_debugging_mvcc_current_revision 2\n"));
+    }
+
+    @Test
+    void shouldKeepALeaseThatASecondFollowersMemberHasNotAppliedYet() throws Exception {
+        Runnable overtake = () -> {
+            etcd.grant(8, 800);
+            assertFails("exit code 3", () -> new TakeOver(clusters, line -> {}).run("exit 3"));
+        };
+        Clusters lagging = new Clusters(new Lagging(overtake), clusters.etcd(), clusters.stele());
+        try (Follower follower = new Follower(lagging, line -> {})) {
+            assertFails("one round", follower::follow);
+        }
+        stopEtcd();
+        new TakeOver(clusters, line -> {}).finish(2);
+        assertEquals(800, grantedTtl(8));
+    }
+
+    /** A member that lists the leases as of its last linearizable read. It ends the follower after a round. */
+    private static final class Lagging implements KeySourceProvider {
+        private final KeySourceProvider real = new EtcdSourceProvider();
+        private final Runnable onWatch;
+        private List<Long> leaseIds;
+
+        Lagging(Runnable onWatch) {
+            this.onWatch = onWatch;
+        }
+
+        @Override
+        public String name() {
+            return real.name();
+        }
+
+        @Override
+        public KeySource open(String endpoint, String user, long revision, TlsSettings tls) {
+            return real.open(endpoint, user, revision, tls);
+        }
+
+        @Override
+        public SourceMember openMember(String endpoint, String user, TlsSettings tls) {
+            SourceMember member = real.openMember(endpoint, user, tls);
+            return Reflection.newProxy(SourceMember.class, (proxy, method, arguments) -> {
+                switch (method.getName()) {
+                    case "revision" -> leaseIds = member.leaseIds();
+                    case "watch" -> onWatch.run();
+                    case "poll" -> throw new KeySourceException("one round");
+                    default -> {}
+                }
+                return method.getName().equals("leaseIds") ? leaseIds : method.invoke(member, arguments);
+            });
+        }
     }
 
     private void takeOver(Consumer<String> onFenced) throws IOException, InterruptedException {

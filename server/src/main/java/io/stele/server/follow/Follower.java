@@ -196,6 +196,7 @@ public final class Follower implements AutoCloseable {
     /** Stele's list is read first, so a lease that is missing from etcd's has ended. */
     private void copyLeases() throws IOException {
         Set<Long> inStele = stele.get().leaseIds();
+        etcd.get().revision(); // the list is the member's own, and another follower may have read a newer one
         Set<Long> inEtcd = new HashSet<>(etcd.get().leaseIds());
         copiedLeases.removeIf(leaseId -> !inStele.contains(leaseId) || !inEtcd.contains(leaseId));
         Map<Long, Long> ttls = new HashMap<>(etcd.get()
