@@ -7,6 +7,7 @@ import static io.stele.gateway.Rpc.putOp;
 import static io.stele.gateway.Rpc.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -232,6 +233,14 @@ final class MigrateTest {
                 return method.getName().equals("leaseIds") ? leaseIds : method.invoke(member, arguments);
             });
         }
+    }
+
+    @Test
+    void shouldRefuseStelesUrlAmongEtcds() {
+        String own = clusters.stele().endpoints().get(0);
+        String both = clusters.etcd().endpoints().get(0) + "," + own;
+        assertEquals(0, Main.run(new String[] {"migrate", "compare", "--endpoints", both.split(",", 2)[0], "--stele-endpoints", own}));
+        assertNotEquals(0, Main.run(new String[] {"migrate", "compare", "--endpoints", both, "--stele-endpoints", own}));
     }
 
     private void takeOver(Consumer<String> onFenced) throws IOException, InterruptedException {

@@ -8,6 +8,7 @@ import io.stele.settings.ConfigException;
 import io.stele.settings.ListenUrl;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -57,6 +58,9 @@ final class MigrateCommand {
             String steleUser = user != null || certFile != null ? user : etcd.credentials();
             if (steleUser != null && steleUser.indexOf(':') <= 0) {
                 throw new ConfigException((user == null ? "--user" : "--stele-user") + " must be name:password");
+            }
+            if (!Collections.disjoint(urls("--endpoints", endpoints), urls("--stele-endpoints", steleEndpoints))) {
+                throw new ConfigException("--endpoints has a URL of --stele-endpoints; give it only etcd's");
             }
             return new Clusters(
                     EtcdAccess.provider(),
