@@ -3,6 +3,7 @@ package io.stele.server.follow;
 import io.stele.settings.ListenUrl;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
@@ -16,15 +17,20 @@ import java.util.stream.Stream;
 final class EtcdPorts {
     private static final int TIMEOUT_MS = 500;
 
-    private final List<ListenUrl> urls;
+    final List<ListenUrl> urls;
 
-    /** A member's loopback URL names another host, unless etcd is reached at such a URL. */
+    /** A member's loopback or wildcard URL names another host, unless etcd is reached at such a URL. */
     EtcdPorts(List<String> endpoints, List<String> memberUrls) {
         List<ListenUrl> given = parse(endpoints);
-        boolean isLocal = given.stream().anyMatch(ListenUrl::isLoopback);
-        urls = Stream.concat(given.stream(), parse(memberUrls).stream().filter(url -> isLocal || !url.isLoopback()))
+        boolean isLocal = given.stream().anyMatch(EtcdPorts::namesThisHost);
+        urls = Stream.concat(given.stream(), parse(memberUrls).stream().filter(url -> isLocal || !namesThisHost(url)))
                 .distinct()
                 .toList();
+    }
+
+    private static boolean namesThisHost(ListenUrl url) {
+        InetAddress address = url.address().getAddress();
+        return address != null && (address.isLoopbackAddress() || address.isAnyLocalAddress());
     }
 
     private static List<ListenUrl> parse(List<String> urls) {
