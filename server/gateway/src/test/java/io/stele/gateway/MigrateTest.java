@@ -239,8 +239,11 @@ final class MigrateTest {
     void shouldRefuseStelesUrlAmongEtcds() {
         String own = clusters.stele().endpoints().get(0);
         String both = clusters.etcd().endpoints().get(0) + "," + own;
-        assertEquals(0, Main.run(new String[] {"migrate", "compare", "--endpoints", both.split(",", 2)[0], "--stele-endpoints", own}));
-        assertNotEquals(0, Main.run(new String[] {"migrate", "compare", "--endpoints", both, "--stele-endpoints", own}));
+        assertEquals(0, Main.run(new String[] {
+            "migrate", "compare", "--endpoints", both.split(",", 2)[0], "--stele-endpoints", own
+        }));
+        assertNotEquals(
+                0, Main.run(new String[] {"migrate", "compare", "--endpoints", both, "--stele-endpoints", own}));
     }
 
     private void takeOver(Consumer<String> onFenced) throws IOException, InterruptedException {

@@ -24,16 +24,13 @@ public final class Comparison {
             long revision = Math.min(stele.get().state().revision(), etcd.get().revision());
             Clusters.Access access = clusters.etcd();
             try (KeySource source = clusters.provider().open(etcd.endpoint(), access.user(), revision, access.tls())) {
-                return "etcd and Stele have the same " + compare(source, stele.get(), revision, true) + " keys at revision "
-                        + revision;
+                return "etcd and Stele have the same " + compare(source, stele.get(), revision, true)
+                        + " keys at revision " + revision;
             }
         }
     }
 
-    /**
-     * Compares the first page, so that nothing is copied from another etcd. If etcd lacks Stele's revision, the follower
-     * says why.
-     */
+    /** Compares the first page, if etcd has Stele's revision, so that nothing is copied from another etcd. */
     static void sample(Clusters clusters, AnyMember<SourceMember> etcd, SteleMember stele) throws IOException {
         long revision = stele.awaitReplies().revision();
         if (revision <= etcd.get().revision() && revision >= etcd.get().compactRevision(-1)) {
@@ -56,7 +53,8 @@ public final class Comparison {
                 SourceKey inStele = i < found.size() ? found.get(i) : null;
                 if (inEtcd == null || !inEtcd.equals(inStele)) {
                     throw new KeySourceException("the clusters differ at revision " + revision + ": etcd has "
-                            + describe(inEtcd) + " where Stele has " + describe(inStele) + "; check --endpoints" + Follower.BEGIN_AGAIN);
+                            + describe(inEtcd) + " where Stele has " + describe(inStele) + "; check --endpoints"
+                            + Follower.BEGIN_AGAIN);
                 }
             }
             if (hasMore) {

@@ -23,6 +23,7 @@ final class EtcdPortsTest {
     }
 
     private static List<String> watched(String endpoint, List<String> memberUrls) {
-        return new EtcdPorts(List.of(endpoint), memberUrls).urls.stream().map(ListenUrl::toString).toList();
+        return new EtcdPorts(List.of(endpoint), memberUrls)
+                .urls.stream().map(ListenUrl::toString).toList();
     }
 }
