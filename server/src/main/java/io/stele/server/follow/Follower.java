@@ -64,8 +64,9 @@ public final class Follower implements AutoCloseable {
         if (isDone()) {
             return;
         }
-        Comparison.sample(clusters, etcd, stele.get());
-        out.accept("following etcd, which is at revision " + etcd.get().revision() + ", from revision "
+        long etcdRevision = etcd.get().revision();
+        retry(Long.MAX_VALUE, this::checkSource);
+        out.accept("following etcd, which is at revision " + etcdRevision + ", from revision "
                 + stele.get().state().revision());
         boolean follows = true;
         while (follows) {
@@ -91,6 +92,14 @@ public final class Follower implements AutoCloseable {
         }
         out.accept(SERVES);
         return true;
+    }
+
+    /** A {@link Step} that refuses another etcd. */
+    Void checkSource() throws IOException {
+        if (stele.get().state().follows()) {
+            Comparison.sample(clusters, etcd, stele.get());
+        }
+        return null;
     }
 
     /** Repeats a step on new connections, until it succeeds or the time is over. */

@@ -92,7 +92,7 @@ public final class TakeOver {
         } catch (IOException e) {
             throw new IOException(e.getMessage() + "; if an earlier take-over has stopped etcd, see --stopped-at", e);
         }
-        Comparison.sample(clusters, follower.etcd, follower.stele.get());
+        follower.retry(PATIENCE_NS, follower::checkSource);
         catchUp();
         follower.close(); // etcd would keep the watch's events meanwhile
         out.accept(follower.retry(PATIENCE_NS, () -> Comparison.run(clusters)));
