@@ -486,8 +486,10 @@
           <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
           <!-- The default order depends on the file system. -->
           <runOrder>alphabetical</runOrder>
-          <!-- One line for each module, instead of two for each class. -->
-          <printSummary>false</printSummary>
+          <!-- One total for each module, instead of two lines for each class. -->
+          <statelessTestsetInfoReporter>
+            <disable>true</disable>
+          </statelessTestsetInfoReporter>
           <enableAssertions>true</enableAssertions>
           <trimStackTrace>false</trimStackTrace>
           <!-- Less inlining saves the optimizing compiler two thirds of its CPU time. A heap that has to grow
