@@ -92,11 +92,13 @@ final class RecipesOnClusterTest {
         assertFalse(lock.tryLock(SHORT));
         assertEquals(1, list(client, "busy/", 0).size());
 
-        Thread waiter = Thread.currentThread();
-        try (Watch queued = client.watch(
-                Bytes.of("busy/"),
-                WatchOptions.DEFAULT.withPrefix().withoutDeletions(),
-                events -> waiter.interrupt())) {
+        // Without a start revision, a member that lags would also report the key of the first attempt.
+        long revision = client.kv().get("busy").join().header().revision();
+        WatchOptions newKeys =
+                WatchOptions.DEFAULT.withPrefix().withoutDeletions().withStartRevision(revision + 1);
+        CompletableFuture<Void> waits = new CompletableFuture<>();
+        var unused = waits.thenRun(Thread.currentThread()::interrupt);
+        try (Watch queued = client.watch(Bytes.of("busy/"), newKeys, events -> waits.complete(null))) {
             queued.created().join();
             assertThrows(InterruptedException.class, lock::lockInterruptibly);
         }
