@@ -133,7 +133,7 @@ final class MigrateCommand {
         @Option(
                 names = "--stop-command",
                 paramLabel = "COMMAND",
-                description = "Shell command that stops all of etcd's members for good (default: wait until you have).")
+                description = "Shell command that permanently stops all etcd members (default: wait until they stop).")
         private String stopCommand;
 
         @Option(
