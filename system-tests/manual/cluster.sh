@@ -59,7 +59,7 @@ mkdir -p /etc/systemd/system
 eval "$(manual_page=docs/install.md#install-from-a-tarball block sh 'tar xzf')"
 stele --version >/dev/null
 
-page docs/install-by-hand.md
+page docs/install.md#install-by-hand
 run 'systemctl enable'
 for i in 2 3; do start_other $i; done
 await_members 1 2 3

@@ -2,7 +2,7 @@
 ip addr add 10.0.0.9/24 dev switch
 background service 'stele --data-dir service --listen-client-urls http://10.0.0.9:2379' 'ready to serve'
 
-page docs/discovery.md
+page docs/install.md#discovery
 omit --discovery-srv 'needs a DNS zone'
 run _config/size
 for i in 2 3; do
