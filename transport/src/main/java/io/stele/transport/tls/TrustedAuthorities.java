@@ -19,7 +19,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 
-/** The CA certificates that chains are validated against. */
+/**
+ * The CA certificates that chains are validated against.
+ *
+ * <p>The JDK is stricter than etcd in two ways. It needs a subject in a CA or a self-signed certificate, and in any
+ * other whose subject alternative names are not marked critical. And under the name constraints of an intermediate CA
+ * that is not itself trusted, it refuses a constrained name of a form that it cannot compare, such as Active
+ * Directory's user principal name.
+ */
 final class TrustedAuthorities {
     /** As in the JDK's TLS. It bounds the signature checks of one handshake. */
     private static final int CHAIN_LENGTH_MAX = 10;
@@ -85,7 +92,10 @@ final class TrustedAuthorities {
                 new CertPathBuilderException("no path to a trusted CA"));
     }
 
-    /** Follows the issuers' names through the chain. Each path ends at a trusted certificate. */
+    /**
+     * Follows the issuers' names through the chain. Of two presented CAs with the same subject, the first counts. Each
+     * path ends at a trusted certificate.
+     */
     private List<List<X509Certificate>> paths(X509Certificate[] chain) {
         if (trusted().contains(chain[0])) {
             return List.of(List.of(chain[0]));
