@@ -47,9 +47,10 @@ class ManualTest {
     @Test
     void shouldHaveOneRunbookEntryForEachAlert() throws IOException {
         Set<String> alerts = find("- alert: (\\w+)", read("deploy/alerts.yaml"));
-        Set<String> entries = find("(?m)^## (.*)$", read("docs/runbook.md"));
+        String section = String.join("", find("(?ms)^## Alerts$(.*?)^## ", read("docs/recovery.md")));
+        Set<String> entries = find("(?m)^### (.*)$", section);
         assertFalse(alerts.isEmpty());
-        assertEquals(Set.of(), without(alerts, entries), "missing from docs/runbook.md");
+        assertEquals(Set.of(), without(alerts, entries), "missing from docs/recovery.md");
         assertEquals(Set.of(), without(entries, alerts), "in the runbook, but not an alert");
     }
 
@@ -59,7 +60,7 @@ class ManualTest {
             String name = rule.lines().findFirst().orElseThrow();
             assertEquals(
                     Set.of(name.toLowerCase(Locale.ROOT)),
-                    find("runbook_url: \".*/docs/runbook\\.md#(.*)\"", rule),
+                    find("runbook_url: \".*/docs/recovery\\.md#(.*)\"", rule),
                     name);
         }
     }
@@ -67,7 +68,7 @@ class ManualTest {
     @Test
     void shouldNameOnlyDocumentedMetricsInTheOperatorPages() throws IOException {
         Set<String> documented = find("(?m)^\\| `(\\w+)` ", read("docs/metrics.md"));
-        for (String file : List.of("docs/runbook.md", "docs/sizing.md")) {
+        for (String file : List.of("docs/monitoring.md", "docs/recovery.md", "docs/sizing.md")) {
             Set<String> used = find("\\b((?:stele|etcd|process)_\\w+?)(?:_bucket|_sum|_count)?\\b", read(file));
             assertFalse(used.isEmpty(), file);
             assertEquals(Set.of(), without(used, documented), file);
