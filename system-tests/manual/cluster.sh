@@ -74,9 +74,11 @@ instead 'pkcs12 -export' 'pkcs12 -export -passout pass:secret' # it would ask on
 
 page docs/monitoring.md
 
-page docs/runbook.md
+page docs/recovery.md#find-out-what-has-failed
 host=10.0.0.2
 run /health '"health":"true"'
+
+page docs/recovery.md#alerts
 
 page docs/sizing.md
 java_options=$STELE_JAVA_OPTS
@@ -140,7 +142,7 @@ id=$(id_of m3)
 run move-leader 'Leadership transferred'
 run 'stelectl compaction' 'compacted revision'
 
-page docs/replicas.md
+page docs/recovery.md#the-voters-site-is-lost
 omit '^stele recover' 'needs a second site; the script "replicas" runs it'
 
 page docs/recovery.md
