@@ -14,6 +14,9 @@ import java.util.function.Consumer;
  *  .stele.yaml.undo      the texts before and after a switch, until a command has verified it
  *  stele.yaml.rejected   for the operator: the text that was taken back
  * </pre>
+ *
+ * <p>If a command is killed, or the host loses power, between a switch and its verification, the next start of the
+ * service goes back, unless the member has served with the new settings.
  */
 public record FormerSettings(Path configFile) {
     public void onStart(ConfigText settings) throws IOException {

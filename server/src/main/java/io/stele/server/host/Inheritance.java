@@ -16,7 +16,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Gives a joining host the {@link ClusterSettings} that it does not set itself, or says what it lacks. */
+/**
+ * Gives a joining host the {@link ClusterSettings} that it does not set itself, or says what it lacks.
+ *
+ * <p>A file such as {@code /etc/stele/ca.crl} keeps its path if that is free; others go to {@code
+ * /etc/stele/host/cluster}. The join stops before the cluster changes if S3 credentials are missing, if a file is
+ * unreadable or too long, or if a destination lies in a directory of the system that the service does not own yet. A
+ * missing mount, and a certificate of the operator's own, cause only a warning.
+ */
 public final class Inheritance {
     /** No value of these keeps a member from starting or from joining. */
     private static final List<String> HARMLESS = List.of(

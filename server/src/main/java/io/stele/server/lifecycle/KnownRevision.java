@@ -28,6 +28,9 @@ import org.slf4j.event.Level;
 /**
  * Finds the highest revision that a restore or a recovery must pass, for {@link RevisionJump}. It asks all its sources
  * at once, and does without those that fail, because a cluster must be recoverable when all else is lost.
+ *
+ * <p>The sources are the member's data and WAL, also if they are damaged; the directories and page files that were set
+ * aside on its host or volume; all timelines in its continuous backup; and the other members that answer.
  */
 public final class KnownRevision {
     private static final Logger LOG = LoggerFactory.getLogger(KnownRevision.class);

@@ -11,6 +11,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * How a read replica that is behind refuses a gRPC call, so that the client repeats it at another member. The replica
  * keeps accepting connections, because it still serves serializable reads and its status.
+ *
+ * <p>A refusal also ends the connection with GOAWAY, so that the next one can reach another member behind a Service or
+ * a TCP proxy.
  */
 final class ReplicaRefusals {
     /** A client that has no other member comes back at once. It then costs at most one handshake in this time. */

@@ -29,7 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Sends spans as etcd does: OTLP over gRPC. The SDK logs failures, at a limited rate. */
+/**
+ * Sends spans as etcd does: OTLP over gRPC. The SDK logs failures, at a limited rate. After a long outage of the
+ * collector, gRPC's backoff can delay the next connection by about two minutes.
+ */
 final class OtlpExporter implements TraceExporter {
     private static final long TIMEOUT_MS_DEFAULT = 10_000;
 

@@ -18,7 +18,12 @@ import java.util.function.Predicate;
  * Samples requests, and reports the stage times that their envelopes have measured. It exists only if tracing is on.
  *
  * <p>As in etcd, the caller's decision holds, and the sampling rate applies to requests without a trace context. A span
- * gets its ID on arrival, so that a follower can name it to the leader.
+ * gets its ID on arrival, so that a follower can name it to the leader. The caller's {@code tracestate} is copied only
+ * to the spans of the member that has received it.
+ *
+ * <p>A span begins when the member has read the whole request, and ends when it hands the last of the reply to the
+ * network. Its stages are always reported in the same order, and a stage that was entered twice has one span with the
+ * sum. A lock or an election shows the requests that it is made of.
  */
 public final class RequestTraces {
     private final SpanSink sink;
