@@ -87,6 +87,10 @@ public final class Mutex {
         /**
          * Whether the lock is believed to be held. It turns false before the lease can expire, and shortly after
          * another client has deleted the key or revoked the lease.
+         *
+         * <p>Such a deletion is noticed within three seconds of being connected to a working member, and the client
+         * leaves a silent member after at most eight seconds. A restore is noticed when the client reconnects, or when
+         * the lease would have expired.
          */
         public boolean isValid() {
             return share.isValid();

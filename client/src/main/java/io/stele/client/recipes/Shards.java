@@ -73,6 +73,8 @@ public final class Shards implements AutoCloseable {
     /**
      * Joins the instances and returns at once, even if the cluster is unreachable.
      *
+     * <p>An instance that comes back with the same ID before its TTL has ended gets the same shards.
+     *
      * @param id unique among the instances, and without a slash
      * @param count the number of shards, each of which takes a lease. An instance owns none while the oldest instance
      *     has another number.

@@ -36,6 +36,9 @@ import java.util.function.Function;
  *
  * <p>This is also where recipes combine. A lock, a leadership or a shard guards the transaction through {@link
  * #require}, and {@link WorkQueue#put(Stm, Bytes)} and {@link WorkQueue.Reservation#acknowledge(Stm)} join it.
+ *
+ * <p>The commit compares each key that the function has used, and the server allows 128 comparisons and 128 writes by
+ * default. A function that only reads has no such limit. An instance belongs to the thread that runs the function.
  */
 public final class Stm {
     /** The isolation level, as in etcd's STM. */
@@ -236,6 +239,10 @@ public final class Stm {
     /**
      * Buffers a put until the commit. This transaction's later reads see the value. A key that exists stays on its
      * lease, unless this transaction has deleted it before.
+     *
+     * <p>If the function has not read the key, the commit first looks up whether it exists. A key that the user may not
+     * read gets a plain put, without its lease. Only the default isolation also detects that another client creates
+     * such a key just before the commit.
      */
     public void put(Bytes key, Bytes value) {
         written.put(key, Objects.requireNonNull(value, "value"));

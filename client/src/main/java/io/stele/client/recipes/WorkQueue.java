@@ -18,6 +18,14 @@ import java.util.concurrent.atomic.AtomicReference;
  * least once.
  *
  * <p>The threads of a process should share one object, which lets them wait with a single watch.
+ *
+ * <p>Workers that reserve at the same moment each get another of the first items, so neighbouring items can start in
+ * either order. If a worker dies while it waits, the item that was meant for it is a few seconds late. The queue leaves
+ * other keys under its name alone.
+ *
+ * <p>{@link #take} and {@link #poll} do not spread items evenly over idle consumers, and just after the other consumers
+ * have gone, an item can wait up to a second. Under contention, each call reads up to 256 KiB of items, so use {@link
+ * #reserve} if many workers compete for long ones.
  */
 public final class WorkQueue {
     private static final int PRIORITY_MAX = 99_999;
@@ -52,7 +60,11 @@ public final class WorkQueue {
             this.reserved = reserved;
         }
 
-        /** Returns how often a worker has got the item, starting with 1. That includes workers that died. */
+        /**
+         * Returns how often a worker has got the item, starting with 1. That includes workers that died.
+         *
+         * <p>A call that times out or is cancelled normally uses no attempt.
+         */
         public long attempts() {
             return reserved.attempts;
         }
