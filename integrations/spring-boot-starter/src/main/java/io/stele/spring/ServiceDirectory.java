@@ -34,6 +34,10 @@ import org.springframework.context.ApplicationEventPublisher;
  * Answers Spring Cloud's discovery clients. One cache follows all services. Once that is loaded,
  * requests are local and get the last known instances during an outage. Changes are announced by a {@link
  * HeartbeatEvent}, on which a gateway reloads its routes.
+ *
+ * <p>If the user may read only some services, each of those gets a watch of its own, and the list of services has only
+ * those that the application has looked up. A key whose value is not an HTTP or HTTPS address is left out, with a
+ * warning.
  */
 final class ServiceDirectory implements SmartInitializingSingleton, AutoCloseable {
     private static final Log LOG = LogFactory.getLog(ServiceDirectory.class);
