@@ -19,6 +19,13 @@ import org.agrona.MutableDirectBuffer;
  * <p>One thread at a time uses an instance: it claims and sends requests, and polls for their replies. Only {@link
  * #await} blocks. A thread that stops polling holds up no other, and no keep-alive: see {@link
  * ClientContext#memoryMax}.
+ *
+ * <p>A reply is held whole until it is polled, so give a large range a limit. In a namespace, ranges end with the
+ * namespace, and an empty single key throws {@link IllegalArgumentException}.
+ *
+ * <p>Failures, retries, new connections, a periodic timer and connections to etcd still allocate. So do request
+ * listeners and tracers, for which {@link SteleClient#statistics} is the alternative. The JDK's TLS allocates for each
+ * record, and from Java 24 on its selector for each wake-up: {@link ClientTls#withNativeProvider} avoids both on Linux.
  */
 public final class BufferClient {
 

@@ -125,6 +125,9 @@ public final class ClientContext {
      * Adds comma-separated endpoints: {@code host:port}, or URLs with the scheme {@code http}, {@code https}, {@code
      * unix} or {@code unixs}. jetcd's targets {@code ip:///host:port,host:port}, {@code dns:///host:port} and {@code
      * dns+srv:///name} work too. Default: {@code 127.0.0.1:2379}.
+     *
+     * <p>{@link SteleClient#connect} looks SRV records up once, and fails without them even if it is lazy. That needs
+     * the JDK's module {@code jdk.naming.dns}.
      */
     public ClientContext endpoints(String list) {
         for (String text : list.split(",", -1)) {
@@ -328,6 +331,9 @@ public final class ClientContext {
      * RESOURCE_EXHAUSTED}. Otherwise the calling thread blocks, in order of arrival, until there is capacity. Its
      * timeout does not run while the requests ahead of it succeed. The client's network and callback threads never
      * block; their requests are queued. Default: false.
+     *
+     * <p>A callback's requests queue up to three quarters of {@link #memoryMax}, and then fail with {@code
+     * RESOURCE_EXHAUSTED}. Keep-alives never wait.
      */
     public ClientContext failFast(boolean value) {
         failFast = value;
@@ -359,6 +365,10 @@ public final class ClientContext {
      * Whether a client that follows the leader connects to all members for its gets of single keys. A linearizable get
      * then takes one round trip, and a near member may serve a serializable one. Otherwise only the leader takes part.
      * Default: true. Setting it to true also implies {@link #followLeader}, unless that is set.
+     *
+     * <p>No follower can fail a get: without their answers it takes two round trips, as ranges and transactions with
+     * comparisons do. A serializable get goes to a member that is clearly nearer than the leader, while that member
+     * keeps up and has the client's revision.
      */
     public ClientContext spreadReads(boolean value) {
         spreadReads = value;
@@ -379,6 +389,8 @@ public final class ClientContext {
      * How long a member may be unresponsive before the client fails over or, outside cluster mode, tries a second
      * connection to it. Default: 500 ms, but a client that does not follow the leader waits until a request has used a
      * third of its timeout.
+     *
+     * <p>A client that has left its home member returns within about a minute after that member works again.
      */
     public ClientContext answerTimeout(Duration value) {
         answerTimeoutNs = value.toNanos();

@@ -149,7 +149,13 @@ public final class GetOptions {
         return copy;
     }
 
-    /** Reads the connected member's state without a quorum check. Faster, but may be stale. */
+    /**
+     * Reads the connected member's state without a quorum check. Faster, but may be stale.
+     *
+     * <p>It never shows a lower revision than the client had seen when the read began, except on etcd or after a
+     * restore. If no reachable member has that revision, it fails with {@code UNAVAILABLE} at its timeout. A new client
+     * can still read the older state.
+     */
     public GetOptions withSerializable() {
         GetOptions copy = copy();
         copy.serializable = true;

@@ -39,6 +39,10 @@ public sealed class KvClient permits NamespacedKv {
      * retries and the wait under back pressure. For a long result it applies to each chunk. The returned client shares
      * this one's connections, and is cheap enough to create for one call.
      *
+     * <p>After the timeout, the status says what the call was waiting for: {@code DEADLINE_EXCEEDED} for its reply or
+     * for other updates of the key, {@code UNAVAILABLE} for a connection, a leader or a deduplication session, and
+     * {@code RESOURCE_EXHAUSTED} for capacity.
+     *
      * @throws IllegalArgumentException unless the timeout is positive
      */
     public KvClient withTimeout(Duration timeout) {

@@ -19,6 +19,8 @@ import org.agrona.DirectBuffer;
  * is called only for {@code QUEUED}: once, or once per frame of a chunked reply. A thread's requests are sent in order
  * while its connection is open and has capacity. Requests that carry an expired auth token fail; the client then logs
  * in again for later ones.
+ *
+ * <p>Handlers run on the network thread, and must never block.
  */
 public final class RawClient {
     private final ConnectionSlot[] connectionSlots;

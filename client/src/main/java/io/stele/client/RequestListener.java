@@ -2,7 +2,11 @@ package io.stele.client;
 
 import io.stele.protocol.codec.ErrorCode;
 
-/** Observes finished requests, for metrics. Called in turn with the stages of futures, so it should not block. */
+/**
+ * Observes finished requests, for metrics. Called in turn with the stages of futures, so it should not block.
+ *
+ * <p>A listener that falls behind by a third of {@link ClientContext#memoryMax} misses requests, with a warning.
+ */
 @FunctionalInterface
 public interface RequestListener {
     /**

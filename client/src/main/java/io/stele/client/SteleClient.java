@@ -27,6 +27,10 @@ import org.agrona.DirectBuffer;
  * <p>Stages attached to a future run on a callback thread, one at a time and in the order of the replies. A stage may
  * wait for another request. One that blocks delays later stages, but not beyond their request timeout: they then run
  * beside it. See {@link ClientContext#callbackExecutor}.
+ *
+ * <p>{@code join} and {@code get} return after the callbacks of the same thread's earlier replies. The client never
+ * uses the common {@code ForkJoinPool}. A connection, latch, discovery or staleness listener that blocks delays only
+ * its own later calls.
  */
 public final class SteleClient implements ClientView, AutoCloseable {
     static final String CLOSED = "the client was closed";

@@ -69,7 +69,11 @@ public final class Watch implements AutoCloseable {
         nextRevision = options.startRevision();
     }
 
-    /** Completes with the store revision when a server has created the watch, or fails if it is rejected. */
+    /**
+     * Completes with the store revision when a server has created the watch, or fails if it is rejected.
+     *
+     * <p>If the member has no room for another watch, this waits until one has.
+     */
     public CompletableFuture<Long> created() {
         return created;
     }

@@ -5,6 +5,9 @@ package io.stele.client;
  *
  * <p>A slow listener delays the client's other watches, but not its requests, keep-alives or locks. Events are not
  * buffered meanwhile: the server reads them from history later. Use {@link Watch#pause} to hold back one watch only.
+ *
+ * <p>A listener must not wait for work of its own thread. For example, {@code created().join()} on a new watch throws
+ * {@link IllegalStateException} there.
  */
 public interface WatchListener {
 

@@ -29,13 +29,14 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "etcd.jar", matches = ".+")
 @ExtendWith(SteleExtension.class)
 final class PackagedIT {
-    private static final Pattern EXAMPLE = Pattern.compile("```java\n([^`]*)```\n\n```text\n([^`]*)```");
+    private static final Pattern EXAMPLE =
+            Pattern.compile("```java\n([^`]*class OnEtcd[^`]*)```\n\n```text\n([^`]*)```");
 
     @Test
     @Tag("slow")
     void shouldRunTheExampleOnBothPathsAndNameTheMissingArtifact(EmbeddedStele server, @TempDir Path directory)
             throws Exception {
-        Matcher example = EXAMPLE.matcher(Files.readString(Path.of("../../docs/java-etcd.md")));
+        Matcher example = EXAMPLE.matcher(Files.readString(Path.of("../../docs/java-client.md")));
         assertTrue(example.find());
         String client = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(jar -> jar.matches(".*/(stele-(client|protocol|transport)|agrona)-[^/]*\\.jar"))
