@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # shares variables with its pages and ../lib/manual.sh
 # The pages whose commands generate load, and so take minutes.
 serve stele
-page docs/checks.md
+page docs/measure.md#check-the-guarantees
 
 page docs/measure.md
 mkdir old new
@@ -11,9 +11,9 @@ instead '--max-rate 50000' '--max-rate 200 --duration 1s --warm-up 1s'
 instead '--context new/context' '--context new/context --rounds 3 --duration 500ms --warm-up 0s'
 instead '+ 60' '+ 20'
 instead '--rate 500' '--rate 100 --duration 3s --warm-up 0s'
-run 'stele-bench example'
 # Each command must reach a verdict. Which one depends on the machine's speed.
-stele-bench() { { command stele-bench "$@" || true; } | grep -E '^(PASS|FAIL|INVALID|chart) '; }
+verdict() { { command stele-bench "$@" || true; } | grep -E '^(PASS|FAIL|INVALID|chart) '; }
+stele-bench() { case $* in example* | *--dry-run) command stele-bench "$@" ;; *) verdict "$@" ;; esac; }
 run_to 'stele-bench clean'
 unset -f stele-bench
 run 'stele-bench clean' 'no run has left anything'
