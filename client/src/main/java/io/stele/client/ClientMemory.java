@@ -24,6 +24,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Each limit is checked before the charge, so a long request or reply neither starves nor needs a limit that fits
  * it. This object's lock guards the accounts, the charges, the {@link CallingThreads} and the {@link CapacityQueue}.
  * Methods that only the queue calls do not take it again, because even that costs an atomic instruction.
+ *
+ * <p>The limits follow the free memory, because several stalled consumers could fill fixed ones. A consumer is not a
+ * calling thread, because one thread runs the callbacks of all callers: with a limit for each thread, a callback's
+ * request could wait for replies that only its own thread can take.
  */
 final class ClientMemory {
     /** More results would delay the callbacks behind them for too long. */

@@ -15,6 +15,9 @@ import java.util.Map;
  * </pre>
  *
  * <p>Only the holder of the slot's lock changes a role. Any thread may read them.
+ *
+ * <p>A lock guards the changes, and not a thread, because the connections of one client can run on several network
+ * threads, and a lost one must be given up before its requests are retried.
  */
 final class ConnectionRoles {
     enum Role {

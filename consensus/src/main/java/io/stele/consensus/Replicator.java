@@ -10,6 +10,10 @@ import io.stele.consensus.progress.ProgressTable;
  *
  * <p>Appends are created only when a batch is taken, so the proposals of a duty cycle are sent together, and a leader
  * that is deposed within the cycle sends none.
+ *
+ * <p>A heartbeat reply makes the leader repeat no entries, because it may have overtaken them, and the copies would
+ * fill a narrow link. So a lost append takes three round trips in a row to repair: a heartbeat, an empty append, and
+ * the entries.
  */
 final class Replicator {
     private final RaftState raft;

@@ -19,6 +19,9 @@ import org.agrona.DirectBuffer;
  * The index grows when a segment is full, and shrinks when a sweep of all segments leaves it mostly empty.
  *
  * <p>If a map cannot be built, the index says so once and keeps the map that it has, if any.
+ *
+ * <p>A reader holds Chronicle's lock on a segment while it copies one entry. If the scheduler stops a reader just then,
+ * the owner's next change in that segment waits for it.
  */
 public final class ChronicleKeyIndex implements KeyIndex {
     /** Every segment is swept once in this time, so an entry stays for at most twice as long after its last read. */

@@ -18,6 +18,9 @@ import org.agrona.concurrent.AtomicBuffer;
  * <p>A key's hash gives its fingerprint and a window of slots. A collision can outdate another key's entry, but never
  * make an outdated one current. A serial number returns after 2^40 entries, long after the sweeps have removed an
  * outdated one.
+ *
+ * <p>A plain table with the revision of the last put, by key hash, would not do: without fingerprints, puts of keys
+ * that are never read would outdate the entries of other keys.
  */
 public final class EntryTags {
     /** No entry has this tag. */

@@ -32,6 +32,9 @@ import java.util.function.Function;
  * <p>A reader waits for its client's write, which the watch usually brings. If a listener holds that watch up, a {@link
  * SecondWatch} brings it. If the member that serves the watches is slow or lost, {@link PrefixReads} asks for the
  * differences. The prefix is listed only at the start, and after the watch has ended.
+ *
+ * <p>The cache never applies its client's write itself, because it would then show a state that the store has never
+ * had.
  */
 final class CacheFollower {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);

@@ -12,6 +12,9 @@ import java.util.concurrent.CompletableFuture;
  * values are read beforehand. A value in the reply could be lost with the connection, and a compaction could then
  * remove its last copy.
  *
+ * <p>The cost is that a consumer also reads the items that its rivals get. Reserving the item first would avoid that,
+ * but would take a lease and a second write.
+ *
  * @param candidates with their values, in the order of their keys
  */
 record QueueRemoval(QueueKeys keys, List<KeyValue> candidates) {

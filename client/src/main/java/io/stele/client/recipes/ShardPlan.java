@@ -15,6 +15,9 @@ import java.util.TreeMap;
  *
  * <p>Each instance computes the plan for itself, and may see the others in the middle of following it. So the plan
  * must stay the same when any of its shards have been released or taken. Instances of all releases must agree on it.
+ *
+ * <p>Rendezvous hashing would need no owners, but spreads a few shards unevenly. A plan that a leader stores would add
+ * an election, and a key that outlives the service.
  */
 final class ShardPlan {
     private ShardPlan() {}

@@ -42,5 +42,9 @@
  * credentials ({@code CallerGate}, and {@code CallerCheck} for the native protocol). The connection is not read during
  * that check, and the result lasts 10 s. Unknown protobuf fields are dropped, and a message's elements are counted
  * before it is decoded ({@code DecodedSize}).
+ *
+ * <p>A full member ends a watch stream with {@code UNAVAILABLE}. Go's client and jetcd give up a watch that is
+ * cancelled, and a stream that fails with {@code RESOURCE_EXHAUSTED}. The price is that a Go client creates the
+ * stream's other watches again.
  */
 package io.stele.gateway;

@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  * Replaces the CA on all members' hosts, from any one of them, in two {@link HostChange}s. All hosts take a {@link
  * CaStep} before any takes the next, so each always trusts the others. The old CA's key stays until every member was
  * seen to serve under the new CA.
+ *
+ * <p>A root that comes with an intermediate stays trusted, with a warning. Strict clients need it, and the operator may
+ * have other clients below it.
  */
 public final class CaReplacement {
     /** The running members. */

@@ -27,6 +27,9 @@ import java.util.stream.Stream;
  *
  * <p>A command takes all steps. The service takes them in two parts: {@link #system} as root before the member starts,
  * and {@link #credentials} in the member, which also {@linkplain LocalAdmin#publish publishes} its URLs.
+ *
+ * <p>The member cannot take root's steps itself, because it can neither create a directory on a new disk nor widen its
+ * own sandbox. So the unit runs them in {@code ExecStartPre}, at the cost of a second JVM for each start.
  */
 public final class Convergence {
     private final Host host;

@@ -6,6 +6,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The order in which every command changes a serving host.
  *
+ * <p>Whether a command goes back depends on how well the member ran before, because a repair of several hosts restores
+ * the quorum only at its end.
+ *
  * @param trial finds out whether the change would work, and leaves the member and its files as they are
  * @param change makes the switch, and keeps what it replaces
  * @param verification observes what the command is about to claim

@@ -15,7 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** Lets a thread of root use files as another account. The kernel then checks each name of each path that it uses. */
+/**
+ * Lets a thread of root use files as another account. The kernel then checks each name of each path that it uses.
+ *
+ * <p>A child process of that account would not do, because it could not read root's inputs.
+ */
 public final class Impersonation implements Closeable {
     /** Null for the identity of the process. */
     private final FileIdentity before;

@@ -13,6 +13,9 @@ import java.util.Set;
  * Turns a token into one member. The token is claimed durably before the membership changes, and every step may be
  * repeated by the host that has claimed it. So a crash or a lost reply never admits a second host, or the same one
  * twice.
+ *
+ * <p>A host fetches the cluster's files before its admission, because its test start needs them. That binds the token
+ * to it, so that a token gives no keys to a second host.
  */
 final class JoinAdmission {
     /** The membership, as a quorum confirms it. */

@@ -3,7 +3,11 @@ package io.stele.server.host;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** A copy of the service's unit and its drop-ins that runs one {@link ServiceTrial}, also while the service runs. */
+/**
+ * A copy of the service's unit and its drop-ins that runs one {@link ServiceTrial}, also while the service runs.
+ *
+ * <p>Beside a running member, the copy runs none of the operator's hooks.
+ */
 final class TrialUnit {
     static final String NAME = "stele-trial";
     static final Path FILE = Path.of("/run/systemd/system/" + NAME + ".service");

@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
  *  request:  MAGIC, nonce, the pod's peer URL, zeros up to LENGTH, so that no reply is longer than its request
  *  reply:    nonce, the fields of {@link VolumeReport}
  * </pre>
+ *
+ * <p>Like a refused connection, a report is not authenticated. It only answers an operator's command.
  */
 final class VolumeReports implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeReports.class);

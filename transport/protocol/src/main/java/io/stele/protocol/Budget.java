@@ -15,6 +15,9 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>One rule applies at each level: <b>a holder may have seven eighths of what the others leave</b>. So the largest
  * holder is refused first, and one that has nothing is refused only when nothing is left. Nothing is taken back.
+ *
+ * <p>The fraction leaves a proxy most of a member, and the others a useful part beside a client that leaks. It cannot
+ * change, because the replicated tables of sessions and tokens use it too.
  */
 public final class Budget {
     /**

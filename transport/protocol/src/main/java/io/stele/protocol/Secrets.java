@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
  * given, and libraries do too, so this is applied where the text leaves the process and not where it is made. It knows
  * a secret in two ways: by its value, from a variable or flag that is meant for one, and by its shape, wherever it was
  * put.
+ *
+ * <p>A plain password in an unrelated flag has neither, and cannot be recognized.
  */
 public final class Secrets {
     private static final String REDACTED = "[redacted]";

@@ -12,6 +12,8 @@ import org.agrona.concurrent.AgentInvoker;
  *
  * <p>No wake-up is lost: each side writes its own flag before it reads the other's, and it clears a flag before it
  * checks for the work that the flag announces.
+ *
+ * <p>It frees the node thread, but costs a wake-up for each message under a light load.
  */
 final class PeerThread implements DriverRunner {
     static final String NAME = "stele-peers";

@@ -7,6 +7,9 @@ import java.io.IOException;
 /**
  * Writes a member's idle mark once a {@link Confirmation} shows that it is true. A deposed leader sees no new entries
  * either, and its mark would let a restore to a later time miss writes.
+ *
+ * <p>The mark tells an idle cluster from a stalled backup, so that a restore can refuse a time that it knows nothing
+ * about. It is replaced, so in a copy of the backup it can be ahead of the log. That is a warning, and not a gap.
  */
 final class IdleMarks {
     private final LogShipper log;

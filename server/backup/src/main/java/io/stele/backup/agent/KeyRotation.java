@@ -10,6 +10,10 @@ import java.nio.file.NoSuchFileException;
 /**
  * Finds the files that keep a series on a retired key: its newest snapshot and its last segment. Retention never
  * deletes those, and an idle cluster would never replace them.
+ *
+ * <p>Idle marks and the owner mark need a key too. A member that is busy or gone does not replace its mark, so
+ * retention deletes old marks. A member abandons a snapshot when the primary key changes, because the command that
+ * looks for the old key's files cannot see an unfinished one.
  */
 final class KeyRotation {
     private final BackupStore store;

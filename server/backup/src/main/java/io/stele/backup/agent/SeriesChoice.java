@@ -22,6 +22,10 @@ import org.slf4j.LoggerFactory;
  * Decides which series this member continues. It must have the right to it ({@link Ownership}), and its log must fit
  * the series' end: after {@code stele continue}, a cluster's own series can hold writes that the cluster has given up.
  * A member gives up a series for its entries, or begins one, only on {@linkplain SeriesEvidence proof}.
+ *
+ * <p>Members that have several series in one destination move to the oldest. A series that replaces a fork, for example
+ * in a new destination, is a fork too. A series of a release up to 0.7.0 has no owner mark. It is inherited by a member
+ * whose {@link Bookmark} names it, unless it has an idle mark with that member's ID from after the bookmark's limit.
  */
 final class SeriesChoice {
     private static final Logger LOG = LoggerFactory.getLogger(SeriesChoice.class);

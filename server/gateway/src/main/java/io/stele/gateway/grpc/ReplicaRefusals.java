@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A refusal also ends the connection with GOAWAY, so that the next one can reach another member behind a Service or
  * a TCP proxy.
+ *
+ * <p>Holding the calls, as a follower without a leader does, would cost each of them the whole request timeout.
  */
 final class ReplicaRefusals {
     /** A client that has no other member comes back at once. It then costs at most one handshake in this time. */

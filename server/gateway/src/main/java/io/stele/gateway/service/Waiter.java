@@ -19,6 +19,9 @@ import java.util.function.Consumer;
  * The key of one {@code Lock} or {@code Campaign} call in its queue. A key that stays after its call has failed would
  * become the holder without the client's knowledge. So once the key may exist, the call outlasts every failure that can
  * pass, such as a lost leader or a replica that is behind, and reports any other only after it has deleted the key.
+ *
+ * <p>The key of a cancelled call is deleted later, unless it has become the first: its client may have repeated the
+ * call elsewhere, and hold the lock.
  */
 final class Waiter {
     private final NodeCalls node;

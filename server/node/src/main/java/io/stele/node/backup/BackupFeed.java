@@ -31,6 +31,11 @@ import org.agrona.concurrent.NanoClock;
 /**
  * The node thread's side of continuous backup. It notes when entries were applied, and serves the {@link BackupAgent}'s
  * calls for applied entries and pinned state. Applied entries are committed, so nothing else can reach a backup.
+ *
+ * <p>A member that installs a snapshot never applies the entries in it. So a leader backs up those entries before it
+ * sends one, and the follower then keeps its WAL until its own backup has resumed. The leader waits only briefly,
+ * because the cluster may need the follower. If that wait times out, and every member that has those entries loses its
+ * WAL before it has backed them up, the backup gets a gap.
  */
 public final class BackupFeed implements BackupHooks, BackupSource {
     /** The state that is pinned at the start is released if no snapshot of it begins for this long. */
