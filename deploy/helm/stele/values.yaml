@@ -14,7 +14,7 @@ image:
 # A removed member's volume claim stays until you delete it.
 replicas: 3
 
-# 0 to 16 further pods that serve clients but never vote, behind the Service NAME-replica: see docs/replicas.md.
+# 0 to 16 further pods that serve clients but never vote, behind the Service NAME-replica: see docs/operate.md.
 # They get nothing of `backup`. Change it like `replicas`. With TLS, both certificates must also be valid for
 # *.NAME-replica-headless.NAMESPACE.svc.cluster.local.
 readReplicas: 0

@@ -81,7 +81,7 @@ public final class FileGuard {
                 ? event + "It has put them back with all acknowledged writes: stop the program that removed them,"
                         + " and restart the member"
                 : event + "Do not stop it, because they exist only in its open files: " + reason
-                        + ". 'stelectl snapshot save' can save its data; see SteleDataFilesLost in docs/runbook.md";
+                        + ". 'stelectl snapshot save' can save its data; see SteleDataFilesLost in docs/recovery.md";
     }
 
     /** Runs a step that may sync, unless files were lost. Returns its work count. */
