@@ -43,11 +43,13 @@ public final class Diagnostics {
     private final PhaseTimes phases = new PhaseTimes();
     private final StallLog stalls;
     private final PeerMonitor peerMonitor;
+    private final CommitProgress progress;
     private final QuorumMonitor quorum;
 
     /** Null if tracing is off. */
     private final RequestTraces traces;
 
+    private Reports reports;
     private long nextPeerCheckNs;
     private long lastTickNs;
 
@@ -71,7 +73,8 @@ public final class Diagnostics {
         slowRequests = new SlowRequestLog(peers, config, nowNs);
         stalls = new StallLog(log, phases, new StallCause(threadUsage, nowNs), config.tickNs(), nowNs);
         peerMonitor = new PeerMonitor(log.status(), peers, leadership);
-        quorum = new QuorumMonitor(log.status(), peers, peerMonitor, config, nowNs);
+        progress = new CommitProgress(log.status(), config, nowNs);
+        quorum = new QuorumMonitor(log.status(), peers, peerMonitor, progress);
         nextPeerCheckNs = nowNs;
     }
 
@@ -88,17 +91,17 @@ public final class Diagnostics {
     }
 
     public boolean cannotCommit() {
-        return quorum.problem() != null;
+        return quorum.hasProblem();
     }
 
-    /** See {@link QuorumMonitor#onHeartbeat}. */
+    /** See {@link CommitProgress#onHeartbeat}. */
     public void onHeartbeat(boolean leaderCannotCommit) {
-        quorum.onHeartbeat(leaderCannotCommit);
+        progress.onHeartbeat(leaderCannotCommit);
     }
 
-    /** See {@link QuorumMonitor#surveyFinding}. */
+    /** What a survey of the members' logs has found; null if there is a leader. */
     public void onSurvey(String finding, boolean awaitsLostWrites) {
-        quorum.onSurvey(finding, awaitsLostWrites);
+        reports.onSurvey(finding, awaitsLostWrites);
     }
 
     public PeerMonitor peerMonitor() {
@@ -148,7 +151,8 @@ public final class Diagnostics {
                 page -> writeMetrics(page, isBehind.getAsBoolean()),
                 pendingCount,
                 watches);
-        return new Reports(config, log, state, responder, quorum, metrics, this::statusPageJson, isBehind);
+        reports = new Reports(config, log, state, responder, quorum, metrics, this::statusPageJson, isBehind);
+        return reports;
     }
 
     /** A duty cycle begins, {@code gapNs} after the previous one, or {@code awakeGapNs} without planned sleep. */
@@ -156,19 +160,17 @@ public final class Diagnostics {
         counters.onCycle(gapNs);
         if (stalls.onCycle(awakeGapNs, nowNs)) {
             peerMonitor.onPause(awakeGapNs);
-            quorum.onPause(awakeGapNs);
+            progress.onPause(quorum.hasProblem() ? 0 : awakeGapNs);
         }
         phases.onCycle(nowNs);
     }
 
-    /** See {@link QuorumMonitor#onDisk} for the first three. */
+    /** See {@link QuorumMonitor#onTick} for the first three. */
     public void onTick(String diskStall, boolean isDiskHung, String diskSlowness, long fsyncWaitNs, long nowNs) {
         lastTickNs = nowNs;
         stalls.onTick(state.areFilesLost() ? 0 : fsyncWaitNs, nowNs);
-        quorum.onFiles(state.lostFilesProblem());
-        quorum.onDisk(diskStall, isDiskHung, diskSlowness);
         if (state.lostReason() == null) { // it has no quorum by intent
-            quorum.onTick(nowNs);
+            quorum.onTick(state.lostFilesProblem(), diskStall, isDiskHung, diskSlowness, nowNs);
         }
         stats.window().onTick(nowNs);
         if (nowNs - nextPeerCheckNs >= 0) {
@@ -204,10 +206,10 @@ public final class Diagnostics {
                 && RequestStats.isWrite(request.type())) {
             counters.onProposalFailed();
             if (request.isExpired(nowNs)) {
-                quorum.onWriteTimedOut(nowNs);
+                progress.onWriteTimedOut(nowNs);
             }
         } else if (code == ErrorCode.OK && RequestStats.isWrite(request.type())) {
-            quorum.onWriteSucceeded(nowNs);
+            progress.onWriteSucceeded(nowNs);
         }
     }
 
@@ -230,7 +232,7 @@ public final class Diagnostics {
         stalls.write(page);
         SnapshotReport.write(page, counters.snapshots());
         BackupReport.write(page, backup.apply(lastTickNs));
-        page.gauge("stele_commit_stalled", "1 while writes cannot be committed.", quorum.problem() == null ? 0 : 1);
+        page.gauge("stele_commit_stalled", "1 while writes cannot be committed.", quorum.hasProblem() ? 1 : 0);
         page.gauge("stele_replica_behind", "1 while this read replica is behind or cut off.", isBehind ? 1 : 0);
         FollowState follow = state.machine().followState();
         page.gauge(

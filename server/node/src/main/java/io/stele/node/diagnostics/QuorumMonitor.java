@@ -1,9 +1,7 @@
 package io.stele.node.diagnostics;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.node.envelope.Envelope;
 import io.stele.node.member.Peers;
-import io.stele.node.settings.NodeConfig;
 import io.stele.protocol.codec.MemberProblem;
 import java.util.Arrays;
 import java.util.List;
@@ -12,51 +10,27 @@ import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notices that writes cannot be committed or applied, and says why, in the log and in the member's status. */
+/** Says why writes cannot be committed or applied, in the log and in the member's status. */
 final class QuorumMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumMonitor.class);
-    private static final long TIMEOUT_NS_MIN = TimeUnit.SECONDS.toNanos(3);
-
-    /** Members of a cluster do not start at the same moment. */
-    private static final long START_UP_NS = TimeUnit.SECONDS.toNanos(10);
-
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final RaftStatus raft;
     private final Peers peers;
     private final PeerMonitor monitor;
-    private final long timeoutNs;
-    private long commitIndex;
-    private long committedNs;
-    private long healthyNs;
+    private final CommitProgress progress;
+    private MemberProblem problemCode = MemberProblem.NONE;
 
-    /** How long recent commits took. One that is no slower than twice that is not a problem, unless it times out. */
-    private long commitTookNs;
+    /** Only shown, never decided by. */
+    private String problem;
 
     private long reportedNs;
-    private long timedOutNs;
-    private long succeededNs;
-    private boolean hasTimedOut;
-    private boolean isForwardingLost;
-    private boolean isLeaderStuck;
-    private String lostFiles;
-    private String diskStall;
-    private boolean isDiskHung;
-    private String diskSlowness;
-    private String problem;
-    private MemberProblem problemCode = MemberProblem.NONE;
-    private String surveyFinding;
-    private boolean awaitsLostWrites;
 
-    QuorumMonitor(RaftStatus raft, Peers peers, PeerMonitor monitor, NodeConfig config, long nowNs) {
+    QuorumMonitor(RaftStatus raft, Peers peers, PeerMonitor monitor, CommitProgress progress) {
         this.raft = raft;
         this.peers = peers;
         this.monitor = monitor;
-        timeoutNs = Math.max(TIMEOUT_NS_MIN, config.leaderlessNs());
-        commitIndex = raft.commitIndex();
-        committedNs = nowNs;
-        succeededNs = nowNs;
-        healthyNs = nowNs + START_UP_NS;
+        this.progress = progress;
     }
 
     /** Why writes cannot be committed; null if there is no sign of that. */
@@ -64,101 +38,45 @@ final class QuorumMonitor {
         return problem;
     }
 
+    boolean hasProblem() {
+        return problemCode != MemberProblem.NONE;
+    }
+
     MemberProblem problemCode() {
         return problemCode;
     }
 
     /**
-     * A follower that receives no entries cannot see that its leader commits nothing, so the heartbeats carry that
-     * fact.
+     * Each text is null if there is nothing to say.
+     *
+     * @param lostFiles what the operator must know of deleted data files
+     * @param diskStall what waits for this member's disk without progress
+     * @param diskSlowness in what way that disk is slow
      */
-    void onHeartbeat(boolean cannotCommit) {
-        isLeaderStuck = cannotCommit;
-    }
-
-    /** The only sign of forwarded writes that are lost on the way. */
-    void onWriteTimedOut(long nowNs) {
-        if (nowNs - committedNs >= timeoutNs) {
-            hasTimedOut = true;
-        } else if (nowNs - succeededNs >= Envelope.TIMEOUT_NS) {
-            isForwardingLost = true;
-        }
-        timedOutNs = nowNs;
-    }
-
-    void onWriteSucceeded(long nowNs) {
-        succeededNs = nowNs;
-        isForwardingLost = false;
-    }
-
-    /** What waits for this member's disk without progress, and in what way that disk is slow; null for nothing. */
-    void onDisk(String stall, boolean isHung, String slowness) {
-        isDiskHung = isHung;
-        diskStall = stall;
-        diskSlowness = slowness;
-    }
-
-    /** What the operator must know of deleted data files; null if there are none. */
-    void onFiles(String text) {
-        lostFiles = text;
-    }
-
-    /** What a survey of the members' logs has found; null if there is a leader. */
-    String surveyFinding() {
-        return surveyFinding;
-    }
-
-    boolean awaitsLostWrites() {
-        return awaitsLostWrites;
-    }
-
-    void onSurvey(String finding, boolean isWaiting) {
-        surveyFinding = finding;
-        awaitsLostWrites = isWaiting;
-    }
-
-    void onPause(long pauseNs) {
-        healthyNs += problem == null ? pauseNs : 0;
-    }
-
-    void onTick(long nowNs) {
-        boolean hasCommitted = raft.commitIndex() != commitIndex;
-        if (hasCommitted) {
-            commitIndex = raft.commitIndex();
-            commitTookNs = Math.max(Math.min(nowNs - healthyNs, nowNs - committedNs), commitTookNs / 2);
-            committedNs = nowNs;
-        }
-        hasTimedOut &= !hasCommitted && nowNs - timedOutNs < Envelope.TIMEOUT_NS;
-        isLeaderStuck &= !raft.isLeader();
-        isForwardingLost &= isFollowing() && nowNs - timedOutNs < Envelope.TIMEOUT_NS;
-        boolean commits =
-                hasCommitted || (raft.isLed() && commitIndex >= raft.lastIndex() && !hasTimedOut && !isLeaderStuck);
+    void onTick(String lostFiles, String diskStall, boolean isDiskHung, String diskSlowness, long nowNs) {
+        boolean commits = progress.onTick(nowNs);
         if (lostFiles != null) {
             // Never DISK_HUNG, for which a supervisor would kill the process, and with it the last copy of the files.
-            problemCode = MemberProblem.DISK_STALLED;
-            report(lostFiles, nowNs);
+            report(MemberProblem.DISK_STALLED, lostFiles, nowNs);
         } else if (diskStall != null) {
-            problemCode = isDiskHung ? MemberProblem.DISK_HUNG : MemberProblem.DISK_STALLED;
-            report("cannot apply: " + diskStall + "; check this member's disk", nowNs);
-        } else if (commits && !isForwardingLost && !lacksStreamsToLeader()) {
-            if (problem != null) {
-                LOG.info("writes are committed and applied again; the commit index is {}", commitIndex);
+            MemberProblem code = isDiskHung ? MemberProblem.DISK_HUNG : MemberProblem.DISK_STALLED;
+            report(code, "cannot apply: " + diskStall + "; check this member's disk", nowNs);
+        } else if (commits && !progress.isForwardingLost() && !lacksStreamsToLeader()) {
+            if (hasProblem()) {
+                LOG.info("writes are committed and applied again; the commit index is {}", raft.commitIndex());
             }
             problem = null;
             problemCode = MemberProblem.NONE;
-            healthyNs = nowNs;
-        } else if (hasTimedOut || problem != null || nowNs - healthyNs >= patienceNs()) {
-            problemCode = MemberProblem.CANNOT_COMMIT;
-            report("cannot commit: " + (commits || lacksStreamsToLeader() ? forwardingReason() : reason(nowNs)), nowNs);
+            progress.onHealthy(nowNs);
+        } else if (hasProblem() || progress.isOverdue(nowNs)) {
+            String reason = commits || lacksStreamsToLeader() ? forwardingReason() : reason(diskSlowness, nowNs);
+            report(MemberProblem.CANNOT_COMMIT, "cannot commit: " + reason, nowNs);
         }
     }
 
-    private long patienceNs() {
-        return Math.max(timeoutNs, Math.min(2 * commitTookNs, Envelope.TIMEOUT_NS));
-    }
-
-    private void report(String text, long nowNs) {
-        boolean isNew = problem == null;
+    private void report(MemberProblem code, String text, long nowNs) {
+        boolean isNew = !hasProblem();
+        problemCode = code;
         problem = text;
         if (isNew || nowNs - reportedNs >= REPEAT_NS) {
             reportedNs = nowNs;
@@ -166,12 +84,8 @@ final class QuorumMonitor {
         }
     }
 
-    private boolean isFollowing() {
-        return raft.isLed() && !raft.isLeader();
-    }
-
     private boolean lacksStreamsToLeader() {
-        return isFollowing() && !(peers.isConnected(raft.leaderId()) && peers.isHeard(raft.leaderId()));
+        return progress.isFollowing() && !(peers.isConnected(raft.leaderId()) && peers.isHeard(raft.leaderId()));
     }
 
     private String forwardingReason() {
@@ -182,10 +96,11 @@ final class QuorumMonitor {
                 + " UDP traffic between the peer ports";
     }
 
-    private String reason(long nowNs) {
+    private String reason(String diskSlowness, long nowNs) {
         if (raft.membership().isEmpty()) {
             return "this member has no state yet and hears no leader; check UDP traffic between the peer ports";
         }
+        long commitIndex = raft.commitIndex();
         long[] voters = raft.membership().voters();
         List<String> unreachable = describe(voters, id -> !monitor.isActive(id, nowNs));
         int reachable = voters.length - unreachable.size();

@@ -42,6 +42,8 @@ public final class Reports {
     private final ExpandableDirectByteBuffer buffer = new ExpandableDirectByteBuffer(512);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final StatusReplyEncoder encoder = new StatusReplyEncoder();
+    private String surveyFinding;
+    private boolean awaitsLostWrites;
 
     Reports(
             NodeConfig config,
@@ -62,6 +64,11 @@ public final class Reports {
         this.log = log;
         level = log.level();
         raft = log.status();
+    }
+
+    void onSurvey(String finding, boolean isWaiting) {
+        surveyFinding = finding;
+        awaitsLostWrites = isWaiting;
     }
 
     public void status(Envelope request) {
@@ -175,21 +182,21 @@ public final class Reports {
         } else if (isBehind.getAsBoolean()
                 && (problem == MemberProblem.NONE || problem == MemberProblem.CANNOT_COMMIT)) {
             problem = MemberProblem.REPLICA_BEHIND;
-            errors.add(ApiError.REPLICA_BEHIND.text() + (quorum.problem() == null ? "" : "; " + quorum.problem()));
-        } else if (quorum.problem() != null) {
+            errors.add(ApiError.REPLICA_BEHIND.text() + (quorum.hasProblem() ? "; " + quorum.problem() : ""));
+        } else if (quorum.hasProblem()) {
             errors.add("stele: " + quorum.problem());
         }
         encoder.problem(problem).problemLine(problem == MemberProblem.NONE ? 0 : errors.size());
         if (!log.durableCommit().hasCaughtUp()) {
             errors.add("stele: this member has not caught up with its cluster yet, and serves no clients");
         }
-        boolean isOutage = quorum.problem() != null || quorum.surveyFinding() != null || state.lostReason() != null;
+        boolean isOutage = quorum.hasProblem() || surveyFinding != null || state.lostReason() != null;
         if (isOutage && !raft.isLed() && !raft.isLeader()) {
             errors.add("stele: " + survivor.describe());
         }
-        if (quorum.surveyFinding() != null) {
-            errors.add("stele: " + quorum.surveyFinding());
+        if (surveyFinding != null) {
+            errors.add("stele: " + surveyFinding);
         }
-        encoder.lostWritesLine(quorum.awaitsLostWrites() ? errors.size() : 0);
+        encoder.lostWritesLine(awaitsLostWrites ? errors.size() : 0);
     }
 }
