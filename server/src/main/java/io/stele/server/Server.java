@@ -372,9 +372,10 @@ public final class Server implements AutoCloseable {
             Node node = openNode();
             opened = node;
             if (warmUpTimeoutNs > 0 && !node.others().isEmpty()) {
-                link.closeClientPorts(); // the cluster may have grown since its flags were written
+                link.listenPorts().closeClientPorts(); // the cluster may have grown since its flags were written
             }
-            warmUp = new WarmUp(config, node, warmUpTimeoutNs, link::reopenClientPorts, Server::launchScratch);
+            warmUp = new WarmUp(
+                    config, node, warmUpTimeoutNs, link.listenPorts()::reopenClientPorts, Server::launchScratch);
             return new Server(
                     this,
                     node,
@@ -471,7 +472,7 @@ public final class Server implements AutoCloseable {
             idle = sleep.idle();
             link = sleep.link();
             if ((warmUpTimeoutNs > 0 && !listeners.listensEarly()) || isScratch) {
-                link.closeClientPorts(); // opening them first has shown that they are free
+                link.listenPorts().closeClientPorts(); // opening them first has shown that they are free
             }
             listeners.start(
                     link,

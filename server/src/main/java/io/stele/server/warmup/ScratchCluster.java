@@ -78,9 +78,9 @@ public final class ScratchCluster implements AutoCloseable {
         }
         TlsContext clientTls = hasClientTls ? TlsContext.forClient(tls) : null;
         for (ScratchMember member : members) { // only the load gets in: nothing here checks users
-            member.link().reopenClientPorts();
+            member.link().listenPorts().reopenClientPorts();
             load.connect(HOST, member.clientPort(), clientTls);
-            member.link().closeClientPorts();
+            member.link().listenPorts().closeClientPorts();
         }
         return true;
     }

@@ -41,7 +41,7 @@ class NodeSleepTest {
                     sleep.idle().idle();
                 }
                 earlyEnd.run();
-                assertEquals(0, link.connectionCount());
+                assertEquals(0, link.listenPorts().connectionCount());
             }
             lateEnd.run(); // the peer network is closed last
         }

@@ -3,7 +3,6 @@ package io.stele.transport.client;
 import static io.stele.transport.socket.FrameDescriptor.FRAME_LENGTH_MIN;
 import static io.stele.transport.socket.FrameDescriptor.HANDSHAKE_FRAME_LENGTH_MAX;
 import static io.stele.transport.socket.FrameDescriptor.LENGTH_LENGTH;
-import static io.stele.transport.socket.FrameDescriptor.PREFACE_LENGTH;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -22,7 +21,6 @@ import io.stele.protocol.codec.PingRequestDecoder;
 import io.stele.protocol.codec.ProbeRequestDecoder;
 import io.stele.protocol.codec.SetCredentialsDecoder;
 import io.stele.protocol.codec.SetTimeoutDecoder;
-import io.stele.transport.socket.CallerTimeouts;
 import io.stele.transport.socket.FrameDescriptor;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -33,7 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The server's side of one native connection: preface, handshake, requests and Goodbye.
  *
  * <p>Complete frames are copied from the socket's read buffer straight to the ingress ring. Only a frame that arrives
- * in pieces is collected, in a buffer that grows with the bytes received, never with the announced length.
+ * in pieces is collected, in a {@link PartialFrame}.
  *
  * <p>The network thread owns all state here, except {@link Egress}, which the node thread owns.
  */
@@ -55,15 +53,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long LINGER_CLOSING_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int SNIFFED_LENGTH_MAX = 64;
-    private static final String UNSUPPORTED_VERSION = "the client's version of the native protocol is not supported";
     private static final String CLIENT_TOO_OLD =
             "the client is older than release 0.9.0; upgrade the Java client, stelectl or stele to 0.9.0 or newer";
 
     /** Reading stops when this many ping replies are unsent because the client does not read. */
     static final int UNSENT_PONGS_MAX = 64;
-
-    private static final int COLLECTED_LENGTH_MIN = 256;
 
     final NetworkLoop loop;
     final Channel channel;
@@ -72,7 +66,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private final NettyClientLink link;
     private final ListenPoint point;
     private final ClientLinkContext context;
-    private final PartialBudget.Holder partial;
+    private final PartialFrame partial;
+    private final ProtocolSniffer sniffer;
+    private final LongRequestGate gate;
+    private final CallerDeadline deadline = new CallerDeadline();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
 
     /** The lengths of the buffers that the socket has not taken yet. */
@@ -81,16 +78,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private int unsentPongs;
 
     private State state = State.SNIFFING;
-    /** Why the connection is refused as soon as its first bytes tell the protocol; null if it is admitted. */
-    private String refusal;
-
-    private final Clearance clearance = new Clearance();
-    /** Whether the node is checking the client's credentials, before a long request is buffered. */
-    private boolean isChecking;
-    /** Whether the long request that is arriving may be buffered. */
-    private boolean isFrameCleared;
-    /** The remaining bytes of a refused request, which are discarded. */
-    private int skippedLength;
 
     private long id;
     private Caller caller = Caller.ANONYMOUS;
@@ -98,28 +85,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     /** The sender of the last request in the node's queue. */
     private Caller queuedCaller;
 
-    /** From the last SetTimeout. */
-    private long callerTimeoutNs;
-
-    /**
-     * The wait in the client, but no more than the time left. Another member or the network may have caused that wait,
-     * and a request that had less than half of its timeout here says little about callers that have all of it.
-     */
-    private long callerSpentNs;
-
-    /**
-     * When the client sent the last SetTimeout, by this member's clock. Each states the time since the one before it,
-     * so one that is read later than that has waited in the socket.
-     */
-    private long sentNs;
-
-    /** Whether the connection was paused since the last sweep, and in the interval before. If not, it has no queue. */
-    private boolean hasPaused;
-
-    private boolean hadPaused;
-
     private int clientFrameLengthMax;
-    private ByteBuf collected;
     private long requestCount;
     private boolean isPaused;
     private boolean isRegistered;
@@ -140,7 +106,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         this.channel = channel;
         this.context = link.context();
         this.egress = new Egress(this, channel.alloc());
-        partial = loop.partialBudget.open(channel, this::resume);
+        partial = new PartialFrame(channel.alloc(), loop.partialBudget.open(channel, this::resume));
+        sniffer = new ProtocolSniffer(this, link, point);
+        gate = new LongRequestGate(this, link);
     }
 
     @Override
@@ -180,24 +148,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         lastWriteNs = startedNs;
         loop.add(this);
         caller = ChannelCaller.of(channel, point.isPeerPort());
-        AcceptedSocket slot = AcceptedSocket.of(channel);
-        refusal = slot.refusal;
-        if (refusal != null) {
-            if (!maySpeakAnotherProtocol()) {
-                goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refusal);
-            }
-        } else if (point.use() != PortUse.METRICS
-                && (point.isPeerPort()
-                        || !link.requiresAuthentication()
-                        || !ChannelCaller.certificates(channel).isEmpty())) {
-            link.limit(point).onAuthenticated(slot);
-        }
+        sniffer.admit();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext handlerContext) {
         state = State.CLOSED;
-        releaseCollected();
+        partial.release();
         loop.remove(this);
         unregister();
     }
@@ -220,13 +177,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     public void channelRead(ChannelHandlerContext handlerContext, Object message) {
         ByteBuf received = DirectBuffers.offHeap((ByteBuf) message, channel.alloc());
         lastReadNs = loop.nowNs();
-        if (collected == null) {
+        if (partial.isEmpty()) {
             decode(received);
             keep(received);
-        } else if (collect(received)) {
+        } else if (partial.append(
+                received, state == State.OPEN ? context.frameLengthMax() : HANDSHAKE_FRAME_LENGTH_MAX)) {
             decodeCollected();
+        } else {
+            overloaded();
         }
-        awaitTurn();
+        if (!isPaused && state == State.OPEN && partial.requestTurn()) {
+            pause();
+        }
     }
 
     @Override
@@ -236,21 +198,31 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     // ---- reading
 
+    private void keep(ByteBuf received) {
+        if (!received.isReadable() || state == State.CLOSED) {
+            received.release();
+            return;
+        }
+        frameStartedNs = lastReadNs;
+        if (!partial.keep(received)) {
+            overloaded();
+        }
+    }
+
+    private void overloaded() {
+        partial.release();
+        goodbye(GoodbyeReason.OVERLOADED, "the memory limit for partly received requests is reached");
+    }
+
     private void decodeCollected() {
-        ByteBuf bytes = collected;
+        ByteBuf bytes = partial.take();
         int start = bytes.readerIndex();
-        collected = null;
         decode(bytes);
-        if (bytes.readerIndex() != start) {
+        boolean hasAdvanced = bytes.readerIndex() != start;
+        if (hasAdvanced) {
             frameStartedNs = lastReadNs;
-            partial.endTurn();
         }
-        if (bytes.isReadable()) {
-            collected = bytes;
-        } else {
-            bytes.release();
-            partial.release(partial.held());
-        }
+        partial.putBack(bytes, hasAdvanced);
     }
 
     /** Consumes all complete frames, or handshake steps, in the buffer. */
@@ -258,7 +230,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         boolean progress = true;
         while (progress && in.isReadable()) {
             progress = switch (state) {
-                case SNIFFING -> sniff(in);
+                case SNIFFING -> sniffer.sniff(in);
                 case HANDSHAKE -> handshake(in);
                 case OPEN -> request(in);
                 case CLOSING, CLOSED -> discard(in);
@@ -271,89 +243,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         return false;
     }
 
-    private boolean sniff(ByteBuf in) {
-        if (!point.use().isNative()) {
-            return sniffOtherProtocols(in, 0);
-        }
-        int length = Math.min(in.readableBytes(), PREFACE_LENGTH);
-        for (int i = 0; i < length; i++) {
-            if (in.getByte(in.readerIndex() + i) != FrameDescriptor.preface().getByte(i)) {
-                return sniffOtherProtocols(in, i);
-            }
-        }
-        if (length < PREFACE_LENGTH) {
-            return false;
-        }
-        in.skipBytes(PREFACE_LENGTH);
+    void onPreface() {
         state = State.HANDSHAKE;
-        if (refusal != null) {
-            goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refusal);
-        }
-        return true;
     }
 
-    private boolean sniffOtherProtocols(ByteBuf in, int matched) {
-        boolean more = false;
-        int length = Math.min(in.readableBytes(), SNIFFED_LENGTH_MAX);
-        view.wrap(in.memoryAddress() + in.readerIndex(), length);
-        for (PortProtocol protocol : point.protocols()) {
-            switch (protocol.sniff(view, length)) {
-                case YES -> {
-                    if (refusal != null) {
-                        refuseOtherProtocol(in);
-                        return true;
-                    }
-                    adopt(protocol, in);
-                    return false;
-                }
-                case MORE -> more = true;
-                case NO -> {}
-            }
-        }
-        if (more && length < SNIFFED_LENGTH_MAX) {
-            return false;
-        }
-        ByteBuf reply = point.isPeerPort() ? PeerPortRefusal.reply(in) : null;
-        if (reply != null) {
-            end(GoodbyeReason.BAD_PREFACE, PeerPortRefusal.TEXT, reply);
-        } else if (matched == PREFACE_LENGTH - 2) {
-            endNative(GoodbyeReason.UNSUPPORTED_VERSION, UNSUPPORTED_VERSION);
-        } else if (view.getByte(0) == TlsHandshake.FIRST_BYTE) {
-            endNative(
-                    GoodbyeReason.BAD_PREFACE,
-                    "the client started TLS on a plaintext port; it must use an http:// URL");
-        } else {
-            endNative(GoodbyeReason.BAD_PREFACE, "the client's protocol is not served on this port");
-        }
-        return true;
-    }
-
-    /** A gRPC client gets a plain close. After an HTTP/2 handshake, it would connect again without a backoff. */
-    private void refuseOtherProtocol(ByteBuf in) {
-        ByteBuf reply = HttpRefusal.beginsHttp1(in)
-                ? HttpRefusal.reply(in, "503 Service Unavailable", refusal)
-                : Unpooled.EMPTY_BUFFER;
-        end(GoodbyeReason.TOO_MANY_CONNECTIONS, refusal, reply);
-    }
-
-    private void adopt(PortProtocol protocol, ByteBuf in) {
-        ByteBuf received = in.retainedSlice();
-        in.skipBytes(in.readableBytes());
+    /** Leaves the channel to another protocol. */
+    void leave() {
         state = State.CLOSED;
-        releaseCollected();
+        partial.release();
         loop.remove(this);
-
         channel.pipeline().remove(this);
-        HeldReads held = channel.pipeline().get(HeldReads.class);
-        if (held != null) {
-            held.putBack(received);
-        }
-        try {
-            protocol.adopt(channel, held == null ? received : Unpooled.EMPTY_BUFFER);
-        } catch (RuntimeException | OutOfMemoryError e) { // such as no thread or descriptor left to start the gateway
-            link.goodbye(GoodbyeReason.OVERLOADED, channel, "cannot serve the client's protocol: " + e);
-            channel.close();
-        }
     }
 
     /** The payload length of the frame that starts here: 0 if it is incomplete, -1 if it was refused. */
@@ -391,13 +290,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             return true;
         }
         clientFrameLengthMax = (int) Math.min(hello.frameLengthMax(), FrameDescriptor.FRAME_LENGTH_CEILING);
-        sentNs = lastReadNs;
+        deadline.onHello(lastReadNs);
         hello.skipClientName();
         if (!useToken(Handshakes.token(hello))) {
             return true;
         }
         if (link.table().add(this) == 0) { // the evicted connection is still closing
-            goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, link.limit(point).refusal());
+            goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, link.ports.limit(point).refusal());
             return true;
         }
         if (!link.ingress().offer(Ingress.CONNECTED, id)) {
@@ -415,13 +314,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     private boolean request(ByteBuf in) {
-        if (skippedLength > 0) {
-            int skipped = Math.min(skippedLength, in.readableBytes());
-            skippedLength -= skipped;
-            in.skipBytes(skipped);
+        if (gate.skipsRefused(in)) {
             return true;
         }
-        if (awaitsCheck(in)) {
+        if (gate.awaitsCheck(in, caller)) {
             return false;
         }
         int length = completeFrame(in, context.frameLengthMax());
@@ -455,46 +351,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             requestCount++;
         }
         in.skipBytes(LENGTH_LENGTH + length);
-        isFrameCleared = false;
+        gate.onRequestRead();
         return true;
     }
 
-    /** Whether the frame that starts here is a long one of a client that the node has yet to authenticate. */
-    private boolean awaitsCheck(ByteBuf in) {
-        int length = in.readableBytes() < LENGTH_LENGTH ? 0 : in.getIntLE(in.readerIndex());
-        if (length <= Clearance.UNCHECKED_LENGTH_MAX || length > context.frameLengthMax() || isFrameCleared) {
-            return false;
-        }
-        if (!isChecking && (!link.requiresAuthentication() || clearance.covers(caller.token(), loop.nowNs()))) {
-            isFrameCleared = true;
-            return false;
-        }
-        int idOffset = LENGTH_LENGTH + FRAME_LENGTH_MIN;
-        if (in.readableBytes() >= idOffset + Long.BYTES) {
-            pause();
-            if (!isChecking && unsentPongs < UNSENT_PONGS_MAX) {
-                isChecking = true;
-                long correlationId = in.getLongLE(in.readerIndex() + idOffset);
-                new CallerCheck(link, channel, caller, correlationId, error -> onChecked(error, length)).start();
-            }
-        }
-        return true;
-    }
-
-    private void onChecked(ByteBuf error, int length) {
-        isChecking = false;
-        if (error == null) {
-            isFrameCleared = true;
-            clearance.grant(caller.token(), loop.nowNs());
-        } else {
-            skippedLength = LENGTH_LENGTH + length;
-            replyDirectly(error);
-        }
-        resume();
+    boolean canReplyDirectly() {
+        return unsentPongs < UNSENT_PONGS_MAX;
     }
 
     /** Sends a reply that does not involve the node. */
-    private void replyDirectly(ByteBuf frame) {
+    void replyDirectly(ByteBuf frame) {
         unsentPongs++;
         channel.writeAndFlush(frame).addListener(sent -> {
             unsentPongs--;
@@ -506,16 +372,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         int length = hasContext ? frameLength - TracedFrame.CONTEXT_LENGTH : frameLength;
         TraceParent trace = hasContext && context.isTracing ? TracedFrame.parent(view, frameLength) : null;
         Caller sender = caller.withTrace(trace);
-        long waitedNs = waitInSocketNs(callerTimeoutNs / CallerTimeouts.STEPS);
-        long timeoutNs = callerTimeoutNs == 0 ? 0 : Math.max(1, callerTimeoutNs - waitedNs);
-        long spentNs = callerSpentNs + callerTimeoutNs - timeoutNs;
+        long timeoutNs = deadline.leftNs(lastReadNs);
         return (!point.isPeerPort() && loop.offerToReader(this, sender, lastReadNs, timeoutNs, view, 0, length))
-                || enqueue(sender, lastReadNs, timeoutNs, spentNs, view, length);
-    }
-
-    /** The wait of the frame that was just read, which the client sent at most this long after {@link #sentNs}. */
-    private long waitInSocketNs(long laterNs) {
-        return hasPaused || hadPaused ? Math.max(0, lastReadNs - sentNs - laterNs) : 0;
+                || enqueue(sender, lastReadNs, timeoutNs, deadline.spentNs(timeoutNs), view, length);
     }
 
     /** Only the I/O thread answers probes. If the client's replies are backed up, the probe waits here. */
@@ -565,9 +424,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         if (setting == null) {
             goodbye(GoodbyeReason.MALFORMED, "SetTimeout is malformed");
         } else {
-            callerTimeoutNs = TimeUnit.MILLISECONDS.toNanos(setting.timeoutMs());
-            callerSpentNs = Math.min(callerTimeoutNs, TimeUnit.MILLISECONDS.toNanos(setting.spentMs()));
-            sentNs = lastReadNs - waitInSocketNs(TimeUnit.MILLISECONDS.toNanos(setting.intervalMs()));
+            deadline.onSetting(setting, lastReadNs);
         }
     }
 
@@ -594,84 +451,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         return true;
     }
 
-    // ---- incomplete frames
-
-    /** Keeps the unconsumed bytes. A short rest is copied, so that it does not pin a large read buffer. */
-    private void keep(ByteBuf received) {
-        int length = received.readableBytes();
-        if (length == 0 || state == State.CLOSED) {
-            received.release();
-            return;
-        }
-        frameStartedNs = lastReadNs;
-        if (length >= received.capacity() / 2) {
-            collected = received;
-        } else {
-            collected = channel.alloc().directBuffer(Math.max(COLLECTED_LENGTH_MIN, length));
-            collected.writeBytes(received);
-            received.release();
-        }
-        if (!partial.tryHold(collected.capacity())) {
-            overloaded();
-        }
-    }
-
-    private boolean collect(ByteBuf received) {
-        int before = collected.capacity();
-        int needed = collected.readableBytes() + received.readableBytes();
-        if (received.readableBytes() > collected.writableBytes()) {
-            ByteBuf larger = channel.alloc().directBuffer(Math.max(needed, Math.min(2 * before, growthMax())));
-            larger.writeBytes(collected);
-            collected.release();
-            collected = larger;
-        }
-        collected.writeBytes(received);
-        received.release();
-        if (!partial.tryHold(collected.capacity())) {
-            overloaded();
-            return false;
-        }
-        return true;
-    }
-
-    private int growthMax() {
-        return LENGTH_LENGTH + (state == State.OPEN ? context.frameLengthMax() : HANDSHAKE_FRAME_LENGTH_MAX);
-    }
-
-    private void overloaded() {
-        releaseCollected();
-        goodbye(GoodbyeReason.OVERLOADED, "the memory limit for partly received requests is reached");
-    }
-
-    /** While memory is short, stops reading a long frame until other connections have finished theirs. */
-    private void awaitTurn() {
-        if (collected == null
-                || isPaused
-                || state != State.OPEN
-                || collected.readableBytes() < LENGTH_LENGTH
-                || collected.getIntLE(collected.readerIndex()) <= Clearance.UNCHECKED_LENGTH_MAX) {
-            return;
-        }
-        partial.requestTurn();
-        if (partial.awaitsTurn()) {
-            pause();
-        }
-    }
-
-    private void releaseCollected() {
-        partial.release(partial.held());
-        if (collected != null) {
-            collected.release();
-            collected = null;
-        }
-    }
-
     // ---- pausing
 
-    private void pause() {
+    void pause() {
         if (!isPaused) {
             isPaused = true;
-            hasPaused = true;
+            deadline.onPause();
             channel.config().setAutoRead(false);
         }
     }
@@ -683,7 +468,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
         isPaused = false;
         frameStartedNs = loop.nowNs();
-        if (collected != null) {
+        if (!partial.isEmpty()) {
             decodeCollected();
         }
         if (!isPaused && state != State.CLOSED) {
@@ -698,15 +483,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
      * only the request that waits.
      */
     void reportBusy() {
-        if (state == State.OPEN && hadPaused && hasSeveralRequests() && !isWriting() && unsentPongs == 0) {
+        if (state == State.OPEN
+                && deadline.hadPaused()
+                && (requestCount > egress.replyCount() || partial.hasSeveralFrames())
+                && !isWriting()
+                && unsentPongs == 0) {
             replyDirectly(loop.handshakes().busy(channel.alloc()));
         }
-    }
-
-    private boolean hasSeveralRequests() {
-        int length = collected == null ? 0 : collected.readableBytes() - LENGTH_LENGTH;
-        return requestCount > egress.replyCount()
-                || (length > 0 && length > collected.getIntLE(collected.readerIndex()));
     }
 
     // ---- writing
@@ -777,27 +560,23 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void goodbye(GoodbyeReason reason, String text) {
-        if (maySpeakAnotherProtocol()) {
+        if (state == State.SNIFFING && !point.protocols().isEmpty()) {
+            // A gRPC client would report a Goodbye as an internal error. On a plain close, it connects again.
             end(reason, text, Unpooled.EMPTY_BUFFER);
         } else if (state != State.CLOSING && state != State.CLOSED) {
             endNative(reason, text);
         }
     }
 
-    /** A gRPC client would report a Goodbye as an internal error. On a plain close, it connects again. */
-    private boolean maySpeakAnotherProtocol() {
-        return state == State.SNIFFING && !point.protocols().isEmpty();
-    }
-
-    private void endNative(GoodbyeReason reason, String text) {
+    void endNative(GoodbyeReason reason, String text) {
         end(reason, text, loop.handshakes().goodbye(channel.alloc(), reason, text));
     }
 
-    private void end(GoodbyeReason reason, String text, ByteBuf lastBytes) {
+    void end(GoodbyeReason reason, String text, ByteBuf lastBytes) {
         state = State.CLOSING;
         readerOutput.flush();
         link.goodbye(reason, channel, text);
-        releaseCollected();
+        partial.release();
         channel.config().setAutoRead(true);
         closeDeadlineNs = loop.nowNs() + context.writeStallTimeoutNs;
         channel.writeAndFlush(lastBytes).addListener(future -> {
@@ -810,12 +589,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     // ---- deadlines
 
     void sweep(long nowNs) {
-        hadPaused = hasPaused;
-        hasPaused = isPaused;
+        deadline.onSweep(isPaused);
         switch (state) {
             case SNIFFING, HANDSHAKE -> {
-                if (refusal != null && nowNs - startedNs > LINGER_NS) {
-                    goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refusal);
+                if (sniffer.refusal() != null && nowNs - startedNs > LINGER_NS) {
+                    goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, sniffer.refusal());
                 } else if (nowNs - startedNs > context.handshakeTimeoutNs) {
                     goodbye(GoodbyeReason.HANDSHAKE_TIMEOUT, "timed out waiting for the first request");
                 }
@@ -831,11 +609,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     private void sweepOpen(long nowNs) {
-        if (isWriting() && nowNs - lastWriteNs > context.stallNs(link.isQueueShort())) {
+        if (isWriting() && nowNs - lastWriteNs > context.stallNs(link.replies.isQueueShort())) {
             // The socket is full, so a Goodbye could not be sent.
             link.goodbye(GoodbyeReason.SLOW_READER, channel, "the client stopped reading its responses");
             channel.close();
-        } else if (collected != null && !isPaused && nowNs - frameStartedNs > context.frameTimeoutNs) {
+        } else if (!partial.isEmpty() && !isPaused && nowNs - frameStartedNs > context.frameTimeoutNs) {
             goodbye(GoodbyeReason.FRAME_TIMEOUT, "timed out waiting for the rest of a request");
         } else if (context.idleTimeoutNs > 0
                 && nowNs - Math.max(lastReadNs, lastWriteNs) > context.idleTimeoutNs

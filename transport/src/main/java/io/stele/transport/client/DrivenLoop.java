@@ -21,6 +21,7 @@ final class DrivenLoop {
     /** Whether the loop has work for the node that no duty cycle has seen. */
     private boolean hasWork;
 
+    private boolean isOwned;
     private final Runnable wakeTask = this::onWake;
 
     DrivenLoop(ManualIoEventLoop loop) {
@@ -28,6 +29,7 @@ final class DrivenLoop {
     }
 
     void poll() {
+        own();
         if (lastWait.replacesPoll()) {
             loop.runNonBlockingTasks(TASKS_NS_MAX);
         } else {
@@ -43,6 +45,7 @@ final class DrivenLoop {
      * @return whether it has asked the kernel for the ready sockets
      */
     boolean await(long timeoutNs) {
+        own();
         boolean hasWaited = false;
         long deadlineNs = System.nanoTime() + timeoutNs;
         for (long leftNs = timeoutNs; leftNs > 0 && mayWait(); leftNs = deadlineNs - System.nanoTime()) {
@@ -74,5 +77,27 @@ final class DrivenLoop {
 
     private void onWake() {
         isWoken = true;
+    }
+
+    void runBriefly() {
+        own();
+        loop.run(TimeUnit.MILLISECONDS.toNanos(1));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // it runs the loop to its end
+    void close() {
+        own();
+        loop.shutdownGracefully(0, 0, TimeUnit.NANOSECONDS);
+        while (!loop.isTerminated()) {
+            runBriefly();
+        }
+    }
+
+    /** The first thread that runs the loop owns it. */
+    private void own() {
+        if (!isOwned) {
+            isOwned = true;
+            loop.setOwningThread(Thread.currentThread());
+        }
     }
 }

@@ -58,7 +58,7 @@ final class Listener extends ChannelInboundHandlerAdapter {
             NetworkThreads threads,
             EventLoopGroup children,
             Consumer<Channel> onAccepted) {
-        ConnectionLimit limit = link.limit(point);
+        ConnectionLimit limit = link.ports.limit(point);
         SocketAddress address = point.address();
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(threads.group(), children)
@@ -83,7 +83,7 @@ final class Listener extends ChannelInboundHandlerAdapter {
                         .childOption(ChannelOption.SO_KEEPALIVE, true);
                 enableTcpKeepAlive(bootstrap, threads.isEpoll());
             }
-            EarlySocket early = link.earlySocket(point);
+            EarlySocket early = link.context().earlySockets.remove(address);
             ChannelFuture bound;
             if (early == null) {
                 bound = bootstrap.channel(threads.serverChannelType(address)).bind(threads.nettyAddress(address));

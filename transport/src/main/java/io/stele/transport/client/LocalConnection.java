@@ -213,7 +213,7 @@ public final class LocalConnection implements Recipient, IoReader.Client {
     /** Whether undelivered replies of this connection hold memory that the node needs for other clients. */
     public boolean blocksOthers() {
         return (!tails.isEmpty() && link.sharedPool().isExhausted())
-                || (!received.isEmpty() && link.isLongReplyWaiting());
+                || (!received.isEmpty() && link.replies.isLongReplyWaiting());
     }
 
     public boolean isClosed() {

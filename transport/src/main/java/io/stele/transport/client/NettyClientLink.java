@@ -9,24 +9,16 @@ import io.netty.channel.ManualIoEventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.stele.protocol.SendResult;
 import io.stele.protocol.codec.GoodbyeReason;
-import io.stele.transport.platform.EarlySocket;
 import io.stele.transport.platform.SocketWatch;
-import io.stele.transport.socket.FrameDescriptor;
 import io.stele.transport.socket.NetworkThreads;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
-import org.agrona.CloseHelper;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The client link on Netty sockets.
@@ -41,49 +33,27 @@ import org.agrona.concurrent.UnsafeBuffer;
  * node once. A batch of replies wakes a network thread once, or not at all if it is awake.
  *
  * <p>Everything is bounded: frames by their length before memory is allocated, incomplete frames by a budget,
- * unanswered requests by their count, and unsent replies by bytes per connection and in total. Each connection's share
- * of that total shrinks as it fills, so slow readers cannot take it all.
+ * unanswered requests by their count, and {@link UnsentReplies} by their bytes.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 public final class NettyClientLink implements ClientLink, LocalLink {
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A connection with an empty queue may always queue a reply of this length. */
-    private static final int SMALL_REPLY_LENGTH = 4 * 1024;
-
-    /** A connection with more than this unsent does not borrow from the reserve. */
-    private static final int BORROWING_QUEUE_BYTES_MAX = 128 * 1024;
-
-    /** The heap for the connections of the peer ports, and of the metrics ports. Clients cannot take it. */
-    private static final long OTHER_PORT_BYTES_MAX = 16 * 1024 * 1024;
-
     private final ClientLinkContext context;
     private final ConnectionTable table;
     private final Ingress ingress;
+    final UnsentReplies replies;
+    final ListenPorts ports;
     private final AtomicLong answeredWriteCount = new AtomicLong();
     private final SharedPool sharedPool;
     private final PartialBudget partialBudget;
-    private final NetworkThreads threads;
+    final NetworkThreads threads;
     private final ManualIoEventLoop drivenLoop;
     private final DrivenLoop driver;
     /** The link's own loops, then those of in-process clients. */
     private volatile NetworkLoop[] loops;
 
-    /** One for each listen point, like {@link #ports}. */
-    private final List<Channel> listeners = new CopyOnWriteArrayList<>();
-
-    private final int[] ports;
-    private volatile boolean areClientPortsOpen = true;
-    private final ConnectionLimit clientLimit;
-    private final ConnectionLimit peerLimit;
-    private final ConnectionLimit metricsLimit;
     private final AtomicLongArray goodbyes = new AtomicLongArray(256);
-    private final AtomicBoolean isSharedLimitReached = new AtomicBoolean();
-
-    private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
-    private final ArrayList<Recipient> dirty = new ArrayList<>();
-    /** Null without a TLS port. */
-    private TlsAcceptor tlsAcceptor;
 
     /** Null until the node has started. */
     private volatile IoReader.Factory readers;
@@ -92,11 +62,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     private volatile boolean requiresAuthentication;
 
-    private volatile boolean isQueueShort;
-    private volatile boolean isLongReplyWaiting;
     private Runnable afterWait = () -> {};
-    private long acceptedBytes;
-    private boolean isOwned;
     private boolean isClosed;
 
     /** Starts listening. On a failure it releases everything and throws {@link UncheckedIOException}. */
@@ -107,19 +73,10 @@ public final class NettyClientLink implements ClientLink, LocalLink {
                 context.queueBytesMax,
                 length -> context.localAllocator.directBuffer(length, length).writerIndex(length),
                 context.localWakeup);
-        int peersMax = ClientLinkContext.PEER_CONNECTIONS_MAX;
-        int metricsMax = ClientLinkContext.METRICS_CONNECTIONS_MAX;
-        int peerPorts = listenerCount(PortUse.MEMBERS);
-        int metricsPorts = listenerCount(PortUse.METRICS);
-        clientLimit = new ConnectionLimit(
-                Math.min(context.connectionsMax, context.socketsMax),
-                context.connectionsPerAddressMax,
-                context.listenPoints.size() - peerPorts - metricsPorts,
-                new ClientBudget(context.clientBytesMax));
-        peerLimit = new ConnectionLimit(peersMax, peersMax / 2, peerPorts, new ClientBudget(OTHER_PORT_BYTES_MAX));
-        metricsLimit =
-                new ConnectionLimit(metricsMax, metricsMax, metricsPorts, new ClientBudget(OTHER_PORT_BYTES_MAX));
-        table = new ConnectionTable(context.connectionsMax + peersMax, context.connectionsMax);
+        replies = new UnsentReplies(this);
+        ports = new ListenPorts(this);
+        table = new ConnectionTable(
+                context.connectionsMax + ClientLinkContext.PEER_CONNECTIONS_MAX, context.connectionsMax);
         partialBudget = new PartialBudget(context.partial, context.frameLengthMax());
         int loopCount = Math.max(1, context.loopCount);
         threads = new NetworkThreads("stele-net", loopCount, context.useEpoll, () -> new SpinStrategy(context.spinNs));
@@ -141,65 +98,23 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         }
         loops = own;
         try {
-            for (ListenPoint point : context.listenPoints) {
-                listeners.add(listen(point));
-            }
+            ports.open();
         } catch (RuntimeException e) {
             close();
             throw e;
         }
-        ports = listeners.stream()
-                .mapToInt(listener -> listener.localAddress() instanceof InetSocketAddress inet ? inet.getPort() : 0)
-                .toArray();
     }
 
-    /** Refuses new connections on the client ports. Existing ones, and the peer and metrics ports, are not affected. */
-    public void closeClientPorts() {
-        areClientPortsOpen = false;
-        for (int i = 0; i < ports.length; i++) {
-            if (isClientPort(context.listenPoints.get(i))) {
-                listeners.get(i).close().awaitUninterruptibly();
-            }
-        }
-    }
-
-    /** Listens again on the ports that {@link #closeClientPorts} closed, or throws {@link UncheckedIOException}. */
-    public void reopenClientPorts() {
-        for (int i = 0; i < ports.length; i++) {
-            ListenPoint point = context.listenPoints.get(i);
-            if (isClientPort(point) && !listeners.get(i).isOpen()) {
-                listeners.set(i, listen(point.withPort(ports[i])));
-            }
-        }
-        areClientPortsOpen = true;
+    public ListenPorts listenPorts() {
+        return ports;
     }
 
     @Override
     public boolean areClientPortsOpen() {
-        return areClientPortsOpen;
+        return ports.areClientPortsOpen();
     }
 
-    private static boolean isClientPort(ListenPoint point) {
-        return !point.isPeerPort() && point.use() != PortUse.METRICS;
-    }
-
-    private int listenerCount(PortUse use) {
-        return (int) context.listenPoints.stream()
-                .filter(point -> point.use() == use)
-                .count();
-    }
-
-    private Channel listen(ListenPoint point) {
-        if (point.security().tls() == null) {
-            return Listener.bind(this, point, threads, servingLoops(), channel -> addConnection(point, channel));
-        }
-        if (tlsAcceptor == null) {
-            tlsAcceptor = new TlsAcceptor(this);
-        }
-        return tlsAcceptor.listen(point, threads);
-    }
-
-    private EventLoopGroup servingLoops() {
+    EventLoopGroup servingLoops() {
         return isServedByPoller() ? drivenLoop : threads.group();
     }
 
@@ -212,7 +127,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return context.driven && context.loopCount <= 0;
     }
 
-    private void addConnection(ListenPoint point, Channel channel) {
+    void addConnection(ListenPoint point, Channel channel) {
         channel.pipeline().addLast(new ClientConnection(this, loopFor(channel.eventLoop()), point, channel));
     }
 
@@ -286,12 +201,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     /** The ports listened on, in the order of the context's addresses; 0 for a Unix domain socket. */
     public int[] ports() {
-        return ports.clone();
-    }
-
-    /** The number of connections, in any state. */
-    public int connectionCount() {
-        return clientLimit.count() + peerLimit.count() + metricsLimit.count();
+        return ports.numbers();
     }
 
     /** How many connections were closed for this reason. */
@@ -302,7 +212,6 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     @Override
     public int poll(ClientHandler handler, int limit) {
         if (drivenLoop != null) {
-            own();
             driver.poll();
         }
         int count = ingress.poll(handler, limit);
@@ -316,7 +225,6 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     /** Driven links only: serves the sockets until the node has work, a {@link #wakeup} or the timeout. */
     public void await(long timeoutNs) {
-        own();
         if (driver.await(timeoutNs)) {
             afterWait.run();
         }
@@ -416,7 +324,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     @Override
     public void onAuthenticated(Caller caller) {
-        clientLimit.onAuthenticated(caller.address());
+        ports.onAuthenticated(caller);
     }
 
     @Override
@@ -445,16 +353,6 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return context.memory;
     }
 
-    /** Whether unsent replies left less than half a share at the last count. Thread-safe. */
-    boolean isQueueShort() {
-        return isQueueShort;
-    }
-
-    /** Whether {@link #hasMemoryForLongReply} has returned false, and the memory is still lacking. Thread-safe. */
-    boolean isLongReplyWaiting() {
-        return isLongReplyWaiting;
-    }
-
     @Override
     public SharedPool sharedPool() {
         return sharedPool;
@@ -469,122 +367,26 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     @Override
     public int send(long connectionId, DirectBuffer buffer, int offset, int length, SharedBytes tail) {
         Recipient connection = table.find(connectionId);
-        if (connection == null) {
-            return SendResult.CLOSED;
-        }
-        if (NetworkLoop.pacedLength(tail) > 0 && connection.loop().isPacing()) {
-            return SendResult.BACK_PRESSURED;
-        }
-        Egress egress = connection.egress();
-        int framed = length + FrameDescriptor.LENGTH_LENGTH;
-        if (!hasCapacity(egress.queuedBytes(), framed)) {
-            egress.refuse();
-            if (egress.queuedBytes() == 0) {
-                isSharedLimitReached.set(true); // the limit is taken by other connections' replies
-            }
-            // Capacity may have been freed before the flag was set, so check again.
-            if (!hasCapacity(egress.queuedBytes(), framed)) {
-                return SendResult.BACK_PRESSURED;
-            }
-        }
-        long before = egress.acceptedBytes();
-        int result = egress.append(buffer, offset, length, tail, view);
-        if (result == SendResult.QUEUED) {
-            acceptedBytes += egress.acceptedBytes() - before - (tail == null ? 0 : tail.length());
-            if (egress.markDirty()) {
-                dirty.add(connection);
-            }
-        } else {
-            connection.loop().blockReplyQueue();
-            connection.loop().wake();
-        }
-        return result;
+        return connection == null ? SendResult.CLOSED : replies.send(connection, buffer, offset, length, tail);
     }
 
     @Override
     public boolean trySend(long connectionId, DirectBuffer frame, int length, LentValues values) {
         Recipient connection = table.find(connectionId);
-        if (connection == null) {
-            return false;
-        }
-        Egress egress = connection.egress();
-        long before = egress.acceptedBytes();
-        if (!hasCapacity(egress.queuedBytes(), length + FrameDescriptor.LENGTH_LENGTH)
-                || !egress.appendLent(frame, length, values, view)) {
-            return false;
-        }
-        acceptedBytes += egress.acceptedBytes() - before;
-        if (egress.markDirty()) {
-            dirty.add(connection);
-        }
-        return true;
-    }
-
-    /** For network threads: returns and clears whether the node waits for other connections' queues to drain. */
-    boolean takeSharedLimitReached() {
-        return isSharedLimitReached.get() && isSharedLimitReached.getAndSet(false);
+        return connection != null && replies.trySend(connection, frame, length, values);
     }
 
     @Override
     public boolean hasMemoryForLongReply() {
-        countFreeBytes();
-        if (isQueueShort) {
-            isLongReplyWaiting = true;
-            isSharedLimitReached.set(true);
-            countFreeBytes(); // memory may have been freed before the flag was set
-        }
-        return !isQueueShort;
-    }
-
-    /** Dynamic threshold: a connection may queue as much as is free in total, up to its own limit. */
-    private boolean hasCapacity(long queuedBytes, int framed) {
-        long freeBytes = countFreeBytes();
-        if (queuedBytes == 0) {
-            return framed <= SMALL_REPLY_LENGTH
-                    || context.unsent.bytes() == 0
-                    || framed <= freeBytes + context.queueBytesMax;
-        }
-        long availableBytes =
-                queuedBytes <= BORROWING_QUEUE_BYTES_MAX ? freeBytes : context.queueBytesMax - context.unsent.bytes();
-        return queuedBytes + framed <= Math.min(context.connectionQueueBytesMax, availableBytes);
-    }
-
-    /** Brings the account of unsent replies up to date. The result is negative beyond its limit. */
-    private long countFreeBytes() {
-        long totalBytes = acceptedBytes;
-        for (NetworkLoop loop : loops) {
-            totalBytes -= loop.flushedBytes();
-        }
-        MemoryAccount unsent = context.unsent;
-        unsent.bytes(totalBytes);
-        long freeBytes = (unsent.isOverdrawn() ? unsent.shareBytes() : unsent.limitBytes()) - totalBytes;
-        if (isQueueShort != freeBytes < context.queueBytesMax / 2) {
-            isQueueShort = freeBytes < context.queueBytesMax / 2;
-            isLongReplyWaiting = false;
-        }
-        return freeBytes;
+        return replies.hasMemoryForLongReply();
     }
 
     @Override
     public void flush() {
-        if (dirty.isEmpty()) {
-            return;
-        }
-        int kept = 0;
-        for (int i = 0; i < dirty.size(); i++) {
-            Recipient connection = dirty.get(i);
-            if (!connection.egress().handOver()) {
-                connection.loop().blockReplyQueue();
-                dirty.set(kept++, connection);
-            }
-            wake(connection.loop());
-        }
-        while (dirty.size() > kept) {
-            dirty.remove(dirty.size() - 1);
-        }
+        replies.flush();
     }
 
-    private void wake(NetworkLoop loop) {
+    void wake(NetworkLoop loop) {
         if (loop.eventLoop() != drivenLoop) {
             loop.wake();
         } else {
@@ -626,9 +428,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     /** Stops accepting connections, and tells connected clients to move to another member. Thread-safe. */
     public void announceEnd(String text) {
-        for (Channel listener : listeners) {
-            listener.close();
-        }
+        ports.stopAccepting();
         for (NetworkLoop loop : loops) {
             if (!loop.isForeign()) { // the owners of foreign loops notify their clients, and may have ended
                 loop.eventLoop().execute(() -> loop.announceEnd(text));
@@ -647,12 +447,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
             return;
         }
         isClosed = true;
-        for (Channel listener : listeners) {
-            listener.close().awaitUninterruptibly();
-        }
-        if (tlsAcceptor != null) {
-            tlsAcceptor.abortHandshakes();
-        }
+        ports.abort();
         flush();
         for (NetworkLoop loop : loops) {
             if (!loop.eventLoop().isShuttingDown()) {
@@ -660,22 +455,18 @@ public final class NettyClientLink implements ClientLink, LocalLink {
             }
         }
         long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
-        while (connectionCount() > 0 && System.nanoTime() < deadlineNs) {
+        while (ports.connectionCount() > 0 && System.nanoTime() < deadlineNs) {
             pump();
         }
-        CloseHelper.close(tlsAcceptor);
+        ports.close();
         if (drivenLoop != null) {
-            own();
-            drivenLoop.shutdownGracefully(0, 0, TimeUnit.NANOSECONDS);
-            while (!drivenLoop.isTerminated()) {
-                drivenLoop.run(TimeUnit.MILLISECONDS.toNanos(1));
-            }
+            driver.close();
         }
         threads.close();
         for (NetworkLoop loop : loops) {
             loop.replyQueue().release();
         }
-        dirty.forEach(connection -> connection.egress().release());
+        replies.release();
         sharedPool.clear();
         ingress.free();
     }
@@ -683,17 +474,9 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private void pump() {
         if (drivenLoop == null) {
             Thread.onSpinWait();
-            java.util.concurrent.locks.LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         } else {
-            own();
-            drivenLoop.run(TimeUnit.MILLISECONDS.toNanos(1));
-        }
-    }
-
-    private void own() {
-        if (!isOwned) {
-            isOwned = true;
-            drivenLoop.setOwningThread(Thread.currentThread());
+            driver.runBriefly();
         }
     }
 
@@ -701,6 +484,10 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     ClientLinkContext context() {
         return context;
+    }
+
+    NetworkLoop[] loops() {
+        return loops;
     }
 
     IoReader.Factory readers() {
@@ -717,19 +504,6 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     Ingress ingress() {
         return ingress;
-    }
-
-    /** Null unless the address has a socket that is waiting to be taken over. */
-    EarlySocket earlySocket(ListenPoint point) {
-        return context.earlySockets.remove(point.address());
-    }
-
-    ConnectionLimit limit(ListenPoint point) {
-        return switch (point.use()) {
-            case MEMBERS -> peerLimit;
-            case METRICS -> metricsLimit;
-            case CLIENTS, CLIENTS_WITHOUT_HTTP, HTTP -> clientLimit;
-        };
     }
 
     void goodbye(GoodbyeReason reason, Channel channel, String text) {

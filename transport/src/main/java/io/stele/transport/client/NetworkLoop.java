@@ -304,7 +304,7 @@ final class NetworkLoop implements Runnable {
         // The node sets its flag and then checks the capacity. This side frees capacity and then checks the flag. The
         // fence keeps that order, so that no wake-up is lost.
         VarHandle.fullFence();
-        if (egress.takeRefused() || link.takeSharedLimitReached()) {
+        if (egress.takeRefused() || link.replies.takeSharedLimitReached()) {
             nodeWakeup.run();
         }
     }

@@ -98,7 +98,8 @@ final class DrivenLoopTest {
     private DrivenLoop open(boolean useEpoll) {
         threads = new NetworkThreads("test", 1, useEpoll, DefaultSelectStrategyFactory.INSTANCE::newSelectStrategy);
         loop = threads.drivenLoop();
-        loop.setOwningThread(Thread.currentThread());
-        return new DrivenLoop(loop);
+        DrivenLoop driven = new DrivenLoop(loop);
+        driven.poll(); // this thread owns the loop from now on
+        return driven;
     }
 }

@@ -286,7 +286,7 @@ class HostileClientTest {
             }
             peer.cut();
         }
-        until(() -> link.connectionCount() == 0);
+        until(() -> link.listenPorts().connectionCount() == 0);
         until(() -> echo.disconnectedCount == echo.connectedCount);
         shouldStillServe();
     }
@@ -355,7 +355,7 @@ class HostileClientTest {
             }
             peer.cut();
         }
-        until(() -> link.connectionCount() == 0);
+        until(() -> link.listenPorts().connectionCount() == 0);
         until(() -> echo.disconnectedCount == echo.connectedCount);
         shouldStillServe();
     }
@@ -372,7 +372,7 @@ class HostileClientTest {
         SocketPeer fourth = peer();
         assertGoodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, fourth);
         peers.get(0).cut();
-        until(() -> link.connectionCount() <= 2);
+        until(() -> link.listenPorts().connectionCount() <= 2);
         shouldStillServe();
         peers.forEach(SocketPeer::cut);
     }
@@ -421,14 +421,14 @@ class HostileClientTest {
         open();
         SocketPeer first = greetedPeer();
         SocketPeer silent = peer();
-        until(() -> link.connectionCount() == 2);
+        until(() -> link.listenPorts().connectionCount() == 2);
         SocketPeer third = peer();
         assertGoodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, third);
         assertEquals("the limit of 2 connections for one address is reached", third.reasonText());
         assertEquals(List.of(third.reasonText()), told);
         third.cut();
         silent.cut();
-        until(() -> link.connectionCount() == 1);
+        until(() -> link.listenPorts().connectionCount() == 1);
         shouldStillServe();
         first.cut();
     }
@@ -449,7 +449,7 @@ class HostileClientTest {
         peers.forEach(peer -> assertNotNull(peer.receive()));
         assertEquals(0, link.goodbyeCount(GoodbyeReason.OVERLOADED));
         peers.forEach(SocketPeer::cut);
-        until(() -> link.connectionCount() == 0 && context.partial.bytes() == 0);
+        until(() -> link.listenPorts().connectionCount() == 0 && context.partial.bytes() == 0);
     }
 
     @Test
@@ -477,7 +477,7 @@ class HostileClientTest {
             peer.cut();
         }
         assertTrue(served >= 1 && refused >= 1, served + " served, " + refused + " refused");
-        until(() -> link.connectionCount() == 0);
+        until(() -> link.listenPorts().connectionCount() == 0);
         shouldStillServe();
     }
 
@@ -510,7 +510,7 @@ class HostileClientTest {
         }
         assertNull(web.receive());
         assertNull(web.reason());
-        until(() -> link.connectionCount() == 0);
+        until(() -> link.listenPorts().connectionCount() == 0);
         assertEquals(List.of("GET "), adopted);
         shouldStillServe();
     }

@@ -262,7 +262,8 @@ class TlsListenerTest {
             sockets.add(fixture.socket());
             sockets.get(i).getOutputStream().write(new byte[] {TlsHandshake.FIRST_BYTE}, 0, i % 2);
         }
-        fixture.pollUntil(() -> fixture.log.size() == 100 && fixture.link.connectionCount() == 0);
+        fixture.pollUntil(
+                () -> fixture.log.size() == 100 && fixture.link.listenPorts().connectionCount() == 0);
         assertEquals(Set.of("no TLS handshake within 100 ms"), Set.copyOf(fixture.log));
         CloseHelper.closeAll(sockets);
     }
