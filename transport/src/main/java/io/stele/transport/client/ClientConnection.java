@@ -403,7 +403,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             return false;
         }
         queuedCaller = sender;
-        loop.enqueuedRequest(frame, 0);
+        loop.enqueued();
         return true;
     }
 

@@ -49,7 +49,6 @@ public final class ClientLinkContext {
     int loopCount;
     boolean useEpoll = true;
     boolean driven;
-    long spinNs;
     int requestBytesMax = 1536 * 1024;
     GoodbyeListener goodbyes = (reason, remote, text) -> {};
     boolean isTracing;
@@ -148,12 +147,6 @@ public final class ClientLinkContext {
      */
     public ClientLinkContext driven(boolean value) {
         driven = value;
-        return this;
-    }
-
-    /** How long a network thread spins, instead of sleeping, while replies are pending; 0 never spins. */
-    public ClientLinkContext spinNs(long value) {
-        spinNs = value;
         return this;
     }
 

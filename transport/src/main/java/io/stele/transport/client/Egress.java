@@ -143,7 +143,6 @@ final class Egress {
     private void countReply(DirectBuffer reply, int offset) {
         if (!ReplySplitter.isPartial(reply, offset)) {
             replies.lazySet(replies.get() + 1);
-            connection.loop().replied();
         }
     }
 

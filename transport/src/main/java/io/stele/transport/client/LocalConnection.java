@@ -129,7 +129,7 @@ public final class LocalConnection implements Recipient, IoReader.Client {
             return false;
         }
         lastCaller = caller;
-        loop.enqueuedRequest(request, offset);
+        loop.enqueued();
         return true;
     }
 

@@ -79,7 +79,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
                 context.connectionsMax + ClientLinkContext.PEER_CONNECTIONS_MAX, context.connectionsMax);
         partialBudget = new PartialBudget(context.partial, context.frameLengthMax());
         int loopCount = Math.max(1, context.loopCount);
-        threads = new NetworkThreads("stele-net", loopCount, context.useEpoll, () -> new SpinStrategy(context.spinNs));
+        threads = new NetworkThreads("stele-net", loopCount, context.useEpoll);
         threads.start(); // Netty would wait forever for a bind on a thread that cannot start
         ingress = new Ingress(
                 ClientLinkContext.RING_CAPACITY, ClientLinkContext.LONG_FRAME_BYTES_MAX, context.localAllocator);
@@ -91,9 +91,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         } else {
             int index = 0;
             for (EventExecutor executor : threads.group()) {
-                own[index] = new NetworkLoop(this, (EventLoop) executor, false);
-                ((SpinStrategy) threads.strategy(own[index].eventLoop())).loop(own[index]);
-                index++;
+                own[index++] = new NetworkLoop(this, (EventLoop) executor, false);
             }
         }
         loops = own;

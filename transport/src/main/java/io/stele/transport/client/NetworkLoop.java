@@ -1,7 +1,6 @@
 package io.stele.transport.client;
 
 import io.netty.channel.EventLoop;
-import io.stele.protocol.RequestFrame;
 import io.stele.protocol.codec.GoodbyeReason;
 import io.stele.transport.socket.RunFlag;
 import java.lang.invoke.VarHandle;
@@ -54,8 +53,6 @@ final class NetworkLoop implements Runnable {
     private final AtomicBoolean isReplyQueueBlocked = new AtomicBoolean();
     /** Written by the network thread. */
     private final AtomicLong flushedBytes = new AtomicLong();
-    /** Written by the node's thread. */
-    private final AtomicLong replies = new AtomicLong();
 
     /** Totals of {@link #pacedLength}: given by the node's thread, drained, and offered to the sockets. */
     private long pacedBytesGiven;
@@ -83,7 +80,6 @@ final class NetworkLoop implements Runnable {
     private boolean isAnnounceDue;
     private boolean isSweeping;
     private long sweptWriteCount;
-    private long requestCount;
 
     /** {@code isForeign}: the loop belongs to an in-process client, not to the link or the node. */
     NetworkLoop(NettyClientLink link, EventLoop eventLoop, boolean isForeign) {
@@ -153,10 +149,6 @@ final class NetworkLoop implements Runnable {
         return pacedBytesGiven - pacedBytesWritten >= PACED_BYTES_MAX;
     }
 
-    void replied() {
-        replies.lazySet(replies.get() + 1);
-    }
-
     long flushedBytes() {
         return flushedBytes.get();
     }
@@ -174,11 +166,6 @@ final class NetworkLoop implements Runnable {
     }
 
     // ---- called by the network thread
-
-    /** Requests that wait for their last reply. */
-    long inFlightCount() {
-        return requestCount - replies.get();
-    }
 
     @Override
     public void run() {
@@ -317,11 +304,6 @@ final class NetworkLoop implements Runnable {
     }
 
     void enqueued() {
-        hasEnqueued = true;
-    }
-
-    void enqueuedRequest(DirectBuffer frame, int offset) {
-        requestCount += RequestFrame.isAnswered(frame, offset) ? 1 : 0;
         hasEnqueued = true;
     }
 

@@ -49,7 +49,7 @@ final class TlsAcceptor implements AutoCloseable {
         this.link = link;
         clientTurns = new ConnectionTurns<>((int) Math.max(1, link.memory().shareBytes() / HANDSHAKE_BYTES));
         int count = Math.max(1, Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors() / 4));
-        threads = new NetworkThreads("stele-tls", count, link.context().useEpoll, () -> new SpinStrategy(0));
+        threads = new NetworkThreads("stele-tls", count, link.context().useEpoll);
         threads.start();
         resolver.allowCoreThreadTimeOut(true);
     }

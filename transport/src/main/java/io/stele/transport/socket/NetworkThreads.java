@@ -46,14 +46,14 @@ public final class NetworkThreads implements AutoCloseable {
     private final List<SelectStrategy> strategies = new ArrayList<>();
     private final EventLoopGroup group;
 
-    /** {@code strategy} is called once per thread, and its result decides when that thread sleeps. */
-    public NetworkThreads(String name, int count, boolean useEpoll, Supplier<SelectStrategy> strategy) {
-        this(name, count, useEpoll, strategy, null);
+    public NetworkThreads(String name, int count, boolean useEpoll) {
+        this(name, count, useEpoll, DefaultSelectStrategyFactory.INSTANCE::newSelectStrategy, null);
     }
 
     /**
-     * With {@code onError}, an error that would end a thread is reported on that thread, which then goes on. So its
-     * connections can still be closed.
+     * {@code strategy} is called once per thread, and its result decides when that thread sleeps. With {@code onError},
+     * an error that would end a thread is reported on that thread, which then goes on. So its connections can still be
+     * closed.
      */
     public NetworkThreads(
             String name, int count, boolean useEpoll, Supplier<SelectStrategy> strategy, Consumer<Throwable> onError) {

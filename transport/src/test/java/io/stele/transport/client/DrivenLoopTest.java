@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.ManualIoEventLoop;
 import io.stele.transport.platform.SocketWatch;
 import io.stele.transport.socket.NetworkThreads;
@@ -96,7 +95,7 @@ final class DrivenLoopTest {
     }
 
     private DrivenLoop open(boolean useEpoll) {
-        threads = new NetworkThreads("test", 1, useEpoll, DefaultSelectStrategyFactory.INSTANCE::newSelectStrategy);
+        threads = new NetworkThreads("test", 1, useEpoll);
         loop = threads.drivenLoop();
         DrivenLoop driven = new DrivenLoop(loop);
         driven.poll(); // this thread owns the loop from now on

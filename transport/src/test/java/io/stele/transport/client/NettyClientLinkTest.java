@@ -61,10 +61,10 @@ class NettyClientLinkTest {
 
     @Nested
     @Tag("slow")
-    class WithSpinning extends OverSockets {
+    class WithTwoThreads extends OverSockets {
         @Override
         void configure(ClientLinkContext context) {
-            context.spinNs(200_000).loopCount(2);
+            context.loopCount(2);
         }
     }
 
