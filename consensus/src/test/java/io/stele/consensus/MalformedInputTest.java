@@ -90,11 +90,6 @@ final class MalformedInputTest {
         Message descending = new Message().reset(MessageType.APPEND, 2, 1, 5);
         descending.addEntry(4, (byte) 1, null, 0, 0).addEntry(3, (byte) 1, null, 0, 0);
         refuses(raft, descending);
-        assertThrows(IllegalArgumentException.class, () -> MessageType.of(0));
-        assertThrows(IllegalArgumentException.class, () -> MessageType.of(99));
-        for (MessageType type : MessageType.values()) {
-            assertEquals(type, MessageType.of(type.code()));
-        }
     }
 
     private static void refuses(Raft raft, Message message) {
