@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.node.SimCluster.Member;
 import io.stele.node.snapshot.SnapshotRestore;
 import io.stele.node.state.SetAsideStates;
@@ -201,7 +202,8 @@ final class ClusterOriginTest {
         Path kept = Files.write(directory.resolve("kept"), survivor.disk.durableBytes(SetAsideStates.FIRST_DIVERGED));
         SnapshotSalvage.write(kept, directory.resolve("snapshot"));
         try (SnapshotReader snapshot = SnapshotReader.stream(directory.resolve("snapshot"))) {
-            SnapshotRestore restore = new SnapshotRestore(snapshot, ClusterConfig.alone("m", "t"), "m", 0, false);
+            SnapshotRestore restore = new SnapshotRestore(
+                    new SteleSnapshotSource(snapshot), ClusterConfig.alone("m", "t"), "m", revision -> 0);
             assertEquals(2, restore.into(directory.resolve("restored")).keyCount());
         }
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
@@ -110,7 +111,7 @@ class SnapshotTest {
     @Test
     void shouldRestoreASingleMember(@TempDir Path target) {
         Path data = target.resolve("data");
-        restore(file, data, alone("other"), 0, false);
+        restore(file, data, alone("other"), 0);
         try (TestNode node = new TestNode(target)) {
             var kv = KVGrpc.newBlockingStub(node.channel());
             RangeResponse all = kv.range(all());
@@ -131,7 +132,7 @@ class SnapshotTest {
 
     @Test
     void shouldBumpTheRevisionAndMarkItCompacted(@TempDir Path target) {
-        restore(file, target.resolve("data"), alone("other"), 1_000_000, true);
+        restore(file, target.resolve("data"), alone("other"), 1_000_000);
         try (TestNode node = new TestNode(target)) {
             var kv = KVGrpc.newBlockingStub(node.channel());
             assertEquals(revision + 1_000_000, kv.range(all()).getHeader().getRevision());
@@ -159,7 +160,7 @@ class SnapshotTest {
             }
             Path damaged = Files.write(target.resolve("damaged"), bad);
             Path data = target.resolve("data" + i);
-            assertThrows(SnapshotException.class, () -> restore(damaged, data, alone("x"), 0, false));
+            assertThrows(SnapshotException.class, () -> restore(damaged, data, alone("x"), 0));
             assertFalse(Files.exists(data), "nothing is left");
         }
         try (var left = Files.list(target)) {
@@ -173,9 +174,9 @@ class SnapshotTest {
         Files.createDirectory(target.resolve("lost+found"));
         Object key = Files.readAttributes(target, BasicFileAttributes.class).fileKey();
         Path damaged = Files.write(file.resolveSibling("damaged"), Arrays.copyOf(Files.readAllBytes(file), 100_000));
-        assertThrows(SnapshotException.class, () -> restore(damaged, target, alone("x"), 0, false));
+        assertThrows(SnapshotException.class, () -> restore(damaged, target, alone("x"), 0));
         assertArrayEquals(new String[] {"lost+found"}, target.toFile().list());
-        restore(file, target, alone("x"), 0, false);
+        restore(file, target, alone("x"), 0);
         assertEquals(
                 key, Files.readAttributes(target, BasicFileAttributes.class).fileKey());
         assertEquals(List.of(), problems(target));
@@ -184,7 +185,7 @@ class SnapshotTest {
     /** Earlier releases restored directories in this form. */
     @Test
     void shouldPassTheCheckWithoutAWal(@TempDir Path target) throws IOException {
-        restore(file, target, alone("x"), 0, false);
+        restore(file, target, alone("x"), 0);
         try (var files = Files.newDirectoryStream(target, "wal*")) {
             for (Path log : files) {
                 Files.delete(log);
@@ -207,12 +208,14 @@ class SnapshotTest {
                 .getMessage()
                 .contains("SHA-256"));
         try (SnapshotReader reader = SnapshotReader.open(bare, false)) {
-            new SnapshotRestore(reader, alone("x"), "default", 0, false).into(target.resolve("data"));
+            new SnapshotRestore(new SteleSnapshotSource(reader), alone("x"), "default", revision -> 0)
+                    .into(target.resolve("data"));
         }
         good[good.length / 2] ^= 1;
         Files.write(bare, good);
         try (SnapshotReader reader = SnapshotReader.open(bare, false)) {
-            SnapshotRestore restore = new SnapshotRestore(reader, alone("x"), "default", 0, false);
+            SnapshotRestore restore =
+                    new SnapshotRestore(new SteleSnapshotSource(reader), alone("x"), "default", revision -> 0);
             assertThrows(SnapshotException.class, () -> restore.into(target.resolve("other")));
         }
     }
@@ -221,7 +224,7 @@ class SnapshotTest {
     @Test
     void shouldRefuseAStateThatDoesNotMatchItsDigest(@TempDir Path target) throws IOException {
         Path source = target.resolve("source/data");
-        restore(file, source, alone("x"), 0, false);
+        restore(file, source, alone("x"), 0);
         changeAVersion(source);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (TestNode node = new TestNode(source.getParent())) {
@@ -233,8 +236,7 @@ class SnapshotTest {
         }
         Path whole = Files.write(target.resolve("whole"), bytes.toByteArray());
         Path data = target.resolve("data");
-        SnapshotException refused =
-                assertThrows(SnapshotException.class, () -> restore(whole, data, alone("x"), 0, false));
+        SnapshotException refused = assertThrows(SnapshotException.class, () -> restore(whole, data, alone("x"), 0));
         assertTrue(refused.getMessage().contains("take one from another member"), refused.getMessage());
         assertFalse(Files.exists(data));
     }
@@ -272,15 +274,15 @@ class SnapshotTest {
         Files.writeString(full.resolve("precious"), "data");
         assertEquals(
                 "data-dir \"" + full + "\" not empty or could not be read",
-                assertThrows(SnapshotException.class, () -> restore(file, full, alone("x"), 0, false))
+                assertThrows(SnapshotException.class, () -> restore(file, full, alone("x"), 0))
                         .getMessage());
         assertTrue(Files.exists(full.resolve("precious")));
     }
 
-    private static void restore(Path from, Path to, ClusterConfig cluster, long bump, boolean compacted) {
+    private static void restore(Path from, Path to, ClusterConfig cluster, long bump) {
         try (SnapshotReader reader = SnapshotReader.open(from, true)) {
             String name = cluster.members().get(0).name();
-            new SnapshotRestore(reader, cluster, name, bump, compacted).into(to);
+            new SnapshotRestore(new SteleSnapshotSource(reader), cluster, name, revision -> bump).into(to);
         }
     }
 

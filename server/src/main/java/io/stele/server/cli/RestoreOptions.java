@@ -150,7 +150,7 @@ final class RestoreOptions {
         long ofHost = Math.max(knownRevision, setsAside ? StoredRevision.of(data, wal) : RevisionJump.UNKNOWN);
         RevisionJump.Restore jump =
                 new RevisionJump.Restore(bump, ofBackup, ofHost, cluster().hasPeers());
-        return new SnapshotRestore(source, cluster(), name, jump::amount, true).supersedesSource(supersedes);
+        return new SnapshotRestore(source, cluster(), name, jump::amount).supersedesSource(supersedes);
     }
 
     private SnapshotRestore.Result restoreInto(Path data, Path wal, SnapshotRestore restore) throws IOException {

@@ -1,7 +1,6 @@
 package io.stele.node.snapshot;
 
 import io.stele.backup.snapshot.RestoreSource;
-import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.machine.MachineRestore;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MachineMetadata;
@@ -15,7 +14,6 @@ import io.stele.node.platform.LinuxPageCache;
 import io.stele.node.platform.NativeLibraries;
 import io.stele.node.state.NodeIdentity;
 import io.stele.protocol.snapshot.SnapshotException;
-import io.stele.protocol.snapshot.SnapshotReader;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.ListenUrl;
 import io.stele.storage.file.DiskFileStore;
@@ -43,38 +41,17 @@ public final class SnapshotRestore {
     private final ClusterConfig cluster;
     private final String name;
     private final LongUnaryOperator revisionBump;
-    private final boolean marksCompacted;
     private boolean supersedesSource;
 
     /**
-     * Restores from any source.
-     *
-     * @param revisionBump added to the snapshot's revision, so that it exceeds any that clients saw in the old cluster
-     * @param marksCompacted whether a bump marks earlier revisions as compacted, so that watchers resynchronize
+     * {@code revisionBump} gives what to add to the snapshot's revision, so that it exceeds any that clients saw in
+     * the old cluster. A bump marks earlier revisions as compacted, so that watchers resynchronize.
      */
-    public SnapshotRestore(
-            RestoreSource snapshot, ClusterConfig cluster, String name, long revisionBump, boolean marksCompacted) {
-        this(snapshot, cluster, name, revision -> revisionBump, marksCompacted);
-    }
-
-    /** Likewise, with a bump that depends on the restored revision. */
-    public SnapshotRestore(
-            RestoreSource snapshot,
-            ClusterConfig cluster,
-            String name,
-            LongUnaryOperator revisionBump,
-            boolean marksCompacted) {
+    public SnapshotRestore(RestoreSource snapshot, ClusterConfig cluster, String name, LongUnaryOperator revisionBump) {
         this.snapshot = snapshot;
         this.cluster = cluster;
         this.name = name;
         this.revisionBump = revisionBump;
-        this.marksCompacted = marksCompacted;
-    }
-
-    /** Restores a snapshot in Stele's own format. */
-    public SnapshotRestore(
-            SnapshotReader snapshot, ClusterConfig cluster, String name, long revisionBump, boolean marksCompacted) {
-        this(new SteleSnapshotSource(snapshot), cluster, name, revisionBump, marksCompacted);
     }
 
     /** Whether to declare the snapshot's other members lost, if the new member has the peer URL of one of them. */
@@ -128,7 +105,7 @@ public final class SnapshotRestore {
             if (supersedesSource) {
                 supersedeSource(store, files);
             }
-            MachineRestore.begin(store, identity.initialMembers(cluster), bump, marksCompacted && bump > 0);
+            MachineRestore.begin(store, identity.initialMembers(cluster), bump, bump > 0);
             store.checkpoint();
             LinuxPageCache.INSTANCE.load(true); // an exit during the load would leave a temporary file
             MachineMetadata metadata = new MachineMetadata(store.userMetadata());
