@@ -48,15 +48,7 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
     @Override
     public void onOpen(Network.Link opened, Network.Server server) {
         link = opened;
-        handler.onConnected(
-                this,
-                new ServerIdentity(
-                        server.clusterId(),
-                        server.memberId(),
-                        server.name(),
-                        server.version(),
-                        server.frameLengthMax(),
-                        Integer.MAX_VALUE));
+        handler.onConnected(this, new ServerIdentity(server.clusterId(), server.memberId(), server.frameLengthMax()));
     }
 
     @Override

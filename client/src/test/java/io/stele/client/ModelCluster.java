@@ -261,7 +261,7 @@ final class ModelCluster implements Scheduler {
             after(2 * node.delayNs + node.handshakeNs, () -> {
                 Wire wire = new Wire(node, receiver);
                 wires.add(wire);
-                receiver.onOpen(wire, new Network.Server(7, node.id, "model", "0", 1 << 20));
+                receiver.onOpen(wire, new Network.Server(7, node.id, 1 << 20));
             });
         }
 

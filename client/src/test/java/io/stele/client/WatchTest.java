@@ -47,7 +47,7 @@ final class WatchTest {
                     .limit();
         }
         WatchFrames frame = new WatchFrames();
-        frame.wrap(buffer, 0, limit, new ServerIdentity(1, 1, "", "", limit, 1));
+        frame.wrap(buffer, 0, limit, new ServerIdentity(1, 1, limit));
         return frame;
     }
 

@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
  */
 public interface Network extends EventLoop {
     /** What a server says of itself when a connection opens. */
-    record Server(long clusterId, long memberId, String name, String version, int frameLengthMax) {}
+    record Server(long clusterId, long memberId, int frameLengthMax) {}
 
     /** One open connection. */
     interface Link {

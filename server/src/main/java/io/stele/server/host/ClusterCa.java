@@ -253,7 +253,9 @@ public final class ClusterCa {
         List<X509Certificate> chain = new ArrayList<>(List.of(certificate));
         for (int i = 0; i < chain.size(); i++) {
             for (X509Certificate issuer : bundle) {
-                if (!chain.contains(issuer) && !pin(issuer).equals(pin()) && isSignedBy(chain.get(i), issuer)) {
+                if (!chain.contains(issuer)
+                        && !pin(issuer).equals(pin())
+                        && Certificates.isSignedBy(chain.get(i), issuer)) {
                     chain.add(issuer);
                 }
             }
@@ -304,7 +306,7 @@ public final class ClusterCa {
     }
 
     boolean hasSigned(X509Certificate leaf) {
-        return isSignedBy(leaf, certificate);
+        return Certificates.isSignedBy(leaf, certificate);
     }
 
     /** Writes a PKCS #12 file with a new key, which browsers can import. */
@@ -386,7 +388,7 @@ public final class ClusterCa {
 
     private boolean isDue(X509Certificate leaf, Instant now, Duration validity) {
         return leaf == null
-                || !isSignedBy(leaf, certificate)
+                || !Certificates.isSignedBy(leaf, certificate)
                 || !leaf.getIssuerX500Principal().equals(certificate.getSubjectX500Principal())
                 || Certificates.keylessMemberId(leaf) != 0
                 || isOld(leaf, now, validity);
@@ -398,15 +400,6 @@ public final class ClusterCa {
                 || leaf.getNotAfter().toInstant().isBefore(now.plus(validity.dividedBy(2)));
     }
 
-    static boolean isSignedBy(X509Certificate leaf, X509Certificate authority) {
-        try {
-            leaf.verify(authority.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
-    }
-
     private X509Certificate issue(
             CertificateFiles files, Owner owner, String name, List<String> hosts, Instant now, Duration validity)
             throws IOException {
@@ -414,7 +407,7 @@ public final class ClusterCa {
         PublicKey publicKey;
         // A new CA gets new keys, because it is replaced after a theft. Certificates are public, so the thief could use
         // a new certificate for a stolen key.
-        if (previous == null || !isSignedBy(previous, certificate)) {
+        if (previous == null || !Certificates.isSignedBy(previous, certificate)) {
             KeyPair keys = CertificateSigner.newKeys();
             owner.write(files.keyFile(), pem(keys.getPrivate()), Owner.PRIVATE);
             publicKey = keys.getPublic();

@@ -149,7 +149,7 @@ final class JoinConnection implements Closeable {
         public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
             if (chain.length != 2
                     || !pins.contains(ClusterCa.pin(chain[1]))
-                    || !ClusterCa.isSignedBy(chain[0], chain[1])
+                    || !Certificates.isSignedBy(chain[0], chain[1])
                     || !ClusterCa.MEMBER_NAME.equals(Certificates.commonName(chain[0]))) {
                 throw new CertificateException("not a member under the pinned CA");
             }

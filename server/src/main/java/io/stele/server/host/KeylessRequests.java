@@ -129,7 +129,7 @@ final class KeylessRequests {
                     .generateCertificate(
                             new ByteArrayInputStream(request.text("certificate").getBytes(UTF_8)));
             if (Pem.certificates(host.directory().caCertificate()).stream()
-                            .noneMatch(ca -> ClusterCa.isSignedBy(certificate, ca))
+                            .noneMatch(ca -> Certificates.isSignedBy(certificate, ca))
                     || Certificates.keylessMemberId(certificate) == 0) {
                 throw new JoinRefusedException("the certificate is no replica's under the cluster's CA");
             }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.transport.tls.CertificateFiles;
+import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +61,7 @@ class ClusterCaTest {
         assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, false, now, VALIDITY));
         Files.copy(next.caKey(), host.caKey(), StandardCopyOption.REPLACE_EXISTING);
         assertEquals(2, ClusterCa.load(host).renew(NAMES, false, now, VALIDITY).size());
-        assertTrue(ClusterCa.isSignedBy(first(host.member().certFile()), first(next.caCertificate())));
+        assertTrue(Certificates.isSignedBy(first(host.member().certFile()), first(next.caCertificate())));
     }
 
     @Test

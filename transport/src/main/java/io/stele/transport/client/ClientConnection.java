@@ -615,8 +615,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             channel.close();
         } else if (!partial.isEmpty() && !isPaused && nowNs - frameStartedNs > context.frameTimeoutNs) {
             goodbye(GoodbyeReason.FRAME_TIMEOUT, "timed out waiting for the rest of a request");
-        } else if (context.idleTimeoutNs > 0
-                && nowNs - Math.max(lastReadNs, lastWriteNs) > context.idleTimeoutNs
+        } else if (nowNs - Math.max(lastReadNs, lastWriteNs) > ClientLinkContext.IDLE_TIMEOUT_NS
                 && requestCount == egress.replyCount()) {
             goodbye(GoodbyeReason.IDLE, "the connection was idle for too long");
         }

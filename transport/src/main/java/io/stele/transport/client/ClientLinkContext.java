@@ -35,6 +35,9 @@ public final class ClientLinkContext {
     /** The limit on the bytes of longer requests, which wait for the node outside the ring. */
     static final int LONG_FRAME_BYTES_MAX = 14 * 1024 * 1024;
 
+    /** How long a connection may be without input and without pending requests. */
+    static final long IDLE_TIMEOUT_NS = TimeUnit.HOURS.toNanos(2);
+
     final Map<SocketAddress, EarlySocket> earlySockets = new HashMap<>();
     final List<ListenPoint> listenPoints = new ArrayList<>();
     final List<PortProtocol> protocols = new ArrayList<>();
@@ -66,7 +69,6 @@ public final class ClientLinkContext {
     long frameTimeoutNs = TimeUnit.SECONDS.toNanos(10);
     long writeStallTimeoutNs = ReaderTimeouts.BLOCKING_NS;
     long readerPauseNs = ReaderTimeouts.STALLED_NS;
-    long idleTimeoutNs = TimeUnit.HOURS.toNanos(2);
 
     /** Listens on this address for all protocols. Port 0 picks a free one: see {@link NettyClientLink#ports}. */
     public ClientLinkContext address(InetSocketAddress value) {
@@ -207,12 +209,7 @@ public final class ClientLinkContext {
         return this;
     }
 
-    /** The limit of unsent replies over all connections. As it fills, each connection's share shrinks. */
-    public ClientLinkContext queueBytesMax(long value) {
-        return unsent(new MemoryAccount(value));
-    }
-
-    /** Likewise, with an account that may borrow from the member's reserve. */
+    /** The account of unsent replies over all connections. It may borrow from the member's reserve. */
     public ClientLinkContext unsent(MemoryAccount value) {
         unsent = value;
         queueBytesMax = value.shareBytes();
@@ -252,12 +249,6 @@ public final class ClientLinkContext {
     /** How long a client may read nothing: see {@link ReaderTimeouts}. */
     long stallNs(boolean isQueueShort) {
         return isQueueShort ? writeStallTimeoutNs : readerPauseNs;
-    }
-
-    /** How long a connection may be without input and without pending requests; 0 for no limit. */
-    public ClientLinkContext idleTimeoutNs(long value) {
-        idleTimeoutNs = value;
-        return this;
     }
 
     void conclude() {

@@ -80,7 +80,7 @@ final class Handshakes {
                 .memberId(context.memberId)
                 .frameLengthMax(context.frameLengthMax())
                 .inFlightMax(context.inFlightMax)
-                .idleTimeoutMs(TimeUnit.NANOSECONDS.toMillis(context.idleTimeoutNs))
+                .idleTimeoutMs(TimeUnit.NANOSECONDS.toMillis(ClientLinkContext.IDLE_TIMEOUT_NS))
                 .serverVersion(context.serverVersion)
                 .memberName(context.memberName);
         return frame(allocator.directBuffer(), buffer, encoder.limit());

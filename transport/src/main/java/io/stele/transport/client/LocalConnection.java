@@ -62,11 +62,6 @@ public final class LocalConnection implements Recipient, IoReader.Client {
         return holder;
     }
 
-    /** Sends one request frame as {@link Caller#ANONYMOUS}. */
-    public int send(DirectBuffer request, int offset, int length, Runnable whenWritable) {
-        return send(Caller.ANONYMOUS, request, offset, length, whenWritable);
-    }
-
     /**
      * Sends one request frame to the node. {@code BACK_PRESSURED}: nothing was sent; {@code whenWritable} is called
      * once when it may be tried again.

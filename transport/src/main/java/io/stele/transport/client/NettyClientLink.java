@@ -16,7 +16,6 @@ import java.nio.channels.DatagramChannel;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 
@@ -52,8 +51,6 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final DrivenLoop driver;
     /** The link's own loops, then those of in-process clients. */
     private volatile NetworkLoop[] loops;
-
-    private final AtomicLongArray goodbyes = new AtomicLongArray(256);
 
     /** Null until the node has started. */
     private volatile IoReader.Factory readers;
@@ -200,11 +197,6 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     /** The ports listened on, in the order of the context's addresses; 0 for a Unix domain socket. */
     public int[] ports() {
         return ports.numbers();
-    }
-
-    /** How many connections were closed for this reason. */
-    public long goodbyeCount(GoodbyeReason reason) {
-        return goodbyes.get(reason.value());
     }
 
     @Override
@@ -505,7 +497,6 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     void goodbye(GoodbyeReason reason, Channel channel, String text) {
-        goodbyes.incrementAndGet(reason.value());
         context.goodbyes.onGoodbye(reason, channel.remoteAddress(), text);
     }
 }

@@ -93,11 +93,8 @@ final class NetworkLoop implements Runnable {
         long foreignBytes = context.memory.shareBytes();
         MemoryAccount foreign = new MemoryAccount(foreignBytes / PartialBudget.SHARES_MIN, foreignBytes, () -> false);
         partialBudget = isForeign ? new PartialBudget(foreign, context.frameLengthMax()) : link.partialBudget();
-        long shortestNs = Math.min(
-                Math.min(context.handshakeTimeoutNs, context.frameTimeoutNs),
-                Math.min(
-                        context.writeStallTimeoutNs,
-                        context.idleTimeoutNs > 0 ? context.idleTimeoutNs : Long.MAX_VALUE));
+        long shortestNs =
+                Math.min(Math.min(context.handshakeTimeoutNs, context.frameTimeoutNs), context.writeStallTimeoutNs);
         this.sweepIntervalNs =
                 Math.max(TimeUnit.MILLISECONDS.toNanos(5), Math.min(SWEEP_INTERVAL_MAX_NS, shortestNs / 4));
     }

@@ -19,7 +19,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -121,22 +120,10 @@ public final class Dialer implements AutoCloseable {
         return batch;
     }
 
-    /** Starts to connect and returns at once. The handler receives the result. */
-    public void dial(String host, int port, ServerHandler handler) {
-        dial(host, port, context.tls, handler);
-    }
-
-    /** Connects with this TLS context, or in plaintext for null. */
-    public void dial(String host, int port, TlsContext tls, ServerHandler handler) {
-        start(InetSocketAddress.createUnresolved(host, port), host, port, Security.of(tls), handler);
-    }
-
-    /** Connects to a Unix domain socket. With TLS, the server's certificate must be valid for localhost. */
-    public void dial(Path socket, TlsContext tls, ServerHandler handler) {
-        start(UnixDomainSocketAddress.of(socket), "localhost", 0, Security.of(tls), handler);
-    }
-
-    /** Connects with any source of TLS, or in plaintext for null. A negative port makes the host a socket's path. */
+    /**
+     * Starts to connect, in plaintext if {@code tls} is null, and returns at once. The handler receives the result. A
+     * negative port makes the host the path of a Unix domain socket, whose certificate must be valid for localhost.
+     */
     public void open(String host, int port, Security tls, ServerHandler handler) {
         if (port < 0) {
             start(UnixDomainSocketAddress.of(host), "localhost", 0, tls, handler);

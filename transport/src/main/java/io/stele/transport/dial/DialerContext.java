@@ -1,6 +1,5 @@
 package io.stele.transport.dial;
 
-import io.stele.transport.tls.TlsContext;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -11,15 +10,16 @@ import java.util.function.Supplier;
 
 /** The settings of a {@link Dialer}. */
 public final class DialerContext {
+    /** The longest frame that servers are asked to send. A longer key-value pair still arrives in one frame. */
+    static final int FRAME_LENGTH_MAX = 4 * 1024 * 1024;
+
     int loopCount = 1;
     boolean useEpoll = true;
     long connectTimeoutNs = TimeUnit.SECONDS.toNanos(5);
     long handshakeTimeoutNs = connectTimeoutNs;
-    int frameLengthMax = 4 * 1024 * 1024;
     int ringCapacity = 1024 * 1024;
 
     Supplier<String> credentials = () -> "";
-    TlsContext tls;
     String clientName = "stele-java";
     public Function<String, List<InetAddress>> resolver = DialerContext::resolve;
     long replyWaitNs;
@@ -79,12 +79,6 @@ public final class DialerContext {
         return this;
     }
 
-    /** The longest frame that servers are asked to send. A longer key-value pair still arrives in one frame. */
-    public DialerContext frameLengthMax(int value) {
-        frameLengthMax = value;
-        return this;
-    }
-
     /** The bytes of requests that may wait for one connection's network thread. */
     public DialerContext ringCapacity(int value) {
         ringCapacity = value;
@@ -99,12 +93,6 @@ public final class DialerContext {
     /** Supplies the token for each new connection, on its network thread; an empty string for none. */
     public DialerContext credentials(Supplier<String> value) {
         credentials = value;
-        return this;
-    }
-
-    /** TLS for the connections that are dialled without a context of their own; null for plaintext. */
-    public DialerContext tls(TlsContext value) {
-        tls = value;
         return this;
     }
 

@@ -1,5 +1,4 @@
 package io.stele.transport.dial;
 
 /** The server's identity and limits, from its handshake. */
-public record ServerIdentity(
-        long clusterId, long memberId, String memberName, String serverVersion, int frameLengthMax, int inFlightMax) {}
+public record ServerIdentity(long clusterId, long memberId, int frameLengthMax) {}

@@ -58,7 +58,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext channelContext) {
         channelContext.writeAndFlush(ClientHandshake.clientHello(
-                channelContext.alloc(), context.frameLengthMax, context.clientName, context.credentials.get()));
+                channelContext.alloc(), DialerContext.FRAME_LENGTH_MAX, context.clientName, context.credentials.get()));
         long startNs = System.nanoTime();
         connection.schedule(() -> checkHandshake(channelContext, startNs), context.handshakeTimeoutNs);
     }
@@ -232,15 +232,12 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         long clusterId = hello.clusterId();
         long memberId = hello.memberId();
         int frameLengthMax = (int) Math.min(hello.frameLengthMax(), FRAME_LENGTH_CEILING);
-        int inFlightMax = (int) Math.min(hello.inFlightMax(), Integer.MAX_VALUE);
-        String version = hello.serverVersion();
-        String name = hello.memberName();
         if (hello.wireVersion() < FrameDescriptor.SCHEMA_VERSION_MIN) {
-            fail(channelContext, FrameDescriptor.serverTooOld(version), false);
+            fail(channelContext, FrameDescriptor.serverTooOld(hello.serverVersion()), false);
             return;
         }
         isOpen = true;
-        connection.open(new ServerIdentity(clusterId, memberId, name, version, frameLengthMax, inFlightMax));
+        connection.open(new ServerIdentity(clusterId, memberId, frameLengthMax));
     }
 
     private void fail(ChannelHandlerContext channelContext, String text, boolean isRejection) {

@@ -159,7 +159,7 @@ public final class Certificates {
         }
     }
 
-    static boolean isSignedBy(X509Certificate certificate, X509Certificate ca) {
+    public static boolean isSignedBy(X509Certificate certificate, X509Certificate ca) {
         try {
             certificate.verify(ca.getPublicKey());
             return true;

@@ -69,10 +69,6 @@ public final class TlsContext {
     }
 
     /** For listeners and outgoing connections. Throws {@link TlsException} if a file cannot be used. */
-    public static TlsContext forServer(TlsSettings settings, ReloadListener listener) {
-        return forServer(settings, TlsProvider.NATIVE, listener);
-    }
-
     public static TlsContext forServer(TlsSettings settings, TlsProvider provider, ReloadListener listener) {
         if (settings.certFile() == null) {
             throw new TlsException("a TLS listener needs a certificate and a key");
@@ -95,11 +91,6 @@ public final class TlsContext {
     /** The provider that new connections use, except those of clients that only the JDK can serve. */
     public TlsProvider provider() {
         return contexts.isNative() ? TlsProvider.NATIVE : TlsProvider.JDK;
-    }
-
-    public SslHandler newServerHandler(ByteBufAllocator allocator) {
-        reload();
-        return contexts.server().newHandler(allocator);
     }
 
     /** Also takes the keys that BoringSSL does not. {@code hello}: the client's first bytes, which stay unread. */

@@ -41,7 +41,7 @@ class CallerTimeoutTest implements ServerHandler {
                 new ClientLinkContext().address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         try (NettyClientLink link = new NettyClientLink(context);
                 Dialer dialer = new Dialer(new DialerContext())) {
-            dialer.dial("127.0.0.1", link.ports()[0], this);
+            dialer.open("127.0.0.1", link.ports()[0], null, this);
             ServerConnection connection = connected.get();
             SplittableRandom random = new SplittableRandom(1);
             ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();

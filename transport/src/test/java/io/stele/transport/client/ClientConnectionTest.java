@@ -18,6 +18,9 @@ import io.stele.protocol.codec.ProbeRequestEncoder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -29,7 +32,9 @@ import org.junit.jupiter.api.Test;
 class ClientConnectionTest {
     private static final long STALL_NS = TimeUnit.SECONDS.toNanos(30);
 
+    private final List<GoodbyeReason> goodbyes = new CopyOnWriteArrayList<>();
     private final ClientLinkContext context = new ClientLinkContext()
+            .goodbyes((reason, remote, text) -> goodbyes.add(reason))
             .address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .writeStallTimeoutNs(STALL_NS);
     private final NettyClientLink link = new NettyClientLink(context);
@@ -66,7 +71,7 @@ class ClientConnectionTest {
         connection.write(bytes(new byte[100]), null);
         connection.sweep(System.nanoTime() + STALL_NS + 1);
         assertFalse(channel.isOpen(), "it reads nothing");
-        assertEquals(1, link.goodbyeCount(GoodbyeReason.SLOW_READER));
+        assertEquals(1, Collections.frequency(goodbyes, GoodbyeReason.SLOW_READER));
     }
 
     /** A socket that takes nothing until the test lets it. */
@@ -179,7 +184,7 @@ class ClientConnectionTest {
 
         connection.sweep(System.nanoTime() + STALL_NS + 1);
 
-        assertEquals(1, link.goodbyeCount(GoodbyeReason.SLOW_READER));
+        assertEquals(1, Collections.frequency(goodbyes, GoodbyeReason.SLOW_READER));
         socket.takeOne();
     }
 

@@ -58,7 +58,7 @@ class DialerTest {
             Refused handler = new Refused();
             CompletableFuture<Void> others = new CompletableFuture<>();
             // On the only network thread, as the client does.
-            dialer.execute(() -> dialer.dial("slow.test", 1, handler));
+            dialer.execute(() -> dialer.open("slow.test", 1, null, handler));
             dialer.execute(() -> others.complete(null));
             others.get(20, TimeUnit.SECONDS);
             answer.countDown();

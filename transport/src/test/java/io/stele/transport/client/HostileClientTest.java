@@ -49,7 +49,9 @@ class HostileClientTest {
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final Echo echo = new Echo();
+    private final List<GoodbyeReason> goodbyes = new CopyOnWriteArrayList<>();
     private final ClientLinkContext context = new ClientLinkContext()
+            .goodbyes((reason, remote, text) -> goodbyes.add(reason))
             .address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .requestBytesMax(REQUEST_BYTES_MAX)
             .loopCount(1);
@@ -403,7 +405,7 @@ class HostileClientTest {
         refused.write(SocketPeer.hello(1));
         assertGoodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refused);
         assertEquals(text, refused.reasonText());
-        assertEquals(5, link.goodbyeCount(GoodbyeReason.TOO_MANY_CONNECTIONS));
+        assertEquals(5, Collections.frequency(goodbyes, GoodbyeReason.TOO_MANY_CONNECTIONS));
         admitted.cut();
     }
 
@@ -447,7 +449,7 @@ class HostileClientTest {
         shouldStillServe();
         peers.forEach(peer -> peer.write(new byte[] {frame[frame.length - 1]}));
         peers.forEach(peer -> assertNotNull(peer.receive()));
-        assertEquals(0, link.goodbyeCount(GoodbyeReason.OVERLOADED));
+        assertEquals(0, Collections.frequency(goodbyes, GoodbyeReason.OVERLOADED));
         peers.forEach(SocketPeer::cut);
         until(() -> link.listenPorts().connectionCount() == 0 && context.partial.bytes() == 0);
     }
@@ -463,7 +465,7 @@ class HostileClientTest {
             peer.write(Arrays.copyOf(frame, frame.length - 1));
             peers.add(peer);
         }
-        until(() -> link.goodbyeCount(GoodbyeReason.OVERLOADED) > 0);
+        until(() -> Collections.frequency(goodbyes, GoodbyeReason.OVERLOADED) > 0);
         // Every client that was not refused is eventually served.
         int served = 0;
         int refused = 0;

@@ -55,7 +55,7 @@ class PausedConnectionTest {
         private long sentCount;
 
         Client() {
-            dialer.dial("127.0.0.1", link.ports()[0], this);
+            dialer.open("127.0.0.1", link.ports()[0], null, this);
         }
 
         Client send(int count) {

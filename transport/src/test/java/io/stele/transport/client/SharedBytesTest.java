@@ -15,6 +15,7 @@ import io.stele.protocol.codec.WatchEventEncoder;
 import io.stele.protocol.codec.WatchEventsEncoder;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.TlsContext;
+import io.stele.transport.tls.TlsProvider;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -87,8 +88,8 @@ class SharedBytesTest {
         if (isTls) {
             CertificateAuthority ca = CertificateAuthority.create(directory, "ca");
             var settings = ca.settings(ca.issue("server", "127.0.0.1")).build();
-            TlsContext serverTls = TlsContext.forServer(settings, (files, cause) -> {});
-            context.address(address, PortUse.CLIENTS, List.of(), PortSecurity.tls(serverTls));
+            TlsContext serverTls = TlsContext.forServer(settings, TlsProvider.NATIVE, (files, cause) -> {});
+            context.address(address, PortUse.CLIENTS, List.of(), new PortSecurity(serverTls, false));
             clientTls = TlsContext.forClient(settings);
         } else {
             context.address(address);

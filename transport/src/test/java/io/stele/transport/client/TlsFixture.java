@@ -102,7 +102,7 @@ final class TlsFixture implements ClientHandler, AutoCloseable {
 
     Client connect(int listener, TlsContext tls) {
         Client client = new Client();
-        dialer.dial("127.0.0.1", link.ports()[listener], tls, client);
+        dialer.open("127.0.0.1", link.ports()[listener], Dialer.Security.of(tls), client);
         return client.settle();
     }
 

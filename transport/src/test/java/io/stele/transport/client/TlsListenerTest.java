@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.handler.ssl.OpenSsl;
+import io.stele.transport.dial.Dialer;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateExpiry;
 import io.stele.transport.tls.CertificateFiles;
@@ -73,7 +74,7 @@ class TlsListenerTest {
 
     private PortSecurity security(TlsProvider provider, TlsSettings.Builder settings) {
         serverTls = TlsContext.forServer(settings.build(), provider, (files, cause) -> rejectedFiles.add(cause));
-        return PortSecurity.tls(serverTls);
+        return new PortSecurity(serverTls, false);
     }
 
     private void listen(TlsProvider provider, TlsSettings.Builder settings) {
@@ -343,8 +344,7 @@ class TlsListenerTest {
         TlsContext tls = security(TlsProvider.NATIVE, ca.settings(server).clientCertAuth(true))
                 .tls();
         context.useEpoll(useEpoll)
-                .address(
-                        UnixDomainSocketAddress.of(path), PortUse.CLIENTS, List.of(), PortSecurity.tlsOrPlaintext(tls));
+                .address(UnixDomainSocketAddress.of(path), PortUse.CLIENTS, List.of(), new PortSecurity(tls, true));
         assertThrows(UncheckedIOException.class, () -> new TlsFixture(context));
         assertEquals("precious", Files.readString(path));
         Files.delete(path);
@@ -355,7 +355,7 @@ class TlsListenerTest {
         fixture = new TlsFixture(context);
         for (String name : List.of("alice", "")) {
             TlsFixture.Client client = fixture.new Client();
-            fixture.dialer.dial(path, name.isEmpty() ? null : as(alice), client);
+            fixture.dialer.open(path.toString(), -1, Dialer.Security.of(name.isEmpty() ? null : as(alice)), client);
             assertEquals(
                     new Caller("first", name, "unix", false), client.settle().put(1));
         }

@@ -17,6 +17,7 @@ import io.stele.transport.platform.LinuxUdpOffload;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
 import io.stele.transport.tls.TlsContext;
+import io.stele.transport.tls.TlsProvider;
 import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -451,7 +452,8 @@ class EncryptedPeerLinkTest {
     }
 
     private TlsContext tls(TlsSettings.Builder settings) {
-        return TlsContext.forServer(settings.clientCertAuth(true).build(), (files, cause) -> warnings.add(cause));
+        return TlsContext.forServer(
+                settings.clientCertAuth(true).build(), TlsProvider.NATIVE, (files, cause) -> warnings.add(cause));
     }
 
     private final class Member implements AutoCloseable {
@@ -497,7 +499,7 @@ class EncryptedPeerLinkTest {
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), tcpPort),
                             PortUse.MEMBERS,
                             List.of(new KeyExchangeProtocol(link.keyExchange())),
-                            PortSecurity.tls(tls)));
+                            new PortSecurity(tls, false)));
             tap = new UdpTap(port, udpPort);
             members.add(this);
         }

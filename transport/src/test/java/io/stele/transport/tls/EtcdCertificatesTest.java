@@ -71,7 +71,7 @@ class EtcdCertificatesTest {
                     .trustedCaFile(chain.trustedPem().isEmpty() ? server.certFile() : ca)
                     .build();
             return handshake(
-                    TlsContext.forServer(settings, (files, cause) -> {}),
+                    TlsContext.forServer(settings, TlsProvider.NATIVE, (files, cause) -> {}),
                     client(chain.files()).newClientHandler(ByteBufAllocator.DEFAULT, "h", 1));
         } catch (TlsException e) {
             assertTrue(e.getMessage().contains("invalid CERTIFICATE block"), e::getMessage);
@@ -86,8 +86,8 @@ class EtcdCertificatesTest {
         for (String leaf : List.of("key=Ed25519", "key=secp521r1", "key=rsa2048 usage=encipher")) {
             TestChain chain = TestChain.generate(directory, "retry", ". > " + leaf);
             Path ca = Files.writeString(directory.resolve("retry-ca.pem"), chain.trustedPem());
-            TlsContext tls =
-                    TlsContext.forServer(server.toBuilder().trustedCaFile(ca).build(), (files, cause) -> {});
+            TlsContext tls = TlsContext.forServer(
+                    server.toBuilder().trustedCaFile(ca).build(), TlsProvider.NATIVE, (files, cause) -> {});
             TlsContext client = client(chain.files());
             assertTrue(handshake(tls, client.newClientHandler(ByteBufAllocator.DEFAULT, "h", 1)), leaf);
             assertTrue(handshake(tls, offering(client, "h2", "http/1.1")), leaf);

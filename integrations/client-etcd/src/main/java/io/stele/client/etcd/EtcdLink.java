@@ -162,9 +162,7 @@ final class EtcdLink implements Network.Link {
         watches.onHeader(header);
         replies.expectCluster(header.getClusterId());
         connections.use(connections.current(), header.getClusterId());
-        receiver.onOpen(
-                this,
-                new Network.Server(header.getClusterId(), header.getMemberId(), "", version.text(), FRAME_LENGTH_MAX));
+        receiver.onOpen(this, new Network.Server(header.getClusterId(), header.getMemberId(), FRAME_LENGTH_MAX));
     }
 
     void onServerStopping() {

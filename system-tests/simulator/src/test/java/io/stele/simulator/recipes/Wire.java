@@ -73,7 +73,7 @@ final class Wire implements Network.Link, Cable {
         }
         server = store.connect();
         store.wires.add(this);
-        Network.Server identity = new Network.Server(store.clusterId, memberId, "sim", "0.10.0", 1 << 20);
+        Network.Server identity = new Network.Server(store.clusterId, memberId, 1 << 20);
         toClient(() -> receiver.onOpen(this, identity));
     }
 

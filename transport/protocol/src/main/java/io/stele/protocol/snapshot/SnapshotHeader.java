@@ -22,17 +22,4 @@ public record SnapshotHeader(
         long compactRevision,
         long keyCount,
         long entryCount,
-        int featureLevel) {
-    /** The header of a state at feature level 1. */
-    public SnapshotHeader(
-            long clusterId,
-            long memberId,
-            long appliedIndex,
-            long appliedTerm,
-            long revision,
-            long compactRevision,
-            long keyCount,
-            long entryCount) {
-        this(clusterId, memberId, appliedIndex, appliedTerm, revision, compactRevision, keyCount, entryCount, 1);
-    }
-}
+        int featureLevel) {}
