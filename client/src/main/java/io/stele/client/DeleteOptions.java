@@ -43,10 +43,6 @@ public final class DeleteOptions {
         return range;
     }
 
-    Bytes start(Bytes key) {
-        return range.start(key);
-    }
-
     Bytes end(Bytes key) {
         return range.end(key, end);
     }

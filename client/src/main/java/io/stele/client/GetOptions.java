@@ -201,10 +201,6 @@ public final class GetOptions {
         return range;
     }
 
-    Bytes start(Bytes key) {
-        return range.start(key);
-    }
-
     Bytes end(Bytes key) {
         return range.end(key, end);
     }

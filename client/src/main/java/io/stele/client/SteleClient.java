@@ -478,10 +478,6 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return !callbacks.inCallback() && !connector.inNetworkThread();
     }
 
-    <T> CompletableFuture<T> start(Call<T> call) {
-        return start(call, CallOptions.DEFAULT);
-    }
-
     <T> CompletableFuture<T> start(Call<T> call, CallOptions options) {
         RequestTracer tracer = options.tracer() == null ? context.tracer : options.tracer();
         Request request = call.detach();

@@ -56,17 +56,6 @@ public record BackupConfig(
         this(directory, intervalMs, snapshotIntervalMs, retentionMs, retentionCount, walBytesMax, BackupStorage.PLAIN);
     }
 
-    /** The default settings with this destination. */
-    public static BackupConfig to(Path directory) {
-        return new BackupConfig(
-                directory,
-                OFF.intervalMs,
-                OFF.snapshotIntervalMs,
-                OFF.retentionMs,
-                OFF.retentionCount,
-                OFF.walBytesMax);
-    }
-
     public boolean isEnabled() {
         return directory != null || storage.s3Url() != null;
     }

@@ -197,11 +197,6 @@ final class Host implements LocalMember {
         return isAnswered;
     }
 
-    @Override
-    public long voteFloorTerm() {
-        return disk.floorTerm;
-    }
-
     /** Whether it is a sole voter that counts as rolled back, and so waits for the operator. */
     boolean isForked() {
         return disk.floorIndex == WalSalvage.UNKNOWN && isSoleVoter();

@@ -40,11 +40,6 @@ public final class Prng {
         return (int) Long.remainderUnsigned(next(kind), bound);
     }
 
-    /** True once in {@code n} times. */
-    public boolean oneIn(Decision kind, int n) {
-        return next(kind, n) == 0;
-    }
-
     /** A separate generator for a consumer that needs many numbers. */
     public SplittableRandom stream(Decision kind, long stream, long number) {
         return new SplittableRandom(hash(seed, kind, stream, number));

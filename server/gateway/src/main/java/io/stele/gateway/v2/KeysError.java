@@ -19,7 +19,6 @@ enum KeysError {
     TTL_REQUIRED_ON_REFRESH(212, "A TTL must be provided on refresh", 400),
     RAFT_INTERNAL(300, "Raft Internal Error", 500),
     LEADER_ELECTION(301, "During Leader Election", 500),
-    WATCHER_CLEARED(400, "watcher is cleared due to etcd recovery", 400),
     INDEX_CLEARED(401, "The event in requested index is outdated and cleared", 400);
 
     final int code;

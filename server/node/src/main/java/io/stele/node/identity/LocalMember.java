@@ -34,9 +34,6 @@ public interface LocalMember {
     /** Whether any peer has told this process which incarnation it remembers. */
     boolean isAnswered();
 
-    /** 0 without a vote floor. */
-    long voteFloorTerm();
-
     /**
      * Whether the member is a sole voter that may have committed entries by itself, so that any other leader has gone
      * on from another disk. A follower that only replays a time in which it was alone is not.

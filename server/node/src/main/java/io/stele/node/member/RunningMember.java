@@ -91,11 +91,6 @@ final class RunningMember implements LocalMember {
     }
 
     @Override
-    public long voteFloorTerm() {
-        return metadata.voteFloorTerm();
-    }
-
-    @Override
     public boolean commitsAlone() {
         return log.isForked()
                 || (raft.membership().isSoleVoter(raft.memberId())

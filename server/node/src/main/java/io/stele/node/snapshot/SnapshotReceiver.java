@@ -246,11 +246,6 @@ public final class SnapshotReceiver {
         checkpointAgent.wake();
     }
 
-    /** Whether chunks are expected. */
-    public boolean isReceiving() {
-        return phase == Phase.RECEIVING;
-    }
-
     public int doWork(long nowNs) {
         if (phase != Phase.IDLE && state.areFilesLost()) {
             giveUp(NO_DISK_SPACE);

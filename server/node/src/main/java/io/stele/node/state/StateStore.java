@@ -149,7 +149,7 @@ public final class StateStore implements StateView, AutoCloseable {
         return store.spaceObtainable();
     }
 
-    @Override
+    /** The number of changes of the member list that the last checkpoint covers. */
     public long durableMemberChanges() {
         return durableMemberChanges;
     }

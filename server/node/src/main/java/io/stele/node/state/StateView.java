@@ -51,9 +51,6 @@ public interface StateView {
     /** Bytes that the page store can still allocate. */
     long spaceObtainable();
 
-    /** How many membership changes the last checkpoint covers. */
-    long durableMemberChanges();
-
     /** Pins the current pages until the view is closed. */
     ReadView pin();
 

@@ -92,10 +92,6 @@ final class EventLog implements ChangeListener {
         return isOn && revision >= firstRevision && revision < endRevision;
     }
 
-    long firstRevision() {
-        return firstRevision;
-    }
-
     @Override
     public boolean onChange(long main, int sub, RevisionView change) {
         if (!isOn || isSkipping) {

@@ -54,10 +54,6 @@ public final class ReplyCheck {
         return model;
     }
 
-    public Call call(long correlationId) {
-        return calls.get(correlationId);
-    }
-
     /** A client sends a request. */
     public void onInvoked(Call call, long appliedIndex) {
         call.invokedAtIndex = appliedIndex;
