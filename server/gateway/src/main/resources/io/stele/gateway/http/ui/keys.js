@@ -85,6 +85,10 @@ export class KeysView {
       load: () => detail ? detail.render() : this.#renderPrefix(),
       show,
       fail: error => show(failure(error), error),
+      onSilence: error => {
+        this.#timeout = error;
+        this.#showBadge();
+      },
       intervalMs: DETAIL_INTERVAL_MS,
     });
   }
@@ -99,7 +103,7 @@ export class KeysView {
   }
 
   #showBadge() {
-    const error = this.#timeout ?? this.#watch?.error;
+    const error = this.#watch?.error ?? this.#timeout;
     if (error) fill('live', badge('bad', `May be stale (${describe(error)})`));
     else if (!this.#watch) fill('live');
     else fill('live', this.#watch.isBusy ? badge('warn', 'Busy: updated every few seconds') : badge('good', 'Live'));

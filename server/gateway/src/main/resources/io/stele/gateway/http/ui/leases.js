@@ -1,11 +1,12 @@
 // The Leases view: a page of leases with their keys, or one lease.
 
-import {compare, fromText, parsePrintable, printable} from './bytes.js';
+import {compare, directoryOf, fromText, parsePrintable, printable} from './bytes.js';
 import {byId, code, element, facts, failure, fill, muted, note, pager, table} from './dom.js';
 import {count, ttl} from './format.js';
 import {keepCurrent} from './live.js';
 import {isLockKey, lockPrefix, placeBadge, readQueue, renderQueue} from './locks.js';
 import {integer, keyLink, leaseLink, leaseText, link, parseLease, url} from './route.js';
+import {showHealth} from './status.js';
 import {Store} from './store.js';
 
 const INTERVAL_MS = 3000;
@@ -23,7 +24,7 @@ export class LeasesView {
   #isListDenied = false;
   /** The first keys of each lease that has too many to read them again. */
   #cutKeys = new Map();
-  /** The locks that this refresh has read, by prefix. */
+  /** The locks that this refresh has read, by kind and prefix. */
   #queues = new Map();
 
   constructor(route, signal) {
@@ -32,6 +33,7 @@ export class LeasesView {
     const show = content => {
       byId('lease-list').ariaBusy = null;
       fill('lease-list', content);
+      showHealth('', '', []);
     };
     byId('lease-list').ariaBusy = 'true';
     keepCurrent(signal, {
@@ -41,6 +43,7 @@ export class LeasesView {
       },
       show,
       fail: error => show(failure(error)),
+      onSilence: error => showHealth('bad', '', [`May be stale (${error.message}).`]),
       intervalMs: INTERVAL_MS,
     });
   }
@@ -59,9 +62,10 @@ export class LeasesView {
 
   async #renderKey(key, lease) {
     if (!isLockKey({key, lease})) return element('div', {}, keyLink(key));
-    const prefix = lockPrefix(key);
-    if (!this.#queues.has(prefix)) this.#queues.set(prefix, readQueue(this.#store, key));
-    const contender = (await this.#queues.get(prefix)).contenders.find(other => other.key === key);
+    // A lock and a read-write lock can have the same prefix.
+    const lock = `${lockPrefix(key) === directoryOf(key)} ${lockPrefix(key)}`;
+    if (!this.#queues.has(lock)) this.#queues.set(lock, readQueue(this.#store, key));
+    const contender = (await this.#queues.get(lock)).contenders.find(other => other.key === key);
     return element('div', {}, keyLink(key), ' ', contender && placeBadge(contender));
   }
 

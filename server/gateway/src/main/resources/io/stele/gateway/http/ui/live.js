@@ -1,6 +1,7 @@
 // Keeps a view current, at a cost that does not depend on the rate of writes.
 
 export const RETRY_MS = 3000;
+const SILENCE_MS_MAX = 2000;
 const PAUSE_MS_MIN = 500;
 const PAUSE_MS_MAX = 5000;
 const WATCH_WINDOW_MS = 3000;
@@ -12,8 +13,11 @@ export const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
 /**
  * Loads and shows a view: now, after a failure, after `intervalMs` if given, and when the returned function is called.
  * Loads never overlap, and a slow one is followed by a longer pause.
+ *
+ * A hung member accepts a request and says nothing. `onSilence` gets an error long before the request times out, and a
+ * late answer is still shown.
  */
-export function keepCurrent(signal, {load, show, fail, intervalMs}) {
+export function keepCurrent(signal, {load, show, fail, onSilence, intervalMs}) {
   let wake;
   signal.addEventListener('abort', () => wake?.());
   (async () => {
@@ -21,6 +25,8 @@ export function keepCurrent(signal, {load, show, fail, intervalMs}) {
       const woken = new Promise(resolve => wake = resolve);
       const startMs = performance.now();
       let waitMs = intervalMs;
+      const silence = setTimeout(
+        () => signal.aborted || onSilence?.(new Error('the member does not answer')), SILENCE_MS_MAX);
       try {
         const loaded = await load();
         if (!signal.aborted) show(loaded);
@@ -28,6 +34,7 @@ export function keepCurrent(signal, {load, show, fail, intervalMs}) {
         if (!signal.aborted) fail(error);
         waitMs = RETRY_MS;
       }
+      clearTimeout(silence);
       const timer = waitMs && setTimeout(wake, waitMs);
       await sleep(Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, 3 * (performance.now() - startMs))));
       await woken;

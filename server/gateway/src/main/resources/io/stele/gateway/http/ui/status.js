@@ -7,7 +7,6 @@ import {keepCurrent} from './live.js';
 import {asUser, connection, request, withTimeout} from './session.js';
 
 const POLL_MS = 1000;
-const SILENCE_MS_MAX = 2000;
 const TOP_ROWS = 5;
 const BACKUP_LAG_MS_MAX = 10_000;
 const NO_LEADER = '0';
@@ -204,23 +203,14 @@ function showFailure(error) {
   charts?.add(null);
 }
 
-/** A hung member accepts the request and says nothing. A slow one's answer is still shown when it comes. */
-async function load(signal) {
-  const timer = setTimeout(() => showFailure(new Error('the member does not answer')), SILENCE_MS_MAX);
-  try {
-    return await asUser(async headers => (await request('/ui/data', {headers, signal: withTimeout(signal)})).json());
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
 export class StatusView {
   constructor(route, signal) {
     charts?.add(null);
     keepCurrent(signal, {
-      load: () => load(signal),
+      load: () => asUser(async headers => (await request('/ui/data', {headers, signal: withTimeout(signal)})).json()),
       show: render,
       fail: error => error.isDenied ? showDenied() : showFailure(error),
+      onSilence: showFailure,
       intervalMs: POLL_MS,
     });
   }
