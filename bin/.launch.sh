@@ -94,10 +94,12 @@ stele_find_java() {
     fi
 }
 
-# Appends the JVM options in a text to stele_given, with the contents of the files that they name.
+# Appends the JVM options in a text to stele_given. Without a second argument, a file of options gives its contents.
+# A pair of quotes keeps spaces within an option, and an unpaired quote is an ordinary character.
 stele_split_options() {
-    local text=$1 word pattern=$'^[[:space:]]*(([^[:space:]"\']|"[^"]*"|\'[^\']*\')+)' quoted=$'^([^"\']*)("([^"]*)"|\'([^\']*)\')(.*)$' option
-    while [[ $text =~ $pattern ]]; do
+    local text=$1 word option quoted=$'^([^"\']*)("([^"]*)"|\'([^\']*)\')(.*)$'
+    local pattern=$'^[[:space:]]*(([^[:space:]"\']|"[^"]*"|\'[^\']*\')*(["\'][^[:space:]]*)?)'
+    while [[ $text =~ $pattern && -n ${BASH_REMATCH[1]} ]]; do
         word=${BASH_REMATCH[1]} text=${text:${#BASH_REMATCH[0]}} option=
         while [[ $word =~ $quoted ]]; do
             option+=${BASH_REMATCH[1]}${BASH_REMATCH[3]}${BASH_REMATCH[4]} word=${BASH_REMATCH[5]}
@@ -138,8 +140,9 @@ stele_leave_members_options() {
 stele_name_setting() {
     case $1 in
         -XX:+Use@(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC) stele_setting=collector ;;
-        -Xms*) stele_setting=InitialHeapSize ;;
-        -Xmx*) stele_setting=MaxHeapSize ;;
+        -Xms* | -XX:InitialRAM*) stele_setting=InitialHeapSize ;;
+        -Xmx* | -XX:@(MaxRAMPercentage|MaxRAMFraction|ErgoHeapSizeLimit)=*) stele_setting=MaxHeapSize ;;
+        -Xlog* | -verbose* | -XX:+PrintGC*) stele_setting=log ;;
         -Xmn*) stele_setting=NewSize ;;
         -Xss*) stele_setting=ThreadStackSize ;;
         *) stele_setting=${1%%=*} stele_setting=${stele_setting##-XX:?([+-])} ;;
@@ -148,9 +151,10 @@ stele_name_setting() {
 
 # Sets stele_flags to the given flags and the command's collector and heap, and stele_user_flags to the user's. Ours
 # leave out what the user has set: the JVM refuses two collectors, and lets its arguments override JAVA_TOOL_OPTIONS.
+# Also sets stele_log_flags, which keep the JVM's messages about an archive out of the output.
 stele_choose_options() {
     local name option taken=' '
-    local -a more ours=("$@")
+    local -a ours=("$@")
     stele_given=()
     for name in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS STELE_JAVA_OPTS _JAVA_OPTIONS; do
         stele_split_options "${!name:-}"
@@ -164,9 +168,6 @@ stele_choose_options() {
         stele_user_flags=()
         name=STELE_JAVA_OPTS
     fi
-    option=${!name:-}
-    read -r -a more <<<"${option//$'\n'/ }"
-    stele_user_flags+=(${more[@]+"${more[@]}"})
 
     for option in ${stele_given[@]+"${stele_given[@]}"}; do
         stele_name_setting "$option"
@@ -174,11 +175,18 @@ stele_choose_options() {
     done
     [[ $taken == *' collector '* ]] || ours+=(${stele_collector[@]+"${stele_collector[@]}"})
     [[ $taken == *' '@(InitialHeap|MaxHeap|New)'Size '* ]] || ours+=(${stele_heap[@]+"${stele_heap[@]}"})
+    # A command's standard output is its result, and its user's options all come after these.
+    stele_log_flags=(-Xlog:disable "-Xlog:all=error:stderr")
+    if [[ $taken == *' log '* && ${stele_role:-} != command ]]; then stele_log_flags=("-Xlog:cds*=off:stdout"); fi
     stele_flags=("@$stele_root/config/jvm.flags")
     for option in "${ours[@]}"; do
         stele_name_setting "$option"
         [[ $taken == *" $stele_setting "* ]] || stele_flags+=("$option")
     done
+
+    local -a stele_given=() # the JVM reads the files of this variable itself
+    stele_split_options "${!name:-}" as-given
+    stele_user_flags+=(${stele_given[@]+"${stele_given[@]}"})
 }
 
 # A user who may not delete an outdated archive starts without it, because the JVM refuses it.
@@ -228,7 +236,7 @@ stele_order_classpath() {
 # A JVM that refuses it starts without it, silently.
 stele_find_archive() {
     local main=$1 archive=$stele_archive classpath=$stele_classpath boot_flag=$stele_boot_flag
-    stele_archive_flags=(-Xshare:auto -Xlog:disable "-Xlog:all=error:stderr" "-Xlog:cds*=off:stderr")
+    stele_archive_flags=(-Xshare:auto "${stele_log_flags[@]}" "-Xlog:cds*=off:stderr")
     if stele_has_runtime; then
         # Java 17 uses an archive only if the paths recorded in it lead to the jars on the class path. So it records
         # paths through a file descriptor, which are the same wherever the tarball is unpacked.

@@ -140,6 +140,36 @@ final class LauncherFlagsTest {
         assertEquals("768", settings.get("ThreadStackSize"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"stele, STELE_JAVA_OPTS", "stele, JAVA_TOOL_OPTIONS", "stele-bench, JDK_JAVA_OPTIONS"})
+    void shouldTakeTheUsersHeapAsAShareOfTheMemory(String command, String variable) throws Exception {
+        installJars();
+        variables.put(variable, "-XX:MaxRAM=100g -XX:MaxRAMPercentage=75 -XX:InitialRAMPercentage=0.125");
+        Map<String, String> settings = settingsOf(launch(command));
+        assertEquals(76_800 * MIB, Long.parseLong(settings.get("MaxHeapSize")));
+        assertEquals(128 * MIB, Long.parseLong(settings.get("InitialHeapSize")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"STELE_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+    void shouldWriteTheUsersLogOfCollections(String variable) throws Exception {
+        installJars();
+        variables.put(variable, "-XX:+UseSerialGC -Xlog:gc:file=gc.log");
+        settingsOf(launch("stele"));
+        assertTrue(Files.readString(root.resolve("gc.log")).contains("Using Serial"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stele, STELE_JAVA_OPTS", "stelectl, STELE_JAVA_OPTS", "stelectl, STELE_COMMAND_JAVA_OPTS"})
+    void shouldReadQuotesInTheUsersOptions(String command, String variable) throws Exception {
+        installJars();
+        variables.put(variable, "-Dsite=\"far north\" \"-Da=b c\" -Dword=it's -Dlast=1");
+        List<String> arguments = launch(command);
+        assertTrue(
+                arguments.containsAll(List.of("-Dsite=far north", "-Da=b c", "-Dword=it's", "-Dlast=1")),
+                arguments::toString);
+    }
+
     @Test
     void shouldFindTheUsersCollectorInAFileOfOptions() throws Exception {
         installJars();
