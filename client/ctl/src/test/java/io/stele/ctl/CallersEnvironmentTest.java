@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -63,6 +64,22 @@ final class CallersEnvironmentTest {
         Files.readAllLines(output).forEach(line -> seen.put(line.split("=", 2)[0], line.split("=", 2)[1]));
         seen.keySet().removeIf(name -> name.matches(EXPECTED_CHANGES));
         assertEquals(given, seen);
+    }
+
+    @Test
+    void shouldRunTheProgramWithTheCallersLimitOfOpenFiles() throws Exception {
+        Path output = root.resolve("output");
+        Path errors = root.resolve("errors");
+        String script = "ulimit -Sn 500 && exec \"$0\" --endpoints=$1 --dial-timeout=1m --command-timeout=1m"
+                + " lock limited -- sh -c 'ulimit -Sn'";
+        ProcessBuilder builder = Program.of("sh")
+                .builder(
+                        List.of("-c", script, install().toString(), CTL.server().endpoint(0)))
+                .redirectError(errors.toFile())
+                .redirectOutput(output.toFile());
+        builder.environment().put("STELECTL_CONTEXT", "none");
+        assertEquals(0, builder.start().waitFor(), Files.readString(errors));
+        assertEquals("500\n", Files.readString(output));
     }
 
     /** A package whose jars are links to this JVM's class path. */

@@ -80,6 +80,16 @@ final class ConnectionTest {
         }
     }
 
+    /** An environment file of Docker or Kubernetes keeps its quotes, and etcdctl reads the list as CSV. */
+    @Test
+    void shouldTakeEndpointsInQuotes() {
+        try (FakeServer server = new FakeServer()) {
+            String quoted = '"' + server.endpoint() + '"';
+            assertEquals(0, run(quoted, "", "put", "k", "v"), this::err);
+            assertEquals(0, run(quoted + "," + quoted, "", "put", "k", "v"), this::err);
+        }
+    }
+
     @Test
     void shouldTakeTheShortEndpointsOfGoClients() {
         try (FakeServer server = new FakeServer()) {

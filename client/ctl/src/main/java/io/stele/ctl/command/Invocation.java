@@ -115,7 +115,8 @@ public final class Invocation {
             return discovered;
         }
         List<String> endpoints = new ArrayList<>();
-        for (String endpoint : text(ENDPOINTS).split(",", -1)) {
+        // etcdctl reads the list as CSV, so an endpoint may be in quotes.
+        for (String endpoint : text(ENDPOINTS).replace("\"", "").split(",", -1)) {
             if (!endpoint.isBlank()) {
                 endpoints.add(endpoint.trim());
             }

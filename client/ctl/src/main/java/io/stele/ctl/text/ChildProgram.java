@@ -38,13 +38,33 @@ public final class ChildProgram {
             copy(process.getInputStream(), console);
             return process.waitFor();
         } catch (IOException e) {
-            throw new CliException(
-                    CliException.ERROR,
-                    "exec: " + GoQuote.quote(words.get(0)) + ": executable file not found in $PATH");
+            throw new CliException(CliException.ERROR, explain(words.get(0), e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CliException(CliException.ERROR, "interrupted");
         }
+    }
+
+    /** In etcdctl's words, where the cause is the program's file. */
+    private static String explain(String program, IOException failure) {
+        File file = new File(Octets.text(program));
+        boolean isPath = program.contains("/");
+        if (!isPath && !isOnPath(file.getPath())) {
+            return "exec: " + GoQuote.quote(program) + ": executable file not found in $PATH";
+        }
+        if (isPath && !canRun(file)) {
+            return "fork/exec " + program + (file.exists() ? ": permission denied" : ": no such file or directory");
+        }
+        return Octets.utf8(failure.getMessage());
+    }
+
+    private static boolean isOnPath(String program) {
+        return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                .anyMatch(directory -> canRun(new File(directory, program)));
+    }
+
+    private static boolean canRun(File file) {
+        return file.isFile() && file.canExecute();
     }
 
     private static void restoreCallersVariables(Map<String, String> environment) {
