@@ -20,6 +20,7 @@ import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.source.EtcdSourceProvider;
+import io.stele.harness.Program;
 import io.stele.server.cli.Main;
 import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceException;
@@ -73,6 +74,15 @@ final class ImportTest {
             kv.compact(compaction(next).setPhysical(true).build());
             assertEquals(here.getKvsCount(), all(kv).getKvsCount());
         }
+    }
+
+    @Test
+    void shouldImportIntoTheDirectoryThatANamedMemberUses() throws Exception {
+        try (TestNode source = new TestNode(directory.resolve("source"))) {
+            Program.stele().in(directory).output("import-etcd", "--endpoint", url(source.port()), "--name=m1");
+        }
+        assertTrue(Files.exists(directory.resolve("m1.stele/superblock")));
+        assertFalse(Files.exists(directory.resolve("stele.data")));
     }
 
     /** The salt keeps a stored value from being mistaken for a WAL record. */

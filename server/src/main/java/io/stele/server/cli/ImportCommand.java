@@ -1,5 +1,6 @@
 package io.stele.server.cli;
 
+import io.stele.server.config.DefaultDataDirectory;
 import io.stele.server.host.FileAccess;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.InitialMember;
@@ -49,9 +50,8 @@ final class ImportCommand implements Callable<Integer> {
 
     @Option(
             names = "--data-dir",
-            defaultValue = "stele.data",
-            description =
-                    "Directory to create, with a subdirectory per member of a cluster (default: ${DEFAULT-VALUE}).")
+            description = "Directory to create, with a subdirectory per member of a cluster (default: stele.data, or"
+                    + " NAME.stele for a single member with a name).")
     private Path directory;
 
     @Option(names = "--name", defaultValue = "default", description = "Member name in a single-member cluster.")
@@ -73,6 +73,9 @@ final class ImportCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
+        if (directory == null) {
+            directory = DefaultDataDirectory.of(initialCluster == null ? name : null, Path.of(""));
+        }
         try (FileAccess target = FileAccess.to(directory)) {
             target.call(path -> {
                 DataImport.checkEmpty(path);

@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
 final class RestoreOptions {
     @Option(
             names = "--data-dir",
-            description = "Data directory to create; must be empty or absent (default: NAME.stele if that exists,"
-                    + " else stele.data).")
+            description = "Data directory to create; must be empty or absent (default: stele.data if that exists or"
+                    + " the member has the default name, else NAME.stele).")
     private Path dataDirectory;
 
     @Option(
@@ -102,7 +102,7 @@ final class RestoreOptions {
     /** Creates the data directory. For {@code bump} and {@code ofBackup}, see {@link RevisionJump.Restore}. */
     SnapshotRestore.Result restore(RestoreSource source, Long bump, long ofBackup) throws IOException {
         if (dataDirectory == null) {
-            dataDirectory = DefaultDataDirectory.forRestore(name, Path.of(""));
+            dataDirectory = DefaultDataDirectory.of(name, Path.of(""));
         }
         try (FileAccess data = FileAccess.to(dataDirectory);
                 FileAccess wal = FileAccess.to(hasWalDirectory() ? walDirectory : dataDirectory)) {

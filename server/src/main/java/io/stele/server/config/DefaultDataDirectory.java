@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Chooses the directory of a member without {@code --data-dir}. As in etcd, each name has its own. But 0.9.0 kept every
- * member in {@code stele.data}, and a restore writes there, so no member starts empty beside that directory.
+ * Chooses the directory of a member, a restore or an import without {@code --data-dir}. As in etcd, each name has its
+ * own. But 0.9.0 kept every member in {@code stele.data}, so no member starts empty beside that directory.
  */
 public final class DefaultDataDirectory {
     static final String NAME_DEFAULT = "default";
@@ -32,11 +32,5 @@ public final class DefaultDataDirectory {
                     + " member " + name + "; choose one with --data-dir");
         }
         return common;
-    }
-
-    /** A restore writes to {@code stele.data}, unless the member has data elsewhere, which the restore has to check. */
-    public static Path forRestore(String name, Path workingDirectory) {
-        Path used = of(name, workingDirectory);
-        return Files.exists(used, NOFOLLOW_LINKS) ? used : of(NAME_DEFAULT, workingDirectory);
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.etcd.NewerEtcdSnapshotTest;
+import io.stele.harness.Program;
 import io.stele.machine.FeatureLevel;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.wal.Superblock;
@@ -13,7 +14,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +50,26 @@ class EtcdSnapshotRestoreTest {
         try (DiskFileStore files = DiskFileStore.open(data)) {
             assertEquals(FeatureLevel.AUTH, Superblock.featureLevel(files));
         }
+    }
+
+    /** etcd's guide to disaster recovery restores all members in one working directory. */
+    @Test
+    @Tag("slow")
+    void shouldRestoreEachNamedMemberIntoItsOwnDirectory() throws Exception {
+        Files.write(directory.resolve("etcd.db"), NewerEtcdSnapshotTest.withValueOf(1 << 20));
+        for (String n : List.of("1", "2")) {
+            Program.stele()
+                    .in(directory)
+                    .output(
+                            "snapshot",
+                            "restore",
+                            "etcd.db",
+                            "--name=m" + n,
+                            "--initial-cluster=m1=http://127.0.0.1:2380,m2=http://127.0.0.2:2380",
+                            "--initial-advertise-peer-urls=http://127.0.0." + n + ":2380");
+            assertTrue(Files.exists(directory.resolve("m" + n + ".stele/superblock")));
+        }
+        assertFalse(Files.exists(directory.resolve("stele.data")));
     }
 
     private int restore(String snapshot, Path data) throws IOException {

@@ -25,7 +25,7 @@ final class DefaultDataDirectoryTest {
     }
 
     @Test
-    void shouldNotStartEmptyBesideTheDirectoryOfAnEarlierReleaseOrARestore() throws IOException {
+    void shouldNotStartEmptyBesideTheDirectoryOfAnEarlierRelease() throws IOException {
         Path common = Files.createDirectory(here.resolve("stele.data"));
         assertEquals(common, DefaultDataDirectory.of("m1", here));
     }
@@ -34,13 +34,6 @@ final class DefaultDataDirectoryTest {
     void shouldNotStartEmptyBesideALinkToAMissingDisk() throws IOException {
         Path common = Files.createSymbolicLink(here.resolve("stele.data"), here.resolve("unmounted/data"));
         assertEquals(common, DefaultDataDirectory.of("m1", here));
-    }
-
-    @Test
-    void shouldRestoreWhereTheMemberHasItsData() throws IOException {
-        Path own = Files.createDirectory(here.resolve("m1.stele"));
-        assertEquals(own, DefaultDataDirectory.forRestore("m1", here));
-        assertEquals(here.resolve("stele.data"), DefaultDataDirectory.forRestore("m2", here));
     }
 
     @Test
