@@ -115,15 +115,16 @@ stele_split_options() {
 }
 
 # A command, a trial or a training run often has the environment of a running member. It must not take that member's
-# ports, files or memory, so it gets the options of all four variables without those that could.
+# ports, files or memory, nor log into its own result, so it gets the options of all four variables without those.
 stele_leave_members_options() {
     local name option
     stele_user_flags=()
     for option in ${stele_given[@]+"${stele_given[@]}"}; do
         case $option in
             -javaagent:* | -agentlib:* | -agentpath:* | -Xrun* | -Dcom.sun.management.* | -XX:+ManagementServer) ;;
-            -Xlog:*:stdout* | -Xlog:*:stderr* | -Xlog:*::*) stele_user_flags+=("$option") ;;
-            -Xlog:*:* | -Xloggc:* | -XX:*File=* | -XX:+Log* | -XX:*FlightRecord* | -XX:Flags=* | -XX:On*Error=*) ;;
+            -Xlog:*:stderr*) stele_user_flags+=("$option") ;;
+            -Xlog* | -verbose* | -XX:+PrintGC*) ;;
+            -XX:*File=* | -XX:+Log* | -XX:*FlightRecord* | -XX:Flags=* | -XX:On*Error=*) ;;
             -XX:*HeapDump* | -XX:ArchiveClassesAtExit=* | -XX:AOT*Output=* | -XX:AllocateHeapAt=*) ;;
             -Dlogback.configurationFile=* | -Djava.util.logging.config.*) ;;
             -Xms* | -Xmn* | -XX:Initial@(HeapSize|RAM*)=* | -XX:@(MinHeap|New)Size=* | -XX:+AlwaysPreTouch*) ;;

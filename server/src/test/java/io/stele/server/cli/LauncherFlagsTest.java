@@ -99,6 +99,9 @@ final class LauncherFlagsTest {
                 "-Dcom.sun.management.jmxremote.port=9010",
                 "-javaagent:exporter.jar=9404",
                 "-Xlog:gc*:file=gc.log",
+                "-Xlog:gc",
+                "-Xlog:safepoint:stdout:time",
+                "-verbose:gc",
                 "-XX:StartFlightRecording=filename=a.jfr",
                 "-XX:+AlwaysPreTouch",
                 "-Xms4g");
