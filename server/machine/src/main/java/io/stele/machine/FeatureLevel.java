@@ -40,6 +40,9 @@ public final class FeatureLevel {
     /** A cluster can follow etcd. */
     public static final int FOLLOW_ETCD = 7;
 
+    /** Versions may lack a link that the check of a data directory demanded before. */
+    public static final int SPARSE_ANCHORS = MachineMetadata.SPARSE_ANCHORS_LEVEL;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

@@ -172,7 +172,7 @@ public final class StateCheck {
             long anchor = chain.getLong(2 * i + 1);
             if (back < count && anchor != 0) {
                 expect(anchor == chain.getLong(2 * back), "anchor is another version", key);
-            } else if (back < count) {
+            } else if (back < count && !VersionChain.omitsAnchor(depth, machine.featureLevel())) {
                 expect(chain.getLong(2 * back) <= machine.compactRevision(), "anchor is missing", key);
             }
         }

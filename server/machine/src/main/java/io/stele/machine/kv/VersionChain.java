@@ -22,6 +22,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * key writes nothing but its new version: there is no tree of old versions by key, in which each put would touch a
  * page.
  *
+ * <p>At each multiple of 16, a put finds its anchor by reading an old version, which may long have left the page cache.
+ * From feature level 7 on, it leaves such an anchor out if that is the first version: only a read from before the key
+ * existed could use it, and then takes the steps of a read of the first version. So the first 288 puts of a key read no
+ * history.
+ *
  * <p>Links may lead to versions that are compacted away. They are never followed: a read at an uncompacted revision
  * stops before them.
  */
@@ -58,6 +63,11 @@ public final class VersionChain {
         return (int) (depth - depth % power);
     }
 
+    /** Whether a version at a depth above 0 gets no anchor. */
+    public static boolean omitsAnchor(int depth, int featureLevel) {
+        return depth % FAN == 0 && anchorDepth(depth) == 0 && featureLevel >= MachineMetadata.SPARSE_ANCHORS_LEVEL;
+    }
+
     /** Sets depth and anchor of the version that follows a key's newest one, or of a key's first where that is null. */
     void extend(KeyRecord newest, KeyRecord next) {
         // The depth wraps to 0 on overflow; the links still lead to the older versions.
@@ -70,6 +80,9 @@ public final class VersionChain {
         if (newest.depth % FAN == 0) {
             next.anchorRevision = newest.modRevision;
             next.anchorSubRevision = newest.modSubRevision;
+            return;
+        }
+        if (omitsAnchor(next.depth, metadata.featureLevel())) {
             return;
         }
         next.anchorRevision = newest.anchorRevision;

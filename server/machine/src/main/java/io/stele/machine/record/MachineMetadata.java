@@ -48,6 +48,9 @@ public final class MachineMetadata {
     /** The feature level from which a full table of sessions or tokens refuses new entries, and evicts none. */
     public static final int NO_EVICTION_LEVEL = 6;
 
+    /** From this level on, a put leaves out the link to a key's first version, where it would have to read for it. */
+    public static final int SPARSE_ANCHORS_LEVEL = 7;
+
     /** The feature level that brought value extents, and with them the tree {@link TreeIds#COMPACTED}. */
     public static final int VALUE_EXTENTS_LEVEL = 3;
 

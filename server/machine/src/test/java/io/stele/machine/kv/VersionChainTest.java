@@ -3,21 +3,28 @@ package io.stele.machine.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.AuthRequests;
+import io.stele.machine.FeatureLevel;
 import io.stele.machine.MachineFixture;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.KeyDescriptor;
 import io.stele.machine.record.KeyRecord;
+import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
+import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.layout.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.agrona.collections.MutableBoolean;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One key with thousands of versions: a read at each revision finds the right one, also after compactions. */
 class VersionChainTest {
@@ -25,11 +32,16 @@ class VersionChainTest {
 
     private final List<String> valueAt = new ArrayList<>(List.of("", ""));
 
-    @Test
+    /** The feature level rises in the middle of the history, so that some anchors follow each rule. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100, 1_000, VERSIONS})
     @Tag("slow")
-    void shouldFindEachVersionOfALongHistory() {
+    void shouldFindEachVersionOfALongHistory(int writesAtOlderLevel) {
         try (MachineFixture fixture = new MachineFixture()) {
-            write(fixture, new Random(1), VERSIONS);
+            write(fixture, new Random(1), writesAtOlderLevel);
+            fixture.check();
+            fixture.admin(AuthRequests.level(FeatureLevel.SPARSE_ANCHORS));
+            write(fixture, new Random(2), VERSIONS - writesAtOlderLevel);
             fixture.check();
             for (int revision = 2; revision < valueAt.size(); revision++) {
                 assertEquals(valueAt.get(revision), valueAt(fixture, revision), "revision " + revision);
@@ -44,6 +56,9 @@ class VersionChainTest {
             valueAt.subList(2, valueAt.size()).clear();
             Random random = new Random(seed);
             try (MachineFixture fixture = new MachineFixture()) {
+                if (seed % 2 == 0) {
+                    fixture.admin(AuthRequests.level(FeatureLevel.SPARSE_ANCHORS));
+                }
                 while (valueAt.size() < VERSIONS / 2) {
                     write(fixture, random, 1 + random.nextInt(400));
                     long newest = fixture.machine().revision();
@@ -62,6 +77,37 @@ class VersionChainTest {
                 }
             }
         }
+    }
+
+    @Test
+    void shouldReadNoHistoryForTheFirstPutsOfAKey() {
+        assertEquals(288, depthOfFirstRead(FeatureLevel.SPARSE_ANCHORS));
+    }
+
+    /** The check of a data directory in 0.9.0 reports a missing anchor as damage. */
+    @Test
+    void shouldKeepEveryAnchorWhileARollbackIsPossible() {
+        assertEquals(32, depthOfFirstRead(FeatureLevel.SPARSE_ANCHORS - 1));
+    }
+
+    private static int depthOfFirstRead(int featureLevel) {
+        MachineMetadata metadata = new MachineMetadata(KeySpace.scratch(PageStoreContext.USER_METADATA_BYTES));
+        metadata.featureLevel(featureLevel);
+        MutableBoolean hasRead = new MutableBoolean();
+        VersionChain chain = new VersionChain(
+                (key, into) -> {
+                    hasRead.set(true);
+                    return false;
+                },
+                metadata);
+        KeyRecord newest = null;
+        for (long revision = 2; !hasRead.get(); revision++) {
+            KeyRecord next = new KeyRecord();
+            next.modRevision = revision;
+            chain.extend(newest, next);
+            newest = next;
+        }
+        return newest.depth;
     }
 
     @Test
