@@ -9,7 +9,7 @@
   </parent>
 
   <artifactId>stele-perf</artifactId>
-  <description>stele-bench, which measures Stele and etcd, and microbenchmarks</description>
+  <description>stele-bench, which measures Stele and etcd</description>
 
   <properties>
     <test.compiler>1</test.compiler>
@@ -33,7 +33,7 @@
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
     </dependency>
-    <!-- Student's distribution, in the version that JMH brings. -->
+    <!-- Student's distribution. -->
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-math3</artifactId>
@@ -66,6 +66,7 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>
@@ -90,4 +91,34 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- For the script perf/jmh: compiles the test sources, which have the microbenchmarks, and writes their class path. -->
+    <profile>
+      <id>jmh</id>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+        <skipTests>true</skipTests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>jmh-classpath</id>
+                <phase>package</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration>
+                  <includeScope>test</includeScope>
+                  <outputFile>${project.build.directory}/jmh-classpath.txt</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

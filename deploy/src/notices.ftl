@@ -27,13 +27,12 @@
         "Its native libraries contain libffi, Copyright (c) Anthony Green, Red Hat, Inc and others (MIT)"
     ],
     "net.openhft": ["Chronicle Map, Copyright 2012-2018 Chronicle Map Contributors"],
-    "net.sf.jopt-simple": ["Copyright (c) 2004-2016 Paul R. Holser, Jr. (MIT)"],
     "org.codehaus.mojo": ["Copyright (c) 2008, 2009 Kohsuke Kawaguchi, codehaus.org, Stephen Connolly (MIT)"],
     "org.jline": ["Copyright (c) 2002-2023, the original author or authors. All rights reserved. (BSD 3-Clause)"],
     "org.reactivestreams": ["MIT-0 asks for no notice."]
 }/>
 <#-- Groups under another license than Apache 2.0 whose jars have its text. -->
-<#assign complete = ["org.bouncycastle", "org.hdrhistogram", "org.openjdk.jmh", "org.slf4j", "org.webjars.npm"]/>
+<#assign complete = ["org.bouncycastle", "org.hdrhistogram", "org.slf4j", "org.webjars.npm"]/>
 Stele includes the following libraries, unmodified, in lib/. Each remains under its own license. Sources are published
 on Maven Central under the same coordinates. The client's jar contains a copy of Netty in a renamed package.
 The jar of stele-client-etcd contains such copies of gRPC, Guava, Netty, PerfMark and Protocol Buffers.

@@ -19,7 +19,7 @@
 # $output is the file with the last command's output. The pages' variables share this shell, so ours are prefixed.
 
 declare -A manual_unavailable=(
-    ['^(mvn|deploy/release|[.]/run-test) ']='builds or tests the project, which .ci/run and the script "packages" do'
+    ['^(mvn|deploy/release|[.]/run-test|perf/jmh) ']='builds or tests the project, which .ci/run and the script "packages" do'
     ['^(docker|podman) ']='needs a container engine; the script "packages" runs the image'
     ['(^|[[:space:]])(helm|kubectl) ']='needs Kubernetes with a kubelet; the script "helm-chart" runs the chart'
     ['sysctl --system']="would change the host's kernel settings"

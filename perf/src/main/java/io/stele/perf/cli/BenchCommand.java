@@ -81,8 +81,7 @@ public final class BenchCommand implements Callable<Integer> {
         root.addSubcommand(new LeaseCommand());
         root.addSubcommand(new KubernetesCommand());
         root.addSubcommand(new ListsCommand());
-        root.addSubcommand(new DifferentialCommand());
-        root.addSubcommand(new JmhCommand());
+
         root.registerConverter(Duration.class, new DurationConverter());
         root.setUsageHelpWidth(120);
         root.getHelpSectionMap().remove(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
@@ -106,8 +105,8 @@ public final class BenchCommand implements Callable<Integer> {
     private static String commandList(CommandLine.Help help) {
         return section(help, "Measure your cluster", "run search compare merge chart example clean")
                 + section(help, "Workloads from flags", "put range txn delete mixed list")
-                + section(help, "Special measurements", "watch lease lists kubernetes disk versus")
-                + section(help, "For Stele's developers", "crash differential space jmh");
+                + section(help, "Check the guarantees", "watch lease crash space lists kubernetes")
+                + section(help, "Measure this machine", "disk versus");
     }
 
     private static String section(CommandLine.Help help, String title, String names) {

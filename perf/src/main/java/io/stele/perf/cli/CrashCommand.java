@@ -1,7 +1,6 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.dev.crash.ClusterCrashLoop;
-import io.stele.perf.dev.crash.CrashLoop;
 import io.stele.perf.process.MemberHosts;
 import io.stele.perf.process.ScratchDirectory;
 import java.io.IOException;
@@ -30,8 +29,8 @@ final class CrashCommand extends ConsoleCommand {
             description = "The node's checkpoint interval; keep it small so that kills hit checkpoints.")
     private long checkpointBytes = 4 * 1024 * 1024;
 
-    @Option(names = "--members", description = "Cluster size; faults hit the leader. Default: 1")
-    private int members = 1;
+    @Option(names = "--members", description = "Cluster size; faults hit the leader. Default: ${DEFAULT-VALUE}")
+    private int members = 3;
 
     @Option(
             names = "--faults",
@@ -58,20 +57,8 @@ final class CrashCommand extends ConsoleCommand {
         List<String> flags = List.of("--checkpoint-bytes=" + checkpointBytes, "--wal-segment-bytes=" + 4 * 1024 * 1024);
         try (ScratchDirectory directory = new ScratchDirectory("stele-crash")) {
             print("crash loop in " + directory.path() + ", seed " + seed);
-            return members > 1 ? runCluster(directory, flags) : runNode(directory, flags);
+            return runCluster(directory, flags);
         }
-    }
-
-    private int runNode(ScratchDirectory directory, List<String> flags) throws IOException, InterruptedException {
-        CrashLoop loop = new CrashLoop(directory.path(), seed, flags, this::print);
-        List<String> violations = loop.run(rounds);
-        violations.forEach(violation -> print("VIOLATION " + violation));
-        if (!violations.isEmpty()) {
-            return 1;
-        }
-        directory.onPassed();
-        print(rounds + " kills, " + loop.acknowledgedCount() + " acknowledged writes, 0 lost");
-        return 0;
     }
 
     private int runCluster(ScratchDirectory directory, List<String> commonFlags)

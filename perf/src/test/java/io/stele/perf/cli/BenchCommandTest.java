@@ -153,7 +153,7 @@ class BenchCommandTest {
                 .subcommands()
                 .keySet()
                 .forEach(name -> assertTrue(out.toString().contains("\n  " + name + " "), name));
-        assertTrue(out.toString().indexOf("developers:") < out.toString().indexOf("\n  crash "));
+        assertTrue(out.toString().indexOf("guarantees:") < out.toString().indexOf("\n  crash "));
     }
 
     @Test

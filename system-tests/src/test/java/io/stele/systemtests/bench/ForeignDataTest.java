@@ -31,7 +31,7 @@ import picocli.CommandLine;
 @Tag("slow")
 class ForeignDataTest {
     /** They take no endpoints. */
-    private static final Set<String> LOCAL = Set.of("merge", "chart", "example", "disk", "crash", "versus", "jmh");
+    private static final Set<String> LOCAL = Set.of("merge", "chart", "example", "disk", "crash", "versus");
 
     private static final String BRIEF = " --warm-up=0 --duration=100ms";
 
@@ -82,7 +82,7 @@ class ForeignDataTest {
             check("kubernetes --objects=50", "nothing was written");
             check("kubernetes --objects=50 --lists=1 --prefix=k8s/", "did not compact");
             check("lists --keys=10 --lists=2 --puts=10", "puts beside");
-            check("differential --peer-endpoints=" + endpoint, "nothing was written");
+
             run("put --key-space=100 --total=100 --sequential --warm-up=0");
             assertNotEquals(before, state(), "a fill stays");
             check("clean", "removed");

@@ -1,2 +1,2 @@
-/** Compares every RPC, with and without a quorum, with etcd's recorded responses. */
+/** Compares Stele with etcd: every RPC with etcd's recorded responses, and random requests with a running etcd. */
 package io.stele.systemtests.differential;

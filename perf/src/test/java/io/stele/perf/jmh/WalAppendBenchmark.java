@@ -1,4 +1,4 @@
-package io.stele.perf.dev.jmh;
+package io.stele.perf.jmh;
 
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalContext;

@@ -1,4 +1,4 @@
-package io.stele.perf.dev.crash;
+package io.stele.systemtests.crash;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  * Repeatedly kills a node under load with SIGKILL, restarts it on the same data directory, and checks every
  * acknowledged write. The page cache survives a process crash, so this tests recovery but not fsync.
  */
-public final class CrashLoop {
+final class CrashLoop {
     private static final int KEYS = 5_000;
     private static final int IN_FLIGHT = 128;
     private static final int VALUE_LENGTH_MAX = 2_000;
@@ -50,7 +50,7 @@ public final class CrashLoop {
      * @param flags of the server, beside its directory and port
      * @param progress receives a line per round
      */
-    public CrashLoop(Path directory, long seed, List<String> flags, Consumer<String> progress) {
+    CrashLoop(Path directory, long seed, List<String> flags, Consumer<String> progress) {
         this.directory = directory;
         this.flags = flags;
         this.progress = progress;
@@ -58,7 +58,7 @@ public final class CrashLoop {
     }
 
     /** Runs the rounds and returns the violations. */
-    public List<String> run(int rounds) throws IOException, InterruptedException {
+    List<String> run(int rounds) throws IOException, InterruptedException {
         List<String> violations = new ArrayList<>();
         for (int round = 1; round <= rounds && violations.isEmpty(); round++) {
             try (ServerProcess node = start()) {
@@ -78,7 +78,7 @@ public final class CrashLoop {
     }
 
     /** Writes acknowledged in all rounds. */
-    public long acknowledgedCount() {
+    long acknowledgedCount() {
         return ledger.acknowledgedCount();
     }
 

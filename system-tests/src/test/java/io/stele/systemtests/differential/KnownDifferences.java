@@ -1,4 +1,4 @@
-package io.stele.perf.dev.differential;
+package io.stele.systemtests.differential;
 
 import com.google.protobuf.Message;
 import io.stele.gateway.etcdserverpb.AlarmResponse;

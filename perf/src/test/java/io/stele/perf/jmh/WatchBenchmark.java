@@ -1,4 +1,4 @@
-package io.stele.perf.dev.jmh;
+package io.stele.perf.jmh;
 
 import io.stele.index.ChronicleKeyIndex;
 import io.stele.index.IndexContext;

@@ -1,4 +1,4 @@
-package io.stele.perf.dev.jmh;
+package io.stele.perf.jmh;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

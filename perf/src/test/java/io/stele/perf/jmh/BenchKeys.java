@@ -1,4 +1,4 @@
-package io.stele.perf.dev.jmh;
+package io.stele.perf.jmh;
 
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

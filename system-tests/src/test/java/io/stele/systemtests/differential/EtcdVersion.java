@@ -1,4 +1,4 @@
-package io.stele.perf.dev.differential;
+package io.stele.systemtests.differential;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,2 +1,0 @@
-/** Sends the same random requests to Stele and etcd, and compares the responses. */
-package io.stele.perf.dev.differential;

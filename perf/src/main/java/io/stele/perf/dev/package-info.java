@@ -1,2 +1,0 @@
-/** Checks and microbenchmarks for Stele's developers. */
-package io.stele.perf.dev;

@@ -1,0 +1,2 @@
+/** JMH microbenchmarks. */
+package io.stele.perf.jmh;
