@@ -15,16 +15,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The TLS and authentication options, with etcdctl's names, and what stelectl's context adds to them. */
+/** The endpoints, TLS and authentication options, with etcdctl's names, and what stelectl's context adds to them. */
 @SuppressWarnings("UnusedVariable") // they are read by name, which also serves a second cluster's options
 final class AccessOptions {
-    static final String ENDPOINTS_DEFAULT = "Default: as for stelectl, from its context or else 127.0.0.1:2379";
 
     private static final String SKIP = "insecure-skip-tls-verify";
     private static final List<String> FLAGS = List.of("endpoints", "cacert", "cert", "key", SKIP, "user", "password");
 
     /** Where a cluster is, and how to get in. */
     record Connection(List<String> endpoints, Access access) {}
+
+    @Option(
+            names = "--endpoints",
+            order = 98,
+            split = ",",
+            paramLabel = "HOST:PORT",
+            converter = EndpointConverter.class,
+            description =
+                    "Members, separated by commas. Default: as for stelectl, from its context or else 127.0.0.1:2379")
+    List<String> endpoints;
 
     @Option(
             names = "--context",
@@ -73,6 +82,11 @@ final class AccessOptions {
 
     Connection connection() {
         return resolve("--", context == null ? System.getenv() : ConnectionFlags.onlyContext(context));
+    }
+
+    /** Uses a context only if a flag names it. */
+    Connection explicit() {
+        return other("--", context);
     }
 
     /** A second cluster, whose flags have this prefix. It gets none of the first one's credentials. */

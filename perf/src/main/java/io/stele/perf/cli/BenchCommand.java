@@ -1,14 +1,20 @@
 package io.stele.perf.cli;
 
+import io.stele.perf.crash.CrashCommand;
+import io.stele.perf.kubernetes.KubernetesCheck;
+import io.stele.perf.lease.LeaseCheck;
+import io.stele.perf.lists.ListsCheck;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
 import io.stele.perf.option.DurationConverter;
+import io.stele.perf.space.SpaceCheck;
 import io.stele.perf.versus.ConditionsSuite;
 import io.stele.perf.versus.EverydaySuite;
 import io.stele.perf.versus.LargeSuite;
 import io.stele.perf.versus.LatencySuite;
 import io.stele.perf.versus.OperationsSuite;
 import io.stele.perf.versus.ProductionSuite;
+import io.stele.perf.watch.WatchCheck;
 import io.stele.settings.Version;
 import java.io.IOException;
 import java.time.Duration;
@@ -75,12 +81,10 @@ public final class BenchCommand implements Callable<Integer> {
         versus.addSubcommand(new LargeSuite());
         versus.addSubcommand(new OperationsSuite());
         root.addSubcommand(new DiskCommand());
-        root.addSubcommand(new SpaceCommand());
         root.addSubcommand(new CrashCommand());
-        root.addSubcommand(new WatchCommand());
-        root.addSubcommand(new LeaseCommand());
-        root.addSubcommand(new KubernetesCommand());
-        root.addSubcommand(new ListsCommand());
+        Stream.of(new WatchCheck(), new LeaseCheck(), new SpaceCheck(), new ListsCheck(), new KubernetesCheck())
+                .map(CheckCommand::of)
+                .forEach(root::addSubcommand);
 
         root.registerConverter(Duration.class, new DurationConverter());
         root.setUsageHelpWidth(120);

@@ -2,11 +2,11 @@ package io.stele.perf.cli;
 
 import io.stele.perf.guard.Cleanup;
 import io.stele.perf.load.Target;
+import io.stele.perf.option.Usage;
 import io.stele.perf.target.Targets;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code stele-bench clean}: removes what earlier runs have left. */
@@ -24,20 +24,12 @@ final class CleanCommand extends GuardedCommand {
             description = "Where to look. Default: ${DEFAULT-VALUE}")
     private String prefix;
 
-    @Option(
-            names = "--endpoints",
-            split = ",",
-            paramLabel = "HOST:PORT",
-            converter = EndpointConverter.class,
-            description = "Members, separated by commas. " + AccessOptions.ENDPOINTS_DEFAULT)
-    List<String> endpoints;
-
     @Mixin
     private AccessOptions access;
 
     @Override
     int run() {
-        requirePrefix("the prefix", prefix);
+        checkOptions(() -> Usage.prefix("the prefix", prefix));
         try (Target target = console().open(Targets.AUTO, access.connection())) {
             List<String> cleaned = Cleanup.clean(target.store(), prefix);
             print(

@@ -6,6 +6,7 @@ import io.stele.perf.answer.Sections;
 import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Target;
+import io.stele.perf.option.Usage;
 import io.stele.perf.report.Comparison;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
@@ -149,9 +150,9 @@ final class CompareCommand extends WorkloadCommand {
                 "--rounds must be between " + Regression.SAMPLES_MIN + " and " + ROUNDS_MAX);
         Workload workload = workload(arguments.get(0), file -> file.override("duration", duration));
         require(workload.fleet() == null, "two fleets cannot take turns: run each with --report, and compare those");
-        require(
-                baselineTarget == null || Targets.NAMES.contains(baselineTarget),
-                "--baseline-target must be auto, stele, stele-buffer or etcd, not '" + baselineTarget + "'");
+        if (baselineTarget != null) {
+            checkOptions(() -> Usage.oneOf("--baseline-target", baselineTarget, Targets.NAMES));
+        }
         AccessOptions.Connection old = access.other("--baseline-", baseline.context);
         AccessOptions.Connection candidate = access.connection();
         String target = baselineTarget == null && engine.target.equals(Targets.AUTO)

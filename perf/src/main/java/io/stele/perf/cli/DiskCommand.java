@@ -2,6 +2,7 @@ package io.stele.perf.cli;
 
 import io.stele.perf.load.DiskBaseline;
 import io.stele.perf.option.LengthConverter;
+import io.stele.perf.option.Subcommand;
 import io.stele.perf.report.Latency;
 import io.stele.perf.report.TextTable;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "disk",
         description = "Measures a bare write and fdatasync, one at a time, to a file that is already full of zeros.")
-final class DiskCommand extends ConsoleCommand {
+final class DiskCommand extends Subcommand {
     @Option(
             names = "--dir",
             paramLabel = "DIR",

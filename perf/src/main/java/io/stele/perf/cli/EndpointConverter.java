@@ -1,5 +1,6 @@
 package io.stele.perf.cli;
 
+import io.stele.perf.option.Usage;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -10,10 +11,10 @@ final class EndpointConverter implements ITypeConverter<String> {
 
     static String endpoint(String text) {
         var matcher = ENDPOINT.matcher(text);
-        LoadOptions.require(matcher.matches(), "'" + text + "' is not HOST:PORT");
+        Usage.require(matcher.matches(), "'" + text + "' is not HOST:PORT");
         String endpoint = matcher.group(1);
         int port = Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
-        LoadOptions.require(port > 0 && port < 65_536, "'" + text + "' has no port from 1 to 65535");
+        Usage.require(port > 0 && port < 65_536, "'" + text + "' has no port from 1 to 65535");
         return endpoint;
     }
 

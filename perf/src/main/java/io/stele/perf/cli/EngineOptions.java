@@ -3,6 +3,7 @@ package io.stele.perf.cli;
 import io.stele.perf.answer.Experiment;
 import io.stele.perf.answer.Site;
 import io.stele.perf.load.SystemClock;
+import io.stele.perf.option.Usage;
 import io.stele.perf.target.Targets;
 import io.stele.perf.workload.Workload;
 import java.io.IOException;
@@ -19,14 +20,6 @@ final class EngineOptions {
             description = "stele (the Java client), stele-buffer (its buffer API) or etcd (gRPC)."
                     + " Default: auto, which is stele on Stele and otherwise etcd")
     String target = Targets.AUTO;
-
-    @Option(
-            names = "--endpoints",
-            split = ",",
-            paramLabel = "HOST:PORT",
-            converter = EndpointConverter.class,
-            description = "Members, separated by commas. " + AccessOptions.ENDPOINTS_DEFAULT)
-    List<String> endpoints;
 
     @Option(
             names = "--connections",
@@ -57,15 +50,11 @@ final class EngineOptions {
 
     /** Throws an {@link IllegalArgumentException} with the line to show. */
     void check(Workload workload) {
-        LoadOptions.require(
-                Targets.NAMES.contains(target),
-                "--target must be auto, stele, stele-buffer or etcd, not '" + target + "'");
-        LoadOptions.require(
-                List.of("auto", "always", "never").contains(progress),
-                "--progress must be auto, always or never, not '" + progress + "'");
-        LoadOptions.between("--io-threads", ioThreads, 1, 64);
+        Usage.oneOf("--target", target, Targets.NAMES);
+        Usage.oneOf("--progress", progress, List.of("auto", "always", "never"));
+        Usage.between("--io-threads", ioThreads, 1, 64);
         if (connections != 0) {
-            LoadOptions.between("--connections", connections, 1, workload.pace().clients());
+            Usage.between("--connections", connections, 1, workload.pace().clients());
         }
     }
 

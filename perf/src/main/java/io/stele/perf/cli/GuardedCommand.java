@@ -1,16 +1,12 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.guard.Interruption;
-import io.stele.perf.guard.Reservation;
-import io.stele.perf.guard.StoreFootprint;
-import io.stele.perf.load.Supervisor;
-import io.stele.perf.load.SystemClock;
-import io.stele.perf.load.Target;
+import io.stele.perf.option.Subcommand;
 import java.io.IOException;
 import picocli.CommandLine.ParameterException;
 
 /** A command that may write to a store that it did not start. A signal lets it save its result and clean up. */
-abstract class GuardedCommand extends ConsoleCommand {
+abstract class GuardedCommand extends Subcommand {
     /** Returns the exit code. */
     abstract int run() throws IOException, InterruptedException;
 
@@ -43,15 +39,7 @@ abstract class GuardedCommand extends ConsoleCommand {
         }
     }
 
-    final Reservation reserve(Target target, StoreFootprint footprint) {
-        return Reservation.of(target, footprint, new SystemClock(), console().err()::println);
-    }
-
-    final Supervisor supervisor(Reservation reservation) {
-        return new Supervisor(new SystemClock(), reservation, startsServers());
-    }
-
-    final void requirePrefix(String flag, String prefix) {
-        require(prefix.matches("[!-~]+"), flag + " must be printable ASCII without spaces");
+    final Console console() {
+        return ((BenchCommand) spec.root().userObject()).console();
     }
 }

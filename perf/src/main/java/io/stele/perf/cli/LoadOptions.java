@@ -4,6 +4,7 @@ import io.stele.perf.answer.Experiment;
 import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Mix;
 import io.stele.perf.option.LengthConverter;
+import io.stele.perf.option.Usage;
 import io.stele.perf.workload.Threshold;
 import io.stele.perf.workload.Workload;
 import java.time.Duration;
@@ -105,20 +106,20 @@ final class LoadOptions {
 
     /** Checks the options together and fills in defaults that depend on others. Throws with the line to show. */
     Workload workload(Shorthand shorthand, List<String> thresholds) {
-        between("--clients", clients, 0, Workload.CLIENTS_MAX);
-        between("--in-flight", inFlight, 1, Workload.CLIENTS_MAX);
+        Usage.between("--clients", clients, 0, Workload.CLIENTS_MAX);
+        Usage.between("--in-flight", inFlight, 1, Workload.CLIENTS_MAX);
 
-        between("--total", total, 0, Long.MAX_VALUE);
-        between("--rate", rate, 0, Workload.RATE_MAX);
-        between("--value-size", valueSize, 0, Workload.VALUE_SIZE_MAX);
-        between("--key-space", keySpace, 1, Workload.KEYS_MAX);
-        between("--limit", limit, 0, Long.MAX_VALUE);
+        Usage.between("--total", total, 0, Long.MAX_VALUE);
+        Usage.between("--rate", rate, 0, Workload.RATE_MAX);
+        Usage.between("--value-size", valueSize, 0, Workload.VALUE_SIZE_MAX);
+        Usage.between("--key-space", keySpace, 1, Workload.KEYS_MAX);
+        Usage.between("--limit", limit, 0, Long.MAX_VALUE);
         if (clients == 0) {
             clients = rate > 0 ? Workload.OPEN_LOOP_CLIENTS_DEFAULT : 1;
         }
 
-        between("--clients times --in-flight", (long) clients * inFlight, 1, Workload.CLIENTS_MAX);
-        require(duration == null || !duration.isZero(), "--duration must be above 0");
+        Usage.between("--clients times --in-flight", (long) clients * inFlight, 1, Workload.CLIENTS_MAX);
+        Usage.require(duration == null || !duration.isZero(), "--duration must be above 0");
         if (duration == null && total == 0) {
             duration = DURATION_DEFAULT;
         }
@@ -127,11 +128,11 @@ final class LoadOptions {
             total = total == 0 ? keySpace : Math.min(total, keySpace);
         }
 
-        require(readRatio == null || shorthand == Shorthand.MIXED, "--read-ratio applies only to mixed");
+        Usage.require(readRatio == null || shorthand == Shorthand.MIXED, "--read-ratio applies only to mixed");
         readRatio = readRatio == null ? 0.8 : readRatio;
-        require(readRatio >= 0 && readRatio <= 1, "--read-ratio must be between 0 and 1, not " + readRatio);
-        require(limit == 0 || shorthand == Shorthand.LIST, "--limit applies only to list");
-        require(!serializable || shorthand != Shorthand.PUT, "--serializable applies only to reads");
+        Usage.require(readRatio >= 0 && readRatio <= 1, "--read-ratio must be between 0 and 1, not " + readRatio);
+        Usage.require(limit == 0 || shorthand == Shorthand.LIST, "--limit applies only to list");
+        Usage.require(!serializable || shorthand != Shorthand.PUT, "--serializable applies only to reads");
         concludeKeys();
         Mix mix = shorthand.mix(readRatio);
         return new Workload(
@@ -169,27 +170,11 @@ final class LoadOptions {
             String first = keySize == KEY_SIZE_DEFAULT ? "bench" : "key" + keySize;
             keyPrefix = first + "/" + valueSize + "/" + keySpace + "/";
         }
-        require(
-                !keyPrefix.isEmpty() && keyPrefix.chars().allMatch(c -> c > ' ' && c < 127),
-                "--key-prefix must be printable ASCII without spaces");
+        Usage.prefix("--key-prefix", keyPrefix);
         int needed = LoadKeys.lengthNeeded(keyPrefix, keySpace);
-        require(
+        Usage.require(
                 keySize >= needed,
                 "--key-size " + keySize + " is too small: '" + keyPrefix + "' and the number of a key need " + needed);
-    }
-
-    static void between(String name, long number, long lowest, long highest) {
-        require(
-                number >= lowest && number <= highest,
-                name + " must be "
-                        + (highest == Long.MAX_VALUE ? lowest + " or more" : "between " + lowest + " and " + highest)
-                        + ", not " + number);
-    }
-
-    static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new IllegalArgumentException(otherwise);
-        }
     }
 
     Experiment.Placement placement(EngineOptions engine, int runs) {

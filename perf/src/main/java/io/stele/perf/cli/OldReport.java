@@ -33,9 +33,7 @@ final class OldReport {
     }
 
     static void setAside(Path directory) {
-        setAside(
-                directory,
-                List.of("summary.json", "search.json", "verdict.json", "findings.json", "latency.hlog", "latency.svg"));
+        setAside(directory, List.of("summary.json", "search.json", "verdict.json", "latency.hlog", "latency.svg"));
     }
 
     /** A page counts as a report's only beside one of these files. The directory may be null. */

@@ -1,9 +1,9 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.answer.Experiment;
-import io.stele.perf.dev.crash.LeaderKills;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.Pacing;
+import io.stele.perf.process.LocalCluster;
 import io.stele.perf.report.Summary;
 import io.stele.perf.report.Verdict;
 import io.stele.perf.workload.Setting;
@@ -65,14 +65,14 @@ final class RunCommand extends WorkloadCommand {
                     .toList());
         });
         require(
-                members >= 0 && (members == 0 || engine.endpoints == null),
+                members >= 0 && (members == 0 || access.endpoints == null),
                 "give --endpoints or a number of --members");
         require(!killsLeader || members > 2, "--kill-leader needs --members 3 or more");
         if (isDry) {
             workload.options().forEach((name, value) -> print(name + ": " + (value.isEmpty() ? "none" : value)));
             return 0;
         }
-        try (LeaderKills own = members > 0 ? new LeaderKills(members, List.of()) : null;
+        try (LocalCluster own = members > 0 ? new LocalCluster(members, List.of()) : null;
                 Experiment experiment = experiment(
                         own == null
                                 ? access.connection()
@@ -91,7 +91,7 @@ final class RunCommand extends WorkloadCommand {
         }
     }
 
-    private Summary measureWithKill(Experiment experiment, LeaderKills own) throws IOException, InterruptedException {
+    private Summary measureWithKill(Experiment experiment, LocalCluster own) throws IOException, InterruptedException {
         long waitMs = single.start == null ? 0 : Math.max(0, single.start.toEpochMilli() - System.currentTimeMillis());
         FutureTask<Void> kill = new FutureTask<>(() -> {
             own.killLeader();
@@ -105,7 +105,8 @@ final class RunCommand extends WorkloadCommand {
             kill.cancel(true);
         } else {
             Pacing.await(kill);
-            print("the leader was killed, and the next write succeeded after " + own.gapMs(1) + " ms");
+            print("the leader was killed, and the next write succeeded after "
+                    + own.gaps().percentileMs(1) + " ms");
         }
         return summary;
     }

@@ -6,6 +6,7 @@ import io.stele.perf.load.DiskBaseline;
 import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.option.InstantConverter;
+import io.stele.perf.option.Usage;
 import io.stele.perf.report.IntervalLog;
 import io.stele.perf.report.Machine;
 import io.stele.perf.report.RunPage;
@@ -47,8 +48,8 @@ final class SingleRun {
     Path diskDir;
 
     void check() {
-        LoadOptions.require(diskDir == null || Files.isDirectory(diskDir), "--disk-dir is not a directory: " + diskDir);
-        LoadOptions.require(start == null || start.isAfter(Instant.now()), "--start-at is in the past: " + start);
+        Usage.require(diskDir == null || Files.isDirectory(diskDir), "--disk-dir is not a directory: " + diskDir);
+        Usage.require(start == null || start.isAfter(Instant.now()), "--start-at is in the past: " + start);
     }
 
     /** {@code report} may be null. */

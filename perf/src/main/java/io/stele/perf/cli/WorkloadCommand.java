@@ -5,6 +5,7 @@ import io.stele.perf.answer.VerdictRule;
 import io.stele.perf.guard.Reservation;
 import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.load.PhaseResult;
+import io.stele.perf.option.Usage;
 import io.stele.perf.report.Machine;
 import io.stele.perf.report.Stage;
 import io.stele.perf.report.Summary;
@@ -66,8 +67,8 @@ abstract class WorkloadCommand extends GuardedCommand {
 
     /** Reads the workload, with these flags and the command's own changes. */
     final Workload workload(String source, Consumer<WorkloadFile> changes) throws IOException {
-        requirePrefix("--key-prefix", parent);
         try {
+            Usage.prefix("--key-prefix", parent);
             WorkloadFile file = WorkloadFile.read(source);
             file.override("rate", rate);
             file.override("nodes", nodes);

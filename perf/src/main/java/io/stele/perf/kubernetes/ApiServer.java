@@ -23,18 +23,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** The requests that kube-apiserver sends to its store. */
 final class ApiServer implements AutoCloseable {
-    private static final int WINDOW = 8 << 20;
 
     private final ManagedChannel channel;
     private final KVGrpc.KVStub kv;
 
     ApiServer(String endpoint, Access access) {
-        channel = access.channel(endpoint)
-                .directExecutor()
-                .flowControlWindow(WINDOW)
-                .maxInboundMessageSize(Integer.MAX_VALUE)
-                .disableRetry()
-                .build();
+        channel = access.loadChannel(endpoint).build();
         kv = KVGrpc.newStub(channel);
     }
 

@@ -25,18 +25,14 @@ final class Differences {
 
     /** An event arrived after a bookmark that covers its revision. */
     synchronized void addCovered(String what) {
-        count += coveredCount == 0 ? 1 : 0;
+
         firstCovered = coveredCount == 0 ? what : firstCovered;
         coveredCount++;
     }
 
-    synchronized long count() {
-        return count;
-    }
-
     synchronized List<String> list() {
         List<String> all = new ArrayList<>(told);
-        long untold = count - told.size() - (coveredCount > 0 ? 1 : 0);
+        long untold = count - told.size();
         if (untold > 0) {
             all.add("and " + untold + " more");
         }

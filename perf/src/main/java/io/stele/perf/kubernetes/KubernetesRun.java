@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.mvccpb.KeyValue;
-import io.stele.perf.guard.StoreFootprint;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Pacing;
@@ -13,14 +12,15 @@ import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Reason;
 import io.stele.perf.load.Schedule;
 import io.stele.perf.load.Supervisor;
-import io.stele.perf.platform.ServerMemory;
+import io.stele.perf.report.Figures;
+import io.stele.perf.report.Findings;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -50,8 +50,31 @@ public final class KubernetesRun implements AutoCloseable {
         }
     }
 
-    private static final String COMPACT_KEY = "compact_rev_key";
-    private static final int NAME_LENGTH_MAX = 30;
+    /**
+     * The workload.
+     *
+     * @param prefix of all resources
+     * @param objects of all resources together
+     * @param valueLength bytes of an object
+     * @param watchers of pods; events have one
+     * @param inFlight concurrent writes
+     * @param pageLimit objects per page of a paged list
+     * @param lists of each kind, run without other load
+     * @param firstLease of the consecutive lease IDs
+     * @param compacts whether the run may compact the whole store
+     */
+    public record Plan(
+            String prefix,
+            int objects,
+            int valueLength,
+            int watchers,
+            int inFlight,
+            int pageLimit,
+            int lists,
+            long firstLease,
+            boolean compacts) {}
+
+    static final String COMPACT_KEY = "compact_rev_key";
     private static final String BOOKMARK = "bookmark";
     private static final long BOOKMARK_INTERVAL_MS = 100;
     private static final long COMPACT_INTERVAL_MS = 2_000;
@@ -65,7 +88,7 @@ public final class KubernetesRun implements AutoCloseable {
     private static final int DELETED_INTERVAL = 10;
     private static final long QUIET_MAX_NS = TimeUnit.SECONDS.toNanos(120);
 
-    private final ObjectPlan plan;
+    private final Plan plan;
     private final ObjectBytes bytes;
     private final WriteLog log;
     private final Differences differences = new Differences();
@@ -76,7 +99,6 @@ public final class KubernetesRun implements AutoCloseable {
     private final List<ApiServer> watchServers = new ArrayList<>();
     private final List<ObjectWatch> watches = new ArrayList<>();
     private final ObjectLists lists;
-    private final ServerMemory memory;
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final AtomicLong lastRevision = new AtomicLong();
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -84,29 +106,20 @@ public final class KubernetesRun implements AutoCloseable {
         thread.setDaemon(true);
         return thread;
     });
-    private final ExecutorService background = Executors.newSingleThreadExecutor();
     private final Supervisor supervisor;
     private long compactVersion;
     private long compactNext;
 
-    /** What a run of so many objects needs of a store. Each object is created and updated once. */
-    public static StoreFootprint footprint(String prefix, int objects, int valueLength) {
-        return new StoreFootprint(
-                prefix,
-                false,
-                "(pods|events)/default/object-\\d{8}|" + COMPACT_KEY,
-                2 * (objects / LEASED_OBJECTS_MAX + 1),
-                2.0 * objects * Permit.storedBytes(prefix.length() + NAME_LENGTH_MAX, valueLength),
-                objects,
-                prefix.length() + NAME_LENGTH_MAX);
+    /** How many leases a run of so many objects grants. */
+    static int leaseCount(int objects) {
+        return 2 * (objects / LEASED_OBJECTS_MAX + 1);
     }
 
     /** The server must have no objects under the plan's prefix. */
-    public KubernetesRun(ObjectPlan plan, String endpoint, Access access, ServerMemory memory, Supervisor supervisor)
-            throws InterruptedException {
+    public KubernetesRun(Plan plan, String endpoint, Access access, Supervisor supervisor) throws InterruptedException {
         this.supervisor = supervisor;
         this.plan = plan;
-        this.memory = memory;
+
         bytes = new ObjectBytes(plan.prefix(), plan.valueLength());
         log = new WriteLog(plan.objects());
         writer = new ApiServer(endpoint, access);
@@ -135,7 +148,7 @@ public final class KubernetesRun implements AutoCloseable {
         bookmarks.cancel(false);
     }
 
-    private void perform(Phase phase) throws InterruptedException {
+    private void perform(Phase phase) throws IOException, InterruptedException {
         switch (phase) {
             case CREATE -> {
                 grantLeases(0);
@@ -157,10 +170,7 @@ public final class KubernetesRun implements AutoCloseable {
         time(Phase.UPDATE.label()); // its row comes before those of the lists
         compactNext = lastRevision.get();
         CompletableFuture<Void> over = new CompletableFuture<>();
-        Future<?> lister = background.submit(() -> {
-            listUntil(over);
-            return null;
-        });
+        Future<?> lister = Pacing.beside(() -> listUntil(over));
         var compactor = clock.scheduleWithFixedDelay(
                 this::compact, COMPACT_INTERVAL_MS, COMPACT_INTERVAL_MS, TimeUnit.MILLISECONDS);
         try {
@@ -303,32 +313,28 @@ public final class KubernetesRun implements AutoCloseable {
                 () -> watches.stream().allMatch(watch -> watch.lastRevision() >= log.newest(watch.resource())));
     }
 
-    /** Checks all lists and events against the writes, unless the run has stopped, and returns the result. */
-    public KubernetesResult finish() {
+    /** Checks all lists and events against the writes, unless the run has stopped. */
+    public void verify() {
         supervisor.run(() -> {
             lists.full(time("last list"));
             watches.forEach(watch -> watch.verify(log));
             lists.verify(log);
         });
-        return result();
     }
 
-    /** The figures so far, and the differences that have been seen. */
-    public synchronized KubernetesResult result() {
-        return new KubernetesResult(
-                new LinkedHashMap<>(histograms),
-                rates,
-                memory.residentMax(),
-                memory.heldMax(),
-                lists.expiredCount(),
-                differences.count(),
-                differences.list());
+    /** Adds the figures so far, and the differences that have been seen. */
+    public synchronized void report(Findings findings) {
+        findings.figure("objects", Figures.count(plan.objects()) + " of " + plan.valueLength() + " B");
+        rates.forEach((phase, rate) -> findings.figure(phase + " rate", Figures.count(rate) + "/s"));
+        histograms.forEach(findings::latency);
+        findings.figure("paged lists expired", Figures.count(lists.expiredCount()));
+        differences.list().forEach(findings::difference);
     }
 
     @Override
     public void close() {
         clock.shutdownNow();
-        background.shutdownNow();
+
         watches.forEach(ObjectWatch::close);
         watchServers.forEach(ApiServer::close);
         reader.close();

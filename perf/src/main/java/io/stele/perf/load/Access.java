@@ -36,6 +36,9 @@ public record Access(
 
     private static final long LOGIN_SECONDS_MAX = 10;
 
+    /** Wide enough that flow control does not pace a large list. */
+    private static final int FLOW_CONTROL_WINDOW = 8 << 20;
+
     public Access as(String name, String secret) {
         return new Access(usesTls, caFile, certFile, keyFile, skipsVerification, name, secret);
     }
@@ -68,6 +71,15 @@ public record Access(
         }
         return transport(endpoint)
                 .intercept(new TokenRenewal(user, password, login(endpoint).orElse("")));
+    }
+
+    /** For load: no executor between the network and the callbacks, no retries, and replies of any length. */
+    public NettyChannelBuilder loadChannel(String endpoint) {
+        return channel(endpoint)
+                .directExecutor()
+                .flowControlWindow(FLOW_CONTROL_WINDOW)
+                .maxInboundMessageSize(Integer.MAX_VALUE)
+                .disableRetry();
     }
 
     private Optional<String> login(String endpoint) {

@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -11,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/** Bounded waits, and puts on servers that the benchmark has started. */
+/** Bounded waits, work beside a load, and puts on servers that the benchmark has started. */
 public final class Pacing {
     public static final int PACED_IN_FLIGHT_MAX = 100_000;
     public static final long REPLY_SECONDS_MAX = 120;
@@ -21,6 +22,27 @@ public final class Pacing {
     /** A histogram for times from a microsecond to an hour, which any thread may record. */
     public static ConcurrentHistogram latencies() {
         return new ConcurrentHistogram(1_000, TimeUnit.HOURS.toNanos(1), 3);
+    }
+
+    /** Starts the work on a thread of its own. Cancelling the result interrupts it. */
+    public static Future<?> beside(Supervisor.Work work) {
+        FutureTask<Void> task = new FutureTask<>(() -> {
+            work.run();
+            return null;
+        });
+        Thread thread = new Thread(task, "bench-beside");
+        thread.setDaemon(true);
+        thread.start();
+        return task;
+    }
+
+    /** Waits for work that has its own limits, and puts the complaint before its failure. */
+    public static void join(Future<?> work, String complaint) throws InterruptedException {
+        try {
+            work.get();
+        } catch (ExecutionException e) {
+            throw new BenchException(complaint + ": " + Reason.of(e), e);
+        }
     }
 
     /** Sleeps and never spins, because the servers may need this core. */

@@ -1,5 +1,6 @@
 package io.stele.perf.load;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -51,6 +52,16 @@ public record Phase(
     Schedule schedule() {
         return new Schedule(
                 slots, (double) rate, planned(), durationNs == 0 ? Schedule.UNLIMITED : durationNs, () -> false);
+    }
+
+    /** A closed loop over random keys that ends after so long. */
+    public static Phase timed(Operation operation, LoadKeys keys, int slots, Duration duration, long seed) {
+        return new Phase(Mix.of(operation), keys, slots, 0, duration.toNanos(), 0, false, false, 0, seed);
+    }
+
+    /** Puts of random keys in an open loop. */
+    public static Phase paced(LoadKeys keys, int slots, long rate, Duration duration, long seed) {
+        return new Phase(Mix.of(Operation.PUT), keys, slots, 0, duration.toNanos(), rate, false, false, 0, seed);
     }
 
     /** Fills the key space: every key once, in order. */

@@ -22,8 +22,8 @@ public record Schedule(int slots, double rate, long total, long durationNs, Bool
         return new Schedule(slots, rate, total, UNLIMITED, () -> false);
     }
 
-    public static Schedule until(int slots, double rate, Future<?> end) {
-        return new Schedule(slots, rate, UNLIMITED, UNLIMITED, end::isDone);
+    public static Schedule until(int slots, double rate, BooleanSupplier isOver) {
+        return new Schedule(slots, rate, UNLIMITED, UNLIMITED, isOver);
     }
 
     Schedule orUntil(Future<?> end) {

@@ -1,5 +1,6 @@
 package io.stele.perf.load;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ public final class Supervisor {
     /** A part of a run. */
     @FunctionalInterface
     public interface Work {
-        void run() throws InterruptedException;
+        void run() throws IOException, InterruptedException;
     }
 
     /** Starts a numbered request, on any thread and without blocking. */
@@ -67,6 +68,8 @@ public final class Supervisor {
             stop(EarlyStop.INTERRUPTED, !ownsServers);
         } catch (OutOfSpaceException e) {
             stop(EarlyStop.OUT_OF_SPACE, true);
+        } catch (IOException e) {
+            throw new BenchException(e.toString(), e);
         }
     }
 
@@ -111,7 +114,7 @@ public final class Supervisor {
     }
 
     /** Does timed work that offers no load, and notes whether this process was paused meanwhile. */
-    public void observe(String name, Work work) throws InterruptedException {
+    public void observe(String name, Work work) throws IOException, InterruptedException {
         GeneratorWatch generator = new GeneratorWatch(clock);
         long beginNs = clock.nanoTime();
         AtomicLong lookedNs = new AtomicLong(beginNs);
@@ -127,6 +130,13 @@ public final class Supervisor {
         generator
                 .reasons(0, 1, (clock.nanoTime() - beginNs) / 1e9, false, Histograms.empty())
                 .forEach(reason -> invalid.add(name + ": " + reason));
+    }
+
+    /** The figures so far are not reported, so it does not matter whether they were valid. */
+    public void endWarmUp() {
+        if (!isStopped) {
+            invalid.clear();
+        }
     }
 
     /** Whether the run ended before its time. What it has not seen by then is not lost. */

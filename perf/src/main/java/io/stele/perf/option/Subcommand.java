@@ -27,4 +27,13 @@ public abstract class Subcommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), otherwise);
         }
     }
+
+    /** Turns what {@link Usage} refuses into a usage error. */
+    protected final void checkOptions(Runnable check) {
+        try {
+            check.run();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+    }
 }

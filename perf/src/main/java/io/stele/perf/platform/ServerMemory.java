@@ -31,9 +31,9 @@ public final class ServerMemory implements AutoCloseable {
         sampler.start();
     }
 
-    /** {@code pid}: 0 to look for it by the endpoint's port. */
-    public static ServerMemory of(long pid, String endpoint) {
-        return new ServerMemory(pid, Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1)));
+    /** Of the local process that listens on the endpoint's port. */
+    public static ServerMemory at(String endpoint) {
+        return new ServerMemory(0, Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1)));
     }
 
     public static ServerMemory of(long pid) {

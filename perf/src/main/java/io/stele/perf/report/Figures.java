@@ -46,6 +46,11 @@ public final class Figures {
                 : String.format(Locale.ROOT, "%,.0f", number);
     }
 
+    /** So many in this time, as {@code 41,234/s}. */
+    public static String rate(long number, long ns) {
+        return count(number * 1e9 / Math.max(1, ns)) + "/s";
+    }
+
     /** {@code 1.50 MB}, decimal. */
     public static String bytes(double bytes) {
         if (bytes < 1e3) {

@@ -26,12 +26,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * etcd through plain grpc-java stubs: one channel, so one TCP connection, per client; replies are handled on the event
- * loop that read them, without an executor between; windows wide enough that flow control does not pace a large list.
- */
+/** Any server through gRPC. Each client has one channel, and so one TCP connection. */
 final class EtcdTarget implements Target {
-    private static final int FLOW_CONTROL_WINDOW = 8 << 20;
+
     private static final long ANSWER_MAX_SECONDS = 5;
     private static final Pattern VERSION = Pattern.compile("etcd_server_version\\{server_version=\"(.*)\"}");
 
@@ -127,13 +124,9 @@ final class EtcdTarget implements Target {
     }
 
     private NettyChannelBuilder builder(String endpoint) {
-        return access.channel(endpoint)
-                .directExecutor()
+        return access.loadChannel(endpoint)
                 .eventLoopGroup(eventLoops)
-                .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
-                .flowControlWindow(FLOW_CONTROL_WINDOW)
-                .maxInboundMessageSize(Integer.MAX_VALUE)
-                .disableRetry();
+                .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class);
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 /** A client with a thread of its own, which also runs its callbacks. While a callback blocks, it reads nothing. */
 public record Link(Target target, LoadClient client) implements AutoCloseable {
     /** Outlasts the kill of a leader. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final long CREATED_SECONDS_MAX = 60;
 

@@ -2,6 +2,7 @@ package io.stele.perf.watch;
 
 import io.stele.perf.load.Completion;
 import io.stele.perf.load.Histograms;
+import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Permit;
 import io.stele.perf.load.Supervisor;
 import java.nio.ByteBuffer;
@@ -24,36 +25,41 @@ final class NumberedPuts {
     static final int PUT_OFFSET = 8;
     static final int KEY_OFFSET = 16;
 
-    private final Putter putter;
-    private final WatchPlan plan;
+    private final LoadClient client;
+    private final String prefix;
+    private final long keys;
+    private final int valueLength;
     private final BitSet acknowledged = new BitSet();
     private final AtomicLong nextPut = new AtomicLong();
     private long failedCount;
 
-    NumberedPuts(Putter putter, WatchPlan plan) {
-        this.putter = putter;
-        this.plan = plan;
+    NumberedPuts(LoadClient client, String prefix, long keys, int valueLength) {
+        this.client = client;
+        this.prefix = prefix;
+        this.keys = keys;
+        this.valueLength = valueLength;
     }
 
     byte[] key(long number) {
-        return String.format(Locale.ROOT, "%s%010d", plan.prefix(), number).getBytes(StandardCharsets.US_ASCII);
+        return String.format(Locale.ROOT, "%s%010d", prefix, number).getBytes(StandardCharsets.US_ASCII);
     }
 
     /** A put that fails is counted, and the load goes on. */
     Supervisor.Load load(LongConsumer latencies) {
-        long bytes = Permit.storedBytes(key(0).length, plan.valueLength());
+        long bytes = Permit.storedBytes(key(0).length, valueLength);
         return new Supervisor.Load(bytes, "a put failed", (ticket, dueNs) -> {
             long number = nextPut.getAndIncrement();
-            long key = ((number * 0x9E3779B97F4A7C15L) >>> 1) % plan.keys();
-            byte[] value = new byte[plan.valueLength()];
+            long key = ((number * 0x9E3779B97F4A7C15L) >>> 1) % keys;
+            byte[] value = new byte[valueLength];
             ThreadLocalRandom.current().nextBytes(value);
             ByteBuffer.wrap(value).putLong(System.nanoTime()).putLong(number).putLong(key);
-            return Completion.future(done -> putter.put(key(key), value, done)).handle((written, thrown) -> {
-                long ns = System.nanoTime() - dueNs;
-                latencies.accept(thrown == null ? Histograms.clamped(ns) : Histograms.failed(ns));
-                onEnded(number, thrown == null);
-                return null;
-            });
+            return Completion.future(done -> client.put(key(key), value, 0, value.length, done))
+                    .handle((written, thrown) -> {
+                        long ns = System.nanoTime() - dueNs;
+                        latencies.accept(thrown == null ? Histograms.clamped(ns) : Histograms.failed(ns));
+                        onEnded(number, thrown == null);
+                        return null;
+                    });
         });
     }
 

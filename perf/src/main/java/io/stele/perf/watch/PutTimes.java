@@ -1,8 +1,9 @@
 package io.stele.perf.watch;
 
-import io.stele.perf.load.Pacing;
+import io.stele.perf.load.Histograms;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /** Put latencies, grouped by the state of the run when the response arrived. */
@@ -25,7 +26,7 @@ final class PutTimes {
 
     PutTimes() {
         for (State state : State.values()) {
-            latencies.put(state, Pacing.latencies());
+            latencies.put(state, Histograms.empty());
         }
     }
 
@@ -51,11 +52,11 @@ final class PutTimes {
 
     /** Returns a state's latencies so far and resets them. */
     synchronized Histogram begin(State state) {
-        return latencies.put(state, Pacing.latencies());
+        return latencies.put(state, Histograms.empty());
     }
 
-    /** Returns a state's latencies so far. */
-    synchronized Histogram of(State state) {
-        return latencies.get(state).copy();
+    /** Returns the latencies of these states so far. */
+    synchronized Histogram of(State... states) {
+        return Histograms.sum(Stream.of(states).map(latencies::get).toList());
     }
 }

@@ -13,7 +13,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -110,7 +109,7 @@ class SupervisorTest {
     @Test
     void shouldPaceRareRequestsUntilTheEnd() {
         List<Long> dueSeconds = new ArrayList<>();
-        measure(Schedule.until(1, 0.01, request(250 * SECOND)), (number, dueNs) -> {
+        measure(Schedule.until(1, 0.01, request(250 * SECOND)::isDone), (number, dueNs) -> {
             dueSeconds.add(dueNs / SECOND);
             return request(MS);
         });
@@ -134,7 +133,7 @@ class SupervisorTest {
     }
 
     private String printed(boolean isClean) {
-        Findings findings = new Findings("test", Map.of());
+        Findings findings = new Findings();
         findings.add(supervisor);
         assertEquals(isClean, findings.isClean());
         StringWriter text = new StringWriter();

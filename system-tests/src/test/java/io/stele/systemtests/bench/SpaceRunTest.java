@@ -1,20 +1,10 @@
 package io.stele.systemtests.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.perf.dev.space.SpaceRun;
-import io.stele.perf.load.Access;
-import io.stele.perf.load.LoadKeys;
-import io.stele.perf.load.LoadRunner;
-import io.stele.perf.load.PhaseListener;
-import io.stele.perf.load.Target;
-import io.stele.perf.target.Targets;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,18 +19,19 @@ final class SpaceRunTest {
 
     @Test
     void shouldReleaseDiskSpaceWithoutDefragmentation() throws Exception {
-        LoadKeys keys = new LoadKeys("space/", 32, 5_000, 1024, 1);
-        List<String> lines = new ArrayList<>();
-        try (EmbeddedStele server = SmallNode.start(directory);
-                Target target = Targets.open("stele", List.of(SmallNode.address(server)), Access.PLAINTEXT, 2, 1);
-                LoadRunner runner = new LoadRunner(target, 2)) {
+        try (EmbeddedStele server = SmallNode.start(directory)) {
             // The page file never has less than a region of 8 MiB, 16 times what is live here.
-            var plan = new SpaceRun.Plan(directory, 8, 64, 5, 40, 240, 1);
-            SpaceRun.Outcome outcome = new SpaceRun(target, runner, keys, plan, PhaseListener.NONE, lines::add).run();
-            assertTrue(outcome.reached(), String.join("\n", lines));
+            BenchOutput output =
+                    BenchOutput.of("space --keys=5000 --overwrites=8 --in-flight=64 --rate=5 --ratio=40 --within=240s"
+                            + " --data-dir=" + directory + " --endpoints=" + SmallNode.address(server));
+
+            output.assertHas("live bytes after");
+            assertEquals(
+                    10,
+                    output.text()
+                            .lines()
+                            .filter(line -> line.contains("operations in"))
+                            .count());
         }
-        assertEquals(
-                10,
-                lines.stream().filter(line -> line.contains("operations in")).count());
     }
 }

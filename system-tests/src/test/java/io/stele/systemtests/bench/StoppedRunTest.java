@@ -4,42 +4,36 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.perf.kubernetes.KubernetesResult;
-import io.stele.perf.kubernetes.KubernetesRun;
-import io.stele.perf.kubernetes.ObjectPlan;
-import io.stele.perf.lease.LeasePlan;
-import io.stele.perf.lease.LeaseResult;
-import io.stele.perf.lease.LeaseRun;
-import io.stele.perf.lists.ListsPlan;
-import io.stele.perf.lists.ListsResult;
-import io.stele.perf.lists.ListsRun;
+import io.stele.perf.check.Check;
+import io.stele.perf.kubernetes.KubernetesCheck;
+import io.stele.perf.lease.LeaseCheck;
+import io.stele.perf.lists.ListsCheck;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.EarlyStop;
-import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Permit;
 import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.SystemClock;
 import io.stele.perf.load.Target;
-import io.stele.perf.platform.ServerMemory;
+import io.stele.perf.option.DurationConverter;
 import io.stele.perf.target.Targets;
-import io.stele.perf.watch.WatchPlan;
-import io.stele.perf.watch.WatchResult;
-import io.stele.perf.watch.WatchRun;
-import io.stele.perf.watch.WatchedServers;
+import io.stele.perf.watch.WatchCheck;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import picocli.CommandLine;
 
 /** A run that stops after a given number of writes keeps its figures, and reports nothing as lost. */
 class StoppedRunTest {
     private static final int WRITES = 30;
-    private static final int HOUR_SECONDS = 3_600;
+    private static final AtomicLong RUNS = new AtomicLong();
 
     private static EmbeddedStele server;
     private static String endpoint;
@@ -62,70 +56,67 @@ class StoppedRunTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldKeepThePutsOfAWatchRun(Stop stop) throws InterruptedException {
-        Supervisor supervisor = supervisor(stop);
-        WatchPlan plan = new WatchPlan(stop + "/watch/", 2, 2, 1, 1000, 0, HOUR_SECONDS, 5, 64, 0, 0, 0, 0, 0);
-        try (Target target = Targets.open("stele", List.of(endpoint), Access.PLAINTEXT, 1, 1);
-                LoadClient loadClient = target.connect()) {
-            WatchResult result = WatchRun.run(
-                    plan,
-                    "stele",
-                    Access.PLAINTEXT,
-                    WatchedServers.at(List.of(endpoint), List.of()),
-                    (key, value, done) -> loadClient.put(key, value, 0, value.length, done),
-                    supervisor);
-            assertStopped(stop, supervisor);
-            assertEquals(List.of(), result.violations());
-            assertEquals(WRITES, result.puts());
-            assertEquals(WRITES - 1, result.putLatency().getTotalCount(), "all but the first");
-        }
+    void shouldKeepThePutsOfAWatchRun(Stop stop) {
+        BenchOutput output = run(
+                stop,
+                new WatchCheck(),
+                "stele",
+                "--watchers=2 --key-watchers=2 --connections=1 --warm-up=0 --duration=1h --keys=5");
+
+        assertEquals(WRITES, output.count("acknowledged"));
+        assertEquals(WRITES - 1, output.count("puts"), "all but the first");
     }
 
     @ParameterizedTest
     @EnumSource
     void shouldKeepTheGrantsOfALeaseRun(Stop stop) {
-        Supervisor supervisor = supervisor(stop);
-        LeasePlan plan =
-                new LeasePlan(stop + "/lease/", stop == Stop.QUOTA ? 100 : 200, 100, HOUR_SECONDS, 1, 8, 0, 0, 0, 0);
-        LeaseResult result = LeaseRun.run(plan, "etcd", Access.PLAINTEXT, List.of(endpoint), () -> {}, supervisor);
-        assertStopped(stop, supervisor);
-        assertEquals(List.of(), result.violations());
-        assertEquals(0, result.unrenewed());
-        assertEquals(WRITES, result.grants().getTotalCount());
+        BenchOutput output = run(stop, new LeaseCheck(), "etcd", "--leases=100 --ttl=3600 --in-flight=8");
+
+        assertEquals(0, output.count("lost"));
+        assertEquals(WRITES, output.count("granted"));
     }
 
     @ParameterizedTest
     @EnumSource
     void shouldKeepThePutsOfAListsRun(Stop stop) {
-        Supervisor supervisor = supervisor(stop);
-        ListsPlan plan = new ListsPlan(stop + "/lists/", 10, 100, 2, false, 1000, HOUR_SECONDS * 1000L);
-        try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint)) {
-            ListsResult result = ListsRun.run(plan, endpoint, Access.PLAINTEXT, memory, supervisor);
-            assertStopped(stop, supervisor);
-            assertEquals(0, result.wrongLists());
-            assertTrue(result.putsBefore().getTotalCount() > 0);
-        }
+        BenchOutput output =
+                run(stop, new ListsCheck(), "etcd", "--keys=10 --value-size=100 --lists=2 --puts=1000 --alone=1h");
+
+        assertTrue(output.count("puts alone") > 0);
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldKeepTheWritesOfAKubernetesRun(Stop stop) throws InterruptedException {
-        Supervisor supervisor = supervisor(stop);
-        ObjectPlan plan =
-                new ObjectPlan(stop + "/registry/", 20, 100, 1, 8, 5, 1, stop == Stop.QUOTA ? 300 : 400, false);
-        try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint);
-                KubernetesRun run = new KubernetesRun(plan, endpoint, Access.PLAINTEXT, memory, supervisor)) {
-            List.of(KubernetesRun.Phase.values()).forEach(run::run);
-            KubernetesResult result = run.finish();
+    void shouldKeepTheWritesOfAKubernetesRun(Stop stop) {
+        BenchOutput output = run(
+                stop,
+                new KubernetesCheck(),
+                "etcd",
+                "--objects=20 --value-size=100 --watchers=1 --in-flight=8 --limit=5 --lists=1");
+
+        assertEquals(WRITES - 4 - 20, output.count("update"), "after the warm-up's four writes, and the creates");
+        assertFalse(output.text().contains("\ndelete"), output.text());
+    }
+
+    private static BenchOutput run(Stop stop, Check check, String protocol, String options) {
+        new CommandLine(check)
+                .registerConverter(Duration.class, new DurationConverter())
+                .parseArgs(options.split(" ", -1));
+        String prefix = stop + "/" + check.getClass().getSimpleName() + "/";
+        Permit permit = permit(stop, RUNS.incrementAndGet() * 1000);
+        Supervisor supervisor = new Supervisor(new SystemClock(), permit, false);
+        try (Target target = Targets.open(protocol, List.of(endpoint), Access.PLAINTEXT, 1, 1)) {
+            var subject =
+                    new Check.Subject(target, List.of(endpoint), Access.PLAINTEXT, prefix, permit, null, line -> {});
+            BenchOutput output = BenchOutput.of(check.run(subject, supervisor));
             assertStopped(stop, supervisor);
-            assertEquals(List.of(), result.differences());
-            assertEquals(WRITES - plan.objects(), result.times().get("update").getTotalCount());
-            assertFalse(result.times().containsKey("delete"));
+            assertFalse(output.text().contains("VIOLATION") || output.text().contains("DIFFERENCE"), output.text());
+            return output;
         }
     }
 
-    private static Supervisor supervisor(Stop stop) {
-        Permit permit = new Permit() {
+    private static Permit permit(Stop stop, long firstLease) {
+        return new Permit() {
             private final Thread run = Thread.currentThread();
             private int count;
 
@@ -136,8 +127,12 @@ class StoppedRunTest {
                 }
                 return count <= WRITES;
             }
+
+            @Override
+            public long lease(long number) {
+                return firstLease + number;
+            }
         };
-        return new Supervisor(new SystemClock(), permit, false);
     }
 
     private static void assertStopped(Stop stop, Supervisor supervisor) {

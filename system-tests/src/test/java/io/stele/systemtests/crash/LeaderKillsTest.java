@@ -3,16 +3,7 @@ package io.stele.systemtests.crash;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.perf.dev.crash.LeaderKills;
-import io.stele.perf.lease.LeasePlan;
-import io.stele.perf.lease.LeaseResult;
-import io.stele.perf.lease.LeaseRun;
-import io.stele.perf.load.Access;
-import io.stele.perf.load.Supervisor;
-import io.stele.perf.watch.WatchPlan;
-import io.stele.perf.watch.WatchResult;
-import io.stele.perf.watch.WatchRun;
-import java.util.List;
+import io.stele.systemtests.bench.BenchOutput;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,31 +12,31 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 @Tag("slow")
 class LeaderKillsTest {
-    private static final List<String> FLAGS =
-            List.of("--checkpoint-bytes=1048576", "--wal-segment-bytes=" + 4 * 1024 * 1024);
+    private static final String CLUSTER =
+            " --members=3 --flag=--checkpoint-bytes=1048576 --flag=--wal-segment-bytes=4194304";
 
     @Test
-    void shouldKeepWatchesAndLeasesCorrectThroughLeaderKills() throws Exception {
-        try (LeaderKills cluster = new LeaderKills(3, FLAGS)) {
-            assertTrue(cluster.memoryBytes() > 0);
-            WatchPlan plan = new WatchPlan("watch/", 20, 20, 4, 200, 1, 5, 20, 64, 0, 1, 2, 3, 2);
-            WatchResult watched =
-                    WatchRun.run(plan, "stele", Access.PLAINTEXT, cluster, cluster::put, new Supervisor());
-            assertEquals(List.of(), watched.violations());
-            assertEquals(0, watched.failedPuts());
-            assertTrue(watched.kills() > 0);
-            assertEquals(200, watched.coldPutLatency().getTotalCount(), "the warm-up is counted apart");
-            long counted = watched.coldPutLatency().getTotalCount()
-                    + watched.putLatency().getTotalCount()
-                    + watched.killedPutLatency().getTotalCount();
-            assertEquals(watched.puts() - 1, counted, "each put is counted, but for the first");
+    void shouldKeepWatchesCorrectThroughLeaderKills() {
+        BenchOutput output = BenchOutput.of(
+                "watch --watchers=20 --key-watchers=20 --connections=4 --rate=200 --warm-up=1s --duration=5s"
+                        + " --keys=20 --value-size=64 --stall-connections=1 --stall=2s --stall-every=3s --kill-every=2s"
+                        + CLUSTER);
 
-            LeasePlan leases = new LeasePlan("lease/", 1, 100, 10, 1, 32, 0, 1, 1, 60_000);
-            LeaseResult kept = LeaseRun.run(
-                    leases, "stele", Access.PLAINTEXT, cluster.endpoints(), cluster::killLeader, new Supervisor());
-            assertEquals(List.of(), kept.violations());
-            assertEquals(0, kept.unrenewed());
-            cluster.onPassed();
-        }
+        output.assertHas("once and in order");
+        assertTrue(output.count("kills") > 0);
+        assertEquals(200, output.count("puts, cold"), "the warm-up is counted apart");
+        long counted = output.count("puts, cold") + output.count("puts") + output.count("after kills");
+        assertEquals(output.count("acknowledged") - 1, counted, "each put is counted, but for the first");
+    }
+
+    @Test
+    void shouldKeepLeasesAliveThroughALeaderKill() {
+        BenchOutput output = BenchOutput.of(
+                "lease --leases=100 --ttl=10 --in-flight=32 --kills=1 --kill-every=1s --election-timeout=60000"
+                        + CLUSTER);
+
+        output.assertHas("none ended before its time");
+        assertEquals(1, output.count("kills"));
+        assertEquals(0, output.count("lost"));
     }
 }

@@ -3,13 +3,8 @@ package io.stele.systemtests.endtoend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.perf.lists.ListsPlan;
-import io.stele.perf.lists.ListsResult;
-import io.stele.perf.lists.ListsRun;
-import io.stele.perf.load.Access;
-import io.stele.perf.load.Supervisor;
-import io.stele.perf.platform.ServerMemory;
 import io.stele.systemtests.SmallNode;
+import io.stele.systemtests.bench.BenchOutput;
 import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -29,17 +24,13 @@ final class ListsEndToEndTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldServeConcurrentLists(boolean stream) throws Exception {
-        ListsPlan plan = new ListsPlan("lists/", KEYS, VALUE_LENGTH, 8, stream, 100, 100);
         try (EmbeddedStele server = SmallNode.start(directory)) {
-            String endpoint = SmallNode.address(server);
-            try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint)) {
-                ListsResult result = ListsRun.run(plan, endpoint, Access.PLAINTEXT, memory, new Supervisor());
-                assertEquals("", result.firstWrong());
-                assertEquals(0, result.wrongLists());
-                assertTrue(result.listBytes() > (long) KEYS * VALUE_LENGTH);
-                assertEquals(8, result.listTimes().getTotalCount());
-                assertTrue(result.residentMax() >= result.residentBefore());
-            }
+            BenchOutput output = BenchOutput.of(
+                    "lists --lists=8 --puts=100 --alone=100ms --context=none --keys=" + KEYS + " --value-size="
+                            + VALUE_LENGTH + (stream ? " --stream" : "") + " --endpoints=" + SmallNode.address(server));
+
+            assertEquals(8, output.count("lists"));
+            assertTrue(output.count("resident") > 0);
         }
     }
 }

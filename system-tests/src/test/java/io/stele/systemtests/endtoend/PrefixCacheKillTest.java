@@ -15,7 +15,7 @@ import io.stele.client.Watch;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
 import io.stele.client.recipes.PrefixCache;
-import io.stele.perf.dev.crash.LeaderKills;
+import io.stele.perf.process.LocalCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ final class PrefixCacheKillTest {
     @Test
     void shouldShowTheStoreAtItsRevisionThroughKillsAndCompactions() throws Exception {
         BlockingQueue<Watch> watches = new LinkedBlockingQueue<>();
-        try (LeaderKills cluster = new LeaderKills(3, List.of("--wal-segment-bytes=" + 4 * 1024 * 1024));
+        try (LocalCluster cluster = new LocalCluster(3, List.of("--wal-segment-bytes=" + 4 * 1024 * 1024));
                 SteleClient client = SteleClient.connect(new ClientContext()
                         .endpoints(String.join(",", cluster.endpoints()))
                         .requestTimeout(Duration.ofMinutes(1)));

@@ -1,8 +1,7 @@
-package io.stele.perf.dev.crash;
+package io.stele.perf.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stele.perf.process.ProcessPauses;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

@@ -1,33 +1,39 @@
-package io.stele.perf.dev.crash;
+package io.stele.perf.crash;
 
-import static io.stele.perf.dev.crash.RegisterClient.key;
-import static io.stele.perf.dev.crash.RegisterClient.number;
+import static io.stele.perf.crash.RegisterClient.key;
+import static io.stele.perf.crash.RegisterClient.number;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.Pacing;
+import io.stele.perf.load.Schedule;
+import io.stele.perf.load.Supervisor;
+import io.stele.perf.option.Subcommand;
 import io.stele.perf.process.ClusterClients;
+import io.stele.perf.process.LocalCluster;
 import io.stele.perf.process.MemberHosts;
 import io.stele.perf.process.ProcessCluster;
-import io.stele.perf.process.ProcessPauses;
+import io.stele.perf.process.WriteGaps;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Repeatedly injects faults into a cluster of processes under load, and checks the client's history: no acknowledged
@@ -37,9 +43,15 @@ import java.util.stream.IntStream;
  * {@link RegisterHistory} and {@link RegisterClient} have the rules. A client repeats a read that is older than what it
  * has seen, which would hide a stale one. So other clients than the writing one make the linearizable reads.
  */
-public final class ClusterCrashLoop {
+@Command(
+        name = "crash",
+        description = {
+            "Starts a cluster, injects faults under load, and prints for how long writes stopped.",
+            "Exits with 1 if a write was lost or applied twice, a read was stale, or a request failed."
+        })
+public final class CrashCommand extends Subcommand {
     /** A fault. It hits the leader unless stated otherwise. */
-    public enum Fault {
+    enum Fault {
         /** SIGKILL and a restart. */
         KILL,
         /** SIGSTOP, then SIGCONT well after the election. */
@@ -65,6 +77,7 @@ public final class ClusterCrashLoop {
     }
 
     private static final int KEYS = 32;
+    private static final int VIOLATIONS_SHOWN = 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int FAULT_DELAY_MS_MIN = 100;
     private static final int FAULT_DELAY_MS_MAX = 600;
@@ -79,86 +92,111 @@ public final class ClusterCrashLoop {
     private static final int AFTER_KILL_MS = 1_500;
     private static final Bytes FIRST_KEY = Bytes.of("cluster-crash-loop");
 
-    private final Path directory;
-    private final MemberHosts hosts;
-    private final int memberCount;
-    private final SplittableRandom random;
-    private final List<String> flags;
-    private final Consumer<String> progress;
-    private final RegisterHistory[] histories = new RegisterHistory[KEYS];
-    private final ConcurrentLinkedQueue<String> violations = new ConcurrentLinkedQueue<>();
+    @Option(names = "--rounds", description = "Number of faults. Default: ${DEFAULT-VALUE}")
+    private int rounds = 200;
+
+    @Option(names = "--seed", description = "Seed of the faults' times. Default: taken from the clock and printed")
+    private long seed = System.nanoTime();
+
+    @Option(
+            names = "--checkpoint-bytes",
+            description = "The node's checkpoint interval; keep it small so that kills hit checkpoints.")
+    private long checkpointBytes = 4 * 1024 * 1024;
+
+    @Option(names = "--members", description = "Cluster size; faults hit the leader. Default: ${DEFAULT-VALUE}")
+    private int members = 3;
+
+    @Option(names = "--faults", split = ",", description = "Faults to apply in rotation, from ${COMPLETION-CANDIDATES}")
+    private List<Fault> faults = List.of(Fault.KILL);
+
+    @Option(names = "--rest", paramLabel = "TIME", description = "Extra pause between faults. Default: none")
+    private Duration rest = Duration.ZERO;
+
+    @Option(names = "--flag", description = "An extra server flag, such as --election-timeout=300")
+    private List<String> serverFlags = List.of();
+
+    @Option(
+            names = "--namespaces",
+            description = "Prefix of the network namespaces for CUT faults; see system-tests/scripts/partitions.")
+    private String namespaces;
+
+    private final RegisterHistory[] histories =
+            Stream.generate(RegisterHistory::new).limit(KEYS).toArray(RegisterHistory[]::new);
+    private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong reads = new AtomicLong();
-    private final ProcessPauses pauses = ProcessPauses.watched();
-    private final WriteGaps gaps = new WriteGaps(pauses, System::nanoTime);
-    private final ScheduledExecutorService pacer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "crash-load");
-        thread.setDaemon(true);
-        return thread;
-    });
-    private volatile boolean isStopped;
+    private MemberHosts hosts;
+    private SplittableRandom random;
+    private WriteGaps gaps;
 
-    /**
-     * Prepares a loop.
-     *
-     * @param directory holds the members' data and logs
-     * @param seed of the fault times
-     * @param flags of every member
-     * @param progress receives a line per fault
-     */
-    public ClusterCrashLoop(
-            Path directory,
-            MemberHosts hosts,
-            int memberCount,
-            long seed,
-            List<String> flags,
-            Consumer<String> progress) {
-        this.directory = directory;
-        this.hosts = hosts;
-        this.memberCount = memberCount;
-        this.flags = flags;
-        this.progress = progress;
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        require(members > 0, "--members must be positive");
+        hosts = new MemberHosts(namespaces);
         random = new SplittableRandom(seed);
-        for (int i = 0; i < KEYS; i++) {
-            histories[i] = new RegisterHistory();
+        List<String> flags = new ArrayList<>(
+                List.of("--checkpoint-bytes=" + checkpointBytes, "--wal-segment-bytes=" + 4 * 1024 * 1024));
+        flags.addAll(serverFlags);
+        print("crash loop with seed " + seed);
+        try (LocalCluster cluster = new LocalCluster(members, flags, hosts)) {
+            gaps = cluster.gaps();
+            check(cluster.processes());
+            violations.stream().limit(VIOLATIONS_SHOWN).forEach(violation -> print("VIOLATION " + violation));
+            print(gaps.count() + " faults of " + faults + ", " + acknowledged + " acknowledged writes, " + reads
+                    + " reads, "
+                    + violations.size() + " violations; no write for ms: median " + gaps.percentileMs(0.5) + ", p90 "
+                    + gaps.percentileMs(0.9) + ", p99 " + gaps.percentileMs(0.99) + ", max " + gaps.percentileMs(1));
+            if (violations.isEmpty()) {
+                cluster.onPassed();
+            }
         }
+        return violations.isEmpty() ? 0 : 1;
     }
 
-    /** Injects the faults in turn, each after {@code rest}, and returns the violations. */
-    public List<String> run(int rounds, List<Fault> faults, Duration rest) throws IOException, InterruptedException {
-        try (pauses;
-                ProcessCluster cluster = ProcessCluster.start(directory, memberCount, flags, hosts);
-                SteleClient client = ClusterClients.connect(cluster, TIMEOUT);
+    private void check(ProcessCluster cluster) throws InterruptedException {
+        try (SteleClient client = ClusterClients.connect(cluster, TIMEOUT);
                 SteleClient second = ClusterClients.connect(cluster, TIMEOUT);
                 SteleClient third = ClusterClients.connect(cluster, TIMEOUT)) {
             RegisterClient writer = registers(client);
             List<RegisterClient> readers = List.of(registers(second), registers(third));
-            List<CompletableFuture<Void>> load = new ArrayList<>();
-            for (int key = 0; key < KEYS; key++) {
-                int register = key;
-                load.add(repeat(() -> write(writer, register)));
-                load.add(repeat(() -> read(writer, readers, register)));
+            Queue<Supplier<CompletableFuture<Void>>> idle = new ConcurrentLinkedQueue<>();
+            IntStream.range(0, KEYS).forEach(key -> {
+                idle.add(() -> write(writer, key));
+                idle.add(() -> read(writer, readers, key));
+            });
+            Future<?> injected = Pacing.beside(() -> injectAll(cluster, client));
+            try {
+                var load = new Supervisor.Load(0, "a request failed", (number, dueNs) -> takeTurn(idle));
+                new Supervisor().offer(Schedule.until(idle.size(), 0, injected::isDone), load);
+            } catch (BenchException e) {
+                violations.add(e.getMessage());
             }
-            for (int round = 0; round < rounds && violations.isEmpty(); round++) {
-                Fault fault = faults.get(round % faults.size());
-                Thread.sleep(rest.toMillis()
-                        + random.nextInt(FAULT_DELAY_MS_MIN, FAULT_DELAY_MS_MAX)); // the random time of the fault
-                gaps.begin();
-                String what = inject(cluster, client, fault, round);
-                awaitWrite(client);
-                gaps.end();
-                progress.accept((round + 1) + " of " + rounds + " " + what + ": " + gaps.describeLast() + "; "
-                        + acknowledged.get() + " writes, " + reads.get() + " reads, " + violations.size()
-                        + " violations");
-            }
-            isStopped = true;
-            load.forEach(CompletableFuture::join);
+            Pacing.join(injected, "cannot inject a fault");
             verifyAll(client);
             stopAll(cluster);
-        } finally {
-            pacer.shutdownNow();
         }
-        return List.copyOf(violations);
+    }
+
+    /** Each writer and reader has one request under way. One whose request has failed takes no further turn. */
+    private static CompletableFuture<?> takeTurn(Queue<Supplier<CompletableFuture<Void>>> idle) {
+        Supplier<CompletableFuture<Void>> actor = idle.remove();
+        long thinkTimeUs = ThreadLocalRandom.current().nextLong(TimeUnit.MILLISECONDS.toMicros(THINK_TIME_MS_MAX));
+        return new CompletableFuture<Void>()
+                .completeOnTimeout(null, thinkTimeUs, TimeUnit.MICROSECONDS)
+                .thenCompose(none -> actor.get())
+                .thenRun(() -> idle.add(actor));
+    }
+
+    private void injectAll(ProcessCluster cluster, SteleClient client) throws IOException, InterruptedException {
+        for (int round = 0; round < rounds && violations.isEmpty(); round++) {
+            Thread.sleep(rest.toMillis() + random.nextInt(FAULT_DELAY_MS_MIN, FAULT_DELAY_MS_MAX));
+            gaps.begin();
+            String what = inject(cluster, client, faults.get(round % faults.size()), round);
+            awaitWrite(client);
+            gaps.end();
+            print((round + 1) + " of " + rounds + " " + what + ": " + gaps.describeLast() + "; " + acknowledged
+                    + " writes, " + reads + " reads, " + violations.size() + " violations");
+        }
     }
 
     /** One more write, because the gap that is still open when a fault ends may be the longest. */
@@ -173,11 +211,11 @@ public final class ClusterCrashLoop {
 
     /** The member that the fault hits, or -1 for all. */
     private int victim(Fault fault, int round, int leader) {
-        int known = leader < 0 ? random.nextInt(memberCount) : leader;
+        int known = leader < 0 ? random.nextInt(members) : leader;
         return switch (fault) {
             case KILL, PAUSE, RESTART, CUT, CUT_IN, CUT_OUT -> known;
-            case ROLL -> round % memberCount;
-            case ROT, SNAPSHOT -> (known + 1) % memberCount;
+            case ROLL -> round % members;
+            case ROT, SNAPSHOT -> (known + 1) % members;
             case COMPACT, GROW -> -1;
         };
     }
@@ -296,51 +334,6 @@ public final class ClusterCrashLoop {
                 violations.add("member " + i + " stopped with exit code " + exitCode + " in the end");
             }
         }
-    }
-
-    /** The number of completed faults. */
-    public int faultCount() {
-        return gaps.count();
-    }
-
-    public long acknowledgedCount() {
-        return acknowledged.get();
-    }
-
-    public long readCount() {
-        return reads.get();
-    }
-
-    /** The given percentile, from 0 to 1, of each fault's longest time without an acknowledged write. */
-    public long gapMs(double share) {
-        return gaps.percentileMs(share);
-    }
-
-    /** Repeats the request until the run ends or the request fails. */
-    private CompletableFuture<Void> repeat(Supplier<CompletableFuture<Void>> turn) {
-        CompletableFuture<Void> end = new CompletableFuture<>();
-        repeat(turn, end);
-        return end;
-    }
-
-    private void repeat(Supplier<CompletableFuture<Void>> turn, CompletableFuture<Void> end) {
-        if (isStopped) {
-            end.complete(null);
-            return;
-        }
-        var unused = turn.get().whenComplete((nothing, failure) -> {
-            if (failure != null) {
-                violations.add(failure.toString());
-                end.complete(null);
-            } else {
-                repeatLater(turn, end);
-            }
-        });
-    }
-
-    private void repeatLater(Supplier<CompletableFuture<Void>> turn, CompletableFuture<Void> end) {
-        long thinkTimeUs = ThreadLocalRandom.current().nextLong(TimeUnit.MILLISECONDS.toMicros(THINK_TIME_MS_MAX));
-        var unused = pacer.schedule(() -> repeat(turn, end), thinkTimeUs, TimeUnit.MICROSECONDS);
     }
 
     private CompletableFuture<Void> write(RegisterClient writer, int key) {

@@ -1,12 +1,12 @@
-package io.stele.perf.dev.crash;
+package io.stele.perf.crash;
 
 import io.stele.client.Bytes;
 import io.stele.client.GetOptions;
 import io.stele.client.KvClient;
 import io.stele.client.Op;
-import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Pacing;
 import io.stele.perf.load.Schedule;
+import io.stele.perf.load.ScrapedMetrics;
 import io.stele.perf.process.ProcessCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,14 +18,11 @@ import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Requests that make members replace what their readers use: the key index, old versions, or the whole state. */
 final class StoreChurn {
     private static final Bytes KEY = Bytes.of("store-churn");
-    private static final Pattern HITS = Pattern.compile("(?m)^stele_io_thread_reads_total (\\d+)");
     private static final int IN_FLIGHT = 4;
     private static final int KEYS_PER_READ = 100;
 
@@ -72,11 +69,8 @@ final class StoreChurn {
     static long hitCount(ProcessCluster cluster, int member) throws IOException {
         URI metrics = URI.create(cluster.clientUrl(member) + "/metrics");
         try (InputStream page = metrics.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
-            Matcher line = HITS.matcher(new String(page.readAllBytes(), StandardCharsets.UTF_8));
-            if (!line.find()) {
-                throw new BenchException(metrics + " does not count the reads of I/O threads");
-            }
-            return Long.parseLong(line.group(1));
+            return (long) ScrapedMetrics.parse(new String(page.readAllBytes(), StandardCharsets.UTF_8))
+                    .value("stele_io_thread_reads_total");
         }
     }
 

@@ -1,4 +1,4 @@
-package io.stele.perf.dev.crash;
+package io.stele.perf.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;

@@ -1,6 +1,5 @@
-package io.stele.perf.dev.crash;
+package io.stele.perf.process;
 
-import io.stele.perf.process.ProcessPauses;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -11,7 +10,7 @@ import java.util.function.LongSupplier;
  * The longest time without an acknowledged write during each fault. Pauses of this process are subtracted, because it
  * cannot see an acknowledgement during one.
  */
-final class WriteGaps {
+public final class WriteGaps {
     /** Shorter gaps are not recorded. */
     private static final long KEPT_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -32,7 +31,7 @@ final class WriteGaps {
         lastNs = clock.getAsLong();
     }
 
-    synchronized void onAcknowledged() {
+    public synchronized void onAcknowledged() {
         long nowNs = clock.getAsLong();
         if (nowNs - lastNs >= KEPT_NS) {
             spans.add(new long[] {lastNs, nowNs});
@@ -40,14 +39,14 @@ final class WriteGaps {
         lastNs = nowNs;
     }
 
-    synchronized void begin() {
+    public synchronized void begin() {
         spans.clear();
         beganNs = clock.getAsLong();
         lastNs = beganNs;
     }
 
     /** Call when writes are acknowledged again. */
-    synchronized void end() {
+    public synchronized void end() {
         longestNs = 0;
         longestFromNs = beganNs;
         for (long[] span : spans) {
@@ -61,17 +60,17 @@ final class WriteGaps {
     }
 
     /** Describes the longest gap of the current or last fault. */
-    synchronized String describeLast() {
+    public synchronized String describeLast() {
         return "no write for " + TimeUnit.NANOSECONDS.toMillis(longestNs) + " ms, "
                 + TimeUnit.NANOSECONDS.toMillis(longestFromNs - beganNs) + " ms after it began";
     }
 
-    synchronized int count() {
+    public synchronized int count() {
         return gapsNs.size();
     }
 
     /** The given percentile, from 0 to 1, of the faults' longest gaps. */
-    synchronized long percentileMs(double share) {
+    public synchronized long percentileMs(double share) {
         if (gapsNs.isEmpty()) {
             return 0;
         }

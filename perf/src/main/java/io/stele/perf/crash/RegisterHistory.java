@@ -1,4 +1,4 @@
-package io.stele.perf.dev.crash;
+package io.stele.perf.crash;
 
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -1,2 +1,2 @@
 /** Checks that a store releases disk space while it serves. */
-package io.stele.perf.dev.space;
+package io.stele.perf.space;
