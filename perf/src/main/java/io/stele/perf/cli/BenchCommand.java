@@ -72,9 +72,9 @@ public final class BenchCommand implements Callable<Integer> {
             }
             root.addSubcommand(command);
         }
-        CommandLine versus = new CommandLine(new VersusCommand());
+        CommandLine versus = new CommandLine(new ProductionSuite());
         root.addSubcommand(versus);
-        versus.addSubcommand(new ProductionSuite());
+
         versus.addSubcommand(new ConditionsSuite());
         versus.addSubcommand(new EverydaySuite());
         versus.addSubcommand(new LatencySuite());

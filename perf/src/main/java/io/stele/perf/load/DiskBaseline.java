@@ -15,7 +15,7 @@ import org.HdrHistogram.Histogram;
  * client, no store that syncs every write can be faster.
  */
 public final class DiskBaseline {
-    public static final int FILE_LENGTH = 16 << 20;
+    private static final int FILE_LENGTH = 16 << 20;
     private static final int FILL_LENGTH = 64 << 10;
     private static final int WARM_UP_COUNT = 100;
 
@@ -35,7 +35,7 @@ public final class DiskBaseline {
     }
 
     /** Opens a file of synced zeros, so that later syncs write no metadata. */
-    public static FileChannel filled(Path file, int length) throws IOException {
+    private static FileChannel filled(Path file, int length) throws IOException {
         file.toFile().deleteOnExit(); // a signal skips the caller's clean-up
         FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
         try {

@@ -1,5 +1,6 @@
 package io.stele.perf.load;
 
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -7,7 +8,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.HdrHistogram.ConcurrentHistogram;
@@ -25,30 +25,28 @@ public final class Pacing {
     }
 
     /** Starts the work on a thread of its own. Cancelling the result interrupts it. */
-    public static Future<?> beside(Supervisor.Work work) {
-        FutureTask<Void> task = new FutureTask<>(() -> {
-            work.run();
-            return null;
-        });
+    public static <T> Future<T> start(Callable<T> work) {
+        FutureTask<T> task = new FutureTask<>(work);
         Thread thread = new Thread(task, "bench-beside");
         thread.setDaemon(true);
         thread.start();
         return task;
     }
 
-    /** Waits for work that has its own limits, and puts the complaint before its failure. */
-    public static void join(Future<?> work, String complaint) throws InterruptedException {
-        try {
-            work.get();
-        } catch (ExecutionException e) {
-            throw new BenchException(complaint + ": " + Reason.of(e), e);
-        }
+    /** The same for work without a result. */
+    public static Future<?> beside(Supervisor.Work work) {
+        return start(() -> {
+            work.run();
+            return null;
+        });
     }
 
-    /** Sleeps and never spins, because the servers may need this core. */
-    public static void waitUntil(long dueNs) {
-        for (long leftNs = dueNs - System.nanoTime(); leftNs > 0; leftNs = dueNs - System.nanoTime()) {
-            LockSupport.parkNanos(leftNs);
+    /** Waits for work that has its own limits, and puts the complaint before its failure. */
+    public static <T> T join(Future<T> work, String complaint) throws InterruptedException {
+        try {
+            return work.get();
+        } catch (ExecutionException e) {
+            throw new BenchException(complaint + ": " + Reason.of(e), e);
         }
     }
 

@@ -38,7 +38,7 @@ public record PhaseResult(
         FleetResult fleet,
         Overload overload,
         EarlyStop earlyStop) {
-    private static final double KEPT_UP_SHARE = 0.95;
+    public static final double KEPT_UP_SHARE = 0.95;
 
     /**
      * The sums of a phase.

@@ -1,6 +1,7 @@
 package io.stele.perf.report;
 
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.PhaseResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,11 +59,11 @@ public record SearchReport(long rate, Verdict verdict, List<Step> steps) {
         }
 
         /** A step that passed has kept up, although the wait for its last reply lowers the achieved rate. */
-        private boolean isCarried() {
+        public boolean isCarried() {
             Verdict.Status status = verdict == null ? null : verdict.status();
             return offered > 0
                     && status != Verdict.Status.INVALID
-                    && (status == Verdict.Status.PASS || achieved >= LoadCurves.Step.KEPT_UP_SHARE * offered);
+                    && (status == Verdict.Status.PASS || achieved >= PhaseResult.KEPT_UP_SHARE * offered);
         }
 
         private String time(long ns) {

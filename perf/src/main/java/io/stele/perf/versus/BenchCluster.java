@@ -1,11 +1,16 @@
 package io.stele.perf.versus;
 
 import io.grpc.StatusRuntimeException;
+import io.stele.client.BlockingClient;
+import io.stele.client.Bytes;
+import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
+import io.stele.client.VersionResult;
 import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.harness.Program;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Reason;
 import io.stele.perf.platform.ServerMemory;
 import io.stele.perf.process.MemberHosts;
@@ -22,23 +27,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Stele or etcd members on the loopback interface, started with the same flags. A secure cluster has mutual TLS for
  * clients and peers, and authentication with a user who may read and write the benchmark's keys only.
  */
-public final class BenchCluster implements AutoCloseable {
+final class BenchCluster implements AutoCloseable {
     private static final long START_NS_MAX = TimeUnit.SECONDS.toNanos(90);
     private static final long POLL_MS = 200;
     private static final String HOST = "127.0.0.1";
+    private static final String USER = "bench";
+    private static final Bytes PREFIX = Bytes.of("bench/");
 
     private final List<ServerMemory> memories = new ArrayList<>();
     private final Side side;
     private final Path directory;
     private final boolean isSecure;
     private final ProcessCluster processes;
-    private List<String> endpoints;
+
     private Access access = Access.PLAINTEXT;
 
     /** Does not start the members. */
@@ -54,7 +62,6 @@ public final class BenchCluster implements AutoCloseable {
         flags.addAll(side.flags());
         processes = new ProcessCluster(
                 Program.of(side.program()), directory, members, flags, hosts, isSecure ? "https" : "http");
-        endpoints = processes.endpoints();
     }
 
     /** Starts the members and waits for a leader. Returns how long the slowest took to be ready. */
@@ -63,31 +70,28 @@ public final class BenchCluster implements AutoCloseable {
         awaitLeader();
         if (isSecure) {
             String password = UUID.randomUUID().toString();
-            ClusterAdmin.enableAuth(endpoints.get(0), access, password);
-            access = access.as(ClusterAdmin.USER, password);
+            try (GrpcCalls calls = calls(0)) {
+                calls.enableAuth(USER, password, PREFIX);
+            }
+            access = access.as(USER, password);
         }
         return readyNs;
     }
 
-    /** Where to send the load so that it reaches the leader directly. */
-    public List<String> endpoints() {
-        return endpoints;
-    }
-
-    public Access access() {
+    Access access() {
         return access;
     }
 
     /** The most that any member has held since it was started: anonymous pages, and its files in /dev/shm. */
-    public long memoryBytes() {
+    long memoryBytes() {
         return memories.stream().mapToLong(ServerMemory::heldMax).max().orElse(0);
     }
 
-    public Side side() {
+    Side side() {
         return side;
     }
 
-    List<String> memberEndpoints() {
+    List<String> endpoints() {
         return processes.endpoints();
     }
 
@@ -95,9 +99,8 @@ public final class BenchCluster implements AutoCloseable {
         return processes.nodes();
     }
 
-    /** Blocking calls to the first member. */
-    GrpcCalls calls() {
-        return new GrpcCalls(processes.endpoint(0));
+    GrpcCalls calls(int member) {
+        return new GrpcCalls(processes.endpoint(member), access);
     }
 
     Path dataDirectory(int member) {
@@ -128,7 +131,7 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     int follower() {
-        try (GrpcCalls first = calls()) {
+        try (GrpcCalls first = calls(0)) {
             StatusResponse status = first.status();
             return status.getLeader() == status.getHeader().getMemberId() ? 1 : 0;
         }
@@ -136,6 +139,17 @@ public final class BenchCluster implements AutoCloseable {
 
     String peerUrl(int member) {
         return processes.peerUrl(member);
+    }
+
+    /** Throws unless the member has so many of these keys. */
+    void requireKeys(int member, LoadKeys keys, long expected) {
+        try (GrpcCalls calls = calls(member)) {
+            long count = calls.count(keys);
+            if (count != expected) {
+                throw new BenchException(
+                        "member " + member + " of " + side.name() + " has " + count + " keys, not " + expected);
+            }
+        }
     }
 
     /** The flags with which a snapshot is restored as this member. */
@@ -190,7 +204,7 @@ public final class BenchCluster implements AutoCloseable {
         long deadlineNs = System.nanoTime() + START_NS_MAX;
         while (true) {
             try {
-                endpoints = side.admin().loadEndpoints(memberEndpoints(), access);
+                IntStream.range(0, processes.count()).forEach(this::requireReady);
                 return;
             } catch (SteleException | StatusRuntimeException | BenchException e) {
                 if (System.nanoTime() - deadlineNs > 0 || !members().stream().allMatch(ServerProcess::isAlive)) {
@@ -198,6 +212,25 @@ public final class BenchCluster implements AutoCloseable {
                             "the cluster did not start; see the logs in " + directory + ": " + Reason.of(e), e);
                 }
                 Thread.sleep(POLL_MS);
+            }
+        }
+    }
+
+    /** A member of Stele must also have reached its own feature level, or the load would measure older code. */
+    private void requireReady(int member) {
+        try (GrpcCalls calls = calls(member)) {
+            if (calls.status().getLeader() == 0) {
+                throw new BenchException("no leader");
+            }
+        }
+        if (side.isStele()) {
+            try (SteleClient client = SteleClient.connect(access.context(List.of(processes.endpoint(member))))) {
+                client.blocking().get(PREFIX);
+                VersionResult version =
+                        BlockingClient.await(client.maintenance().version());
+                if (version.clusterFeatureLevel() < version.memberFeatureLevel()) {
+                    throw new BenchException("the feature level has not been raised");
+                }
             }
         }
     }

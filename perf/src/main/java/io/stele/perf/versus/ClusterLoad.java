@@ -10,7 +10,6 @@ import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Target;
 import io.stele.perf.target.Targets;
-import java.time.Duration;
 import java.util.List;
 
 /** Connections to all members of a cluster, and load over them with the members' CPU time. */
@@ -23,12 +22,6 @@ final class ClusterLoad implements AutoCloseable {
         double cpuNsPerRequest() {
             return (double) cpuNs / Math.max(1, result.all().getTotalCount());
         }
-
-        double percentileNs(double percentile) {
-            return result.all().getTotalCount() == 0
-                    ? Double.NaN
-                    : (double) result.all().getValueAtPercentile(percentile);
-        }
     }
 
     private final BenchCluster cluster;
@@ -37,14 +30,9 @@ final class ClusterLoad implements AutoCloseable {
     private final Target target;
     private final LoadRunner runner;
 
-    /** Uses gRPC, unless {@code isNative} is set and the cluster is Stele. gRPC connects with the first request. */
-    ClusterLoad(BenchCluster cluster, boolean isNative, Scoreboard board) {
-        this(cluster, cluster.memberEndpoints(), isNative, board);
-    }
-
-    /** Connects to some of the members only. */
-    ClusterLoad(BenchCluster cluster, List<String> endpoints, boolean isNative, Scoreboard board) {
-        this(cluster, endpoints, isNative && cluster.side().admin() == ClusterAdmin.STELE ? "stele" : "etcd", board);
+    /** Uses gRPC, which connects with the first request. */
+    ClusterLoad(BenchCluster cluster, Scoreboard board) {
+        this(cluster, cluster.endpoints(), "etcd", board);
     }
 
     /** The Java client keeps its default connections. */
@@ -63,11 +51,6 @@ final class ClusterLoad implements AutoCloseable {
     /** A closed loop over random keys that ends after so many requests. */
     static Phase counted(Operation operation, LoadKeys keys, int clients, long total, long seed) {
         return new Phase(Mix.of(operation), keys, clients, total, 0, 0, false, false, 0, seed);
-    }
-
-    /** A closed loop over random keys that ends after so long. */
-    static Phase timed(Operation operation, LoadKeys keys, int clients, Duration duration, long seed) {
-        return new Phase(Mix.of(operation), keys, clients, 0, duration.toNanos(), 0, false, false, 0, seed);
     }
 
     /** What a row calls the client. */

@@ -3,8 +3,8 @@ package io.stele.perf.versus;
 import io.stele.harness.Program;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.LoadKeys;
-import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
+import io.stele.perf.load.Pacing;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.process.MemberHosts;
@@ -15,8 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -44,20 +43,12 @@ public final class ConditionsSuite extends Suite<ConditionsSuite.Row> {
     /** A figure that must be no worse than a multiple of etcd's. */
     private record Floor(String label, Unit unit, double multiple) {}
 
-    private static final int KEY_LENGTH = 32;
     private static final int STEADY_LENGTH = 2048;
     private static final int LARGE_LENGTH = 10_000;
-    private static final int IN_FLIGHT_MAX = 1024;
     private static final int SPINNERS = 8;
-
-    @Option(names = "--rounds", paramLabel = "N", description = "Runs per server, each on new members. Default: 1")
-    private int rounds = 1;
 
     @Option(names = "--duration", paramLabel = "TIME", description = "Length of each load and warm-up. Default: 12s")
     private Duration duration = Duration.ofSeconds(12);
-
-    @Option(names = "--keys", paramLabel = "N", description = "Size of the key space. Default: ${DEFAULT-VALUE}")
-    private long keyCount = 200_000;
 
     @Option(names = "--namespaces", paramLabel = "PREFIX", description = "Of the members' network namespaces.")
     private String namespaces;
@@ -71,12 +62,12 @@ public final class ConditionsSuite extends Suite<ConditionsSuite.Row> {
     private final Set<Floor> floors = new LinkedHashSet<>();
 
     public ConditionsSuite() {
-        super(Row.class);
+        super(Row.class, 1, 200_000);
     }
 
     @Override
     void check() {
-        require(rounds > 0 && keyCount > 0 && !duration.isZero(), "--rounds, --keys and --duration must be positive");
+        require(!duration.isZero(), "--duration must be positive");
         require(rows.size() == 1, "select one row with --only");
         require(
                 rows.contains(Row.BUSY_HOST) || (rows.contains(Row.COLD_DATA) ? evict : namespaces) != null,
@@ -85,18 +76,16 @@ public final class ConditionsSuite extends Suite<ConditionsSuite.Row> {
 
     @Override
     void run() throws IOException, InterruptedException {
-        runner.hosts(new MemberHosts(namespaces));
+        hosts = new MemberHosts(namespaces);
         // Warms this client up, or the first server would pay for that.
-        runner.withCluster(sides.get(0), 1, cluster -> send(cluster, saturating(256, 64)));
-        ComparisonRunner.alternate(rounds, sides, (side, round) -> {
-            switch (rows.iterator().next()) {
-                case BUSY_HOST -> runner.withCluster(side, 1, this::measureBusyHost);
-                case COLD_DATA -> runner.withCluster(side, 1, this::measureColdData);
-                case LOSSY_LINK, FAR_MEMBERS -> runner.withCluster(side, 3, cluster -> measureNetwork(cluster, 1));
-                case NARROW_LINK -> runner.withCluster(side, 3, cluster -> measureNetwork(cluster, 0.9));
-            }
-        });
-        if (sides.size() > 1 && sides.get(1).admin() == ClusterAdmin.ETCD) {
+        withCluster(sides.get(0), 1, cluster -> send(cluster, saturating(256, 64)));
+        switch (rows.iterator().next()) {
+            case BUSY_HOST -> onNewClusters(1, this::measureBusyHost);
+            case COLD_DATA -> onNewClusters(1, this::measureColdData);
+            case LOSSY_LINK, FAR_MEMBERS -> onNewClusters(3, cluster -> measureNetwork(cluster, 1));
+            case NARROW_LINK -> onNewClusters(3, cluster -> measureNetwork(cluster, 0.9));
+        }
+        if (sides.size() > 1 && !sides.get(1).isStele()) {
             floors.forEach(floor -> board.require(sides.get(0), floor.label, floor.unit, floor.multiple));
         }
     }
@@ -109,17 +98,21 @@ public final class ConditionsSuite extends Suite<ConditionsSuite.Row> {
             while (spinners.size() < SPINNERS) { // each ends with this process at the latest
                 spinners.add(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done").start());
             }
-            addLatency(cluster, "500 puts/s", send(cluster, paced(keys(STEADY_LENGTH), 500)), 1.2);
+            addLatency(
+                    cluster,
+                    "500 puts/s",
+                    send(cluster, paced(keys(STEADY_LENGTH), 500)).result(),
+                    1.2);
             add(
                     cluster,
                     new Floor("saturating puts", Unit.RATE, 1.2),
-                    send(cluster, saturating(STEADY_LENGTH, 64)).throughput());
+                    send(cluster, saturating(STEADY_LENGTH, 64)).result().throughput());
             cluster.close();
             add(cluster, new Floor("ready after kill -9", Unit.TIME, 2), (double) cluster.launch());
             addLatency(
                     cluster,
                     "then 200 puts/s",
-                    send(cluster, paced(keys(STEADY_LENGTH), 200)),
+                    send(cluster, paced(keys(STEADY_LENGTH), 200)).result(),
                     Double.POSITIVE_INFINITY);
         } finally {
             spinners.forEach(Process::destroyForcibly);
@@ -127,11 +120,11 @@ public final class ConditionsSuite extends Suite<ConditionsSuite.Row> {
     }
 
     private void measureColdData(BenchCluster cluster) throws IOException, InterruptedException {
-        Phase gets = ClusterLoad.timed(Operation.GET, keys(LARGE_LENGTH), 32, duration, 1);
+        Phase gets = Phase.timed(Operation.GET, keys(LARGE_LENGTH), 32, duration, 1);
         Phase puts = paced(new LoadKeys("bench/one/", KEY_LENGTH, 1, 256, 1), 100);
         send(cluster, Phase.load(gets.keys(), 64, 1));
         send(cluster, gets);
-        addLatency(cluster, "100 puts/s alone", send(cluster, puts), Double.POSITIVE_INFINITY);
+        addLatency(cluster, "100 puts/s alone", send(cluster, puts).result(), Double.POSITIVE_INFINITY);
 
         Program.Result evicted = Program.of(evict)
                 .run(
@@ -140,22 +133,21 @@ public final class ConditionsSuite extends Suite<ConditionsSuite.Row> {
         if (evicted.exitCode() != 0) {
             throw new BenchException("cannot empty the page cache: " + evicted.output());
         }
-        try (ClusterLoad readers = new ClusterLoad(cluster, false, board)) {
-            FutureTask<PhaseResult> reading = new FutureTask<>(() -> readers.runUnchecked(gets));
-            new Thread(reading, "cold-gets").start();
-            addLatency(cluster, "100 puts/s beside cold gets", send(cluster, puts), 0.25);
-            board.addFailures(cluster.side(), reading.get().errors());
-            add(cluster, new Floor("cold gets", Unit.RATE, 5), reading.get().throughput());
-        } catch (ExecutionException e) {
-            throw new BenchException("the cold gets failed: " + e.getCause(), e);
+        try (ClusterLoad readers = new ClusterLoad(cluster, board)) {
+            Future<PhaseResult> reading = Pacing.start(() -> readers.runUnchecked(gets));
+            addLatency(
+                    cluster, "100 puts/s beside cold gets", send(cluster, puts).result(), 0.25);
+            PhaseResult read = Pacing.join(reading, "the cold gets failed");
+            board.addFailures(cluster.side(), read.errors());
+            add(cluster, new Floor("cold gets", Unit.RATE, 5), read.throughput());
         }
     }
 
     /** Requests may fail here, but no more of Stele's than of etcd's. */
     private void measureNetwork(BenchCluster cluster, double rateMultiple) throws InterruptedException {
-        try (GrpcCalls calls = cluster.calls();
-                ClusterLoad load = new ClusterLoad(cluster, false, board)) {
-            long term = calls.status().getRaftTerm();
+        try (GrpcCalls calls = cluster.calls(0);
+                ClusterLoad load = new ClusterLoad(cluster, board)) {
+            long term = calls.term();
             PhaseResult warmUp = load.runUnchecked(saturating(STEADY_LENGTH, 64));
             PhaseResult steady = load.runUnchecked(paced(keys(STEADY_LENGTH), 200));
             PhaseResult saturated = load.runUnchecked(saturating(LARGE_LENGTH, 256));
@@ -163,15 +155,7 @@ public final class ConditionsSuite extends Suite<ConditionsSuite.Row> {
             add(cluster, new Floor("saturating puts", Unit.RATE, rateMultiple), saturated.throughput());
             add(cluster, new Floor("failed puts", Unit.NUMBER, 1), (double)
                     (warmUp.errorCount() + steady.errorCount() + saturated.errorCount()));
-            add(cluster, new Floor("elections", Unit.NUMBER, 1), (double)
-                    (calls.status().getRaftTerm() - term));
-        }
-    }
-
-    private PhaseResult send(BenchCluster cluster, Phase phase) throws InterruptedException {
-        try (ClusterLoad load = new ClusterLoad(cluster, false, board)) {
-            load.connect(phase.keys());
-            return load.run(phase).result();
+            add(cluster, new Floor("elections", Unit.NUMBER, 1), (double) (calls.term() - term));
         }
     }
 
@@ -188,14 +172,10 @@ public final class ConditionsSuite extends Suite<ConditionsSuite.Row> {
     }
 
     private Phase saturating(int valueLength, int clients) {
-        return ClusterLoad.timed(Operation.PUT, keys(valueLength), clients, duration, 1);
+        return Phase.timed(Operation.PUT, keys(valueLength), clients, duration, 1);
     }
 
     private Phase paced(LoadKeys keys, int rate) {
-        return new Phase(Mix.of(Operation.PUT), keys, IN_FLIGHT_MAX, 0, duration.toNanos(), rate, false, false, 0, 1);
-    }
-
-    private LoadKeys keys(int valueLength) {
-        return new LoadKeys("bench/keys/", KEY_LENGTH, keyCount, valueLength, 1);
+        return Phase.paced(keys, IN_FLIGHT_MAX, rate, duration, 1);
     }
 }

@@ -2,6 +2,14 @@ package io.stele.perf.versus;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.stele.client.Bytes;
+import io.stele.gateway.authpb.Permission;
+import io.stele.gateway.etcdserverpb.AuthEnableRequest;
+import io.stele.gateway.etcdserverpb.AuthGrpc;
+import io.stele.gateway.etcdserverpb.AuthRoleAddRequest;
+import io.stele.gateway.etcdserverpb.AuthRoleGrantPermissionRequest;
+import io.stele.gateway.etcdserverpb.AuthUserAddRequest;
+import io.stele.gateway.etcdserverpb.AuthUserGrantRoleRequest;
 import io.stele.gateway.etcdserverpb.ClusterGrpc;
 import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
@@ -24,6 +32,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Single blocking gRPC calls to one member. A failure is thrown. */
@@ -35,8 +44,8 @@ final class GrpcCalls implements AutoCloseable {
 
     private final ManagedChannel channel;
 
-    GrpcCalls(String endpoint) {
-        channel = Access.PLAINTEXT.channel(endpoint).build();
+    GrpcCalls(String endpoint, Access access) {
+        channel = access.channel(endpoint).build();
     }
 
     void put(String key) {
@@ -85,6 +94,29 @@ final class GrpcCalls implements AutoCloseable {
                 pieces.next().getBlob().writeTo(out);
             }
         }
+    }
+
+    /** The user may read and write the keys under the prefix, and no others. */
+    void enableAuth(String user, String password, Bytes prefix) {
+        var auth = AuthGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        for (String name : List.of("root", user)) {
+            auth.userAdd(AuthUserAddRequest.newBuilder()
+                    .setName(name)
+                    .setPassword(password)
+                    .build());
+            auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
+            auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                    .setUser(name)
+                    .setRole(name)
+                    .build());
+        }
+        var grant = AuthRoleGrantPermissionRequest.newBuilder().setName(user);
+        grant.getPermBuilder()
+                .setPermType(Permission.Type.READWRITE)
+                .setKey(ByteString.copyFrom(prefix.toArray()))
+                .setRangeEnd(ByteString.copyFrom(prefix.prefixEnd().toArray()));
+        auth.roleGrantPermission(grant.build());
+        auth.authEnable(AuthEnableRequest.getDefaultInstance());
     }
 
     void addMember(String peerUrl) {

@@ -47,16 +47,12 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
     private static final int MEMBERS_MAX = 7;
 
     private static final String PREFIX = "bench/";
-    private static final int KEY_LENGTH = 32;
     private static final int CLIENTS = 256;
     private static final int COLD_GET_COUNT = 200;
     /** Of the 256 key ranges that the first two hexadecimal digits form, these are deleted: 90 %. */
     private static final int DELETED_RANGES = 230;
 
     private LoadKeys keys;
-
-    @Option(names = "--keys", paramLabel = "N", description = "Keys to load. Default: ${DEFAULT-VALUE}")
-    private long keyCount = 10_000_000;
 
     @Option(
             names = "--value-size",
@@ -68,9 +64,6 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
     @Option(names = "--members", paramLabel = "N", description = "Members of each cluster. Default: ${DEFAULT-VALUE}")
     private int members = 1;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "Loads per server. Default: ${DEFAULT-VALUE}")
-    private int rounds = 1;
-
     @Option(
             names = "--duration",
             paramLabel = "TIME",
@@ -81,12 +74,12 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
     private boolean isNative;
 
     public LargeSuite() {
-        super(Row.class);
+        super(Row.class, 1, 10_000_000);
     }
 
     @Override
     void check() {
-        require(rounds > 0 && keyCount > 0 && !duration.isZero(), "--rounds, --keys and --duration must be positive");
+        require(!duration.isZero(), "--duration must be positive");
         require(members > 0 && members <= MEMBERS_MAX, "--members must be between 1 and " + MEMBERS_MAX);
         require(valueSize <= VALUE_SIZE_MAX, "--value-size must be at most " + VALUE_SIZE_MAX);
         keys = LoadKeys.hashed(PREFIX, KEY_LENGTH, keyCount, valueSize, 1);
@@ -94,7 +87,7 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
 
     @Override
     void run() throws IOException, InterruptedException {
-        ComparisonRunner.alternate(rounds, sides, (side, round) -> runner.withCluster(side, members, this::measure));
+        onNewClusters(members, this::measure);
     }
 
     private void measure(BenchCluster cluster) throws IOException, InterruptedException {
@@ -112,33 +105,29 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
             coldPuts(cluster);
         }
         if (rows.contains(Row.DELETE)) {
-            delete(cluster);
+            deleteKeys(cluster);
         }
     }
 
     private void load(BenchCluster cluster) throws IOException, InterruptedException {
         Side side = cluster.side();
         double storedBytes = (double) keyCount * (KEY_LENGTH + valueSize);
-        try (ClusterLoad load = connect(cluster)) {
-            Measured puts = load.run(Phase.load(keys, CLIENTS, 1));
-            long writtenBytes = cluster.members().get(0).writtenBytes();
-            long directoryBytes = DirectoryLength.of(cluster.dataDirectory(0)).bytes();
-            long memoryBytes = cluster.memoryBytes();
-            if (rows.contains(Row.RESTART)) {
-                cluster.close(); // before the server can finish its background work
-            }
-            addLoad(side, "load", puts);
-            board.add(side, "bytes written per byte stored", Unit.NUMBER, writtenBytes / storedBytes);
-            board.add(side, "data directory per byte stored", Unit.NUMBER, directoryBytes / storedBytes);
-            board.add(side, "peak held memory during the load", Unit.BYTES, (double) memoryBytes);
+        Measured puts = send(cluster, protocol(cluster), Phase.load(keys, CLIENTS, 1));
+        long writtenBytes = cluster.members().get(0).writtenBytes();
+        long directoryBytes = DirectoryLength.of(cluster.dataDirectory(0)).bytes();
+        long memoryBytes = cluster.memoryBytes();
+        if (rows.contains(Row.RESTART)) {
+            cluster.close(); // before the server can finish its background work
         }
+        addLoad(side, "load", puts);
+        board.add(side, "bytes written per byte stored", Unit.NUMBER, writtenBytes / storedBytes);
+        board.add(side, "data directory per byte stored", Unit.NUMBER, directoryBytes / storedBytes);
+        board.add(side, "peak held memory during the load", Unit.BYTES, (double) memoryBytes);
     }
 
     private void restart(BenchCluster cluster) throws IOException, InterruptedException {
         double afterKillNs = launchAndRead(cluster);
-        try (GrpcCalls calls = cluster.calls()) {
-            requireAllKeys(cluster, keys, calls.count(keys));
-        }
+        cluster.requireKeys(0, keys, keyCount);
         cluster.stop();
         double cleanNs = launchAndRead(cluster);
         board.add(cluster.side(), "restart after kill -9, to the first read", Unit.TIME, afterKillNs);
@@ -150,29 +139,28 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
     private double launchAndRead(BenchCluster cluster) throws IOException, InterruptedException {
         long beginNs = System.nanoTime();
         cluster.launch();
-        try (GrpcCalls calls = cluster.calls()) {
+        try (GrpcCalls calls = cluster.calls(0)) {
             calls.get(PREFIX);
         }
         return (double) (System.nanoTime() - beginNs);
     }
 
     private void warmGets(BenchCluster cluster) throws InterruptedException {
-        try (ClusterLoad load = connect(cluster)) {
-            Phase gets = ClusterLoad.timed(Operation.GET, keys, CLIENTS, duration, 2);
-            load.run(gets.lasting(gets.durationNs()));
-            addLoad(cluster.side(), "warm gets", load.run(gets));
-        }
+        Phase gets = Phase.timed(Operation.GET, keys, CLIENTS, duration, 2);
+        send(cluster, protocol(cluster), gets.lasting(gets.durationNs()));
+        addLoad(cluster.side(), "warm gets", send(cluster, protocol(cluster), gets));
     }
 
     private void coldGets(BenchCluster cluster) throws IOException, InterruptedException {
         restartCold(cluster);
-        try (ClusterLoad load = connect(cluster)) {
+        try (ClusterLoad load = new ClusterLoad(cluster, cluster.endpoints(), protocol(cluster), board)) {
+            load.connect(keys);
             long before = readBytes(cluster);
             Measured gets = load.run(ClusterLoad.counted(Operation.GET, keys, 1, COLD_GET_COUNT, 4));
             double bytesPerGet = (double) (readBytes(cluster) - before) / COLD_GET_COUNT;
             board.add(cluster.side(), "disk read by a cold start", Unit.BYTES, (double) before / members);
             board.add(cluster.side(), "disk read per cold get", Unit.BYTES, bytesPerGet);
-            board.add(cluster.side(), "cold gets, p50", Unit.TIME, gets.percentileNs(50), gets.cpuNsPerRequest());
+            board.addPercentile(cluster.side(), "cold gets", 50, gets);
         }
     }
 
@@ -186,10 +174,9 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
 
     private void coldPuts(BenchCluster cluster) throws IOException, InterruptedException {
         restartCold(cluster);
-        try (ClusterLoad load = connect(cluster);
-                GrpcCalls calls = cluster.calls()) {
+        try (GrpcCalls calls = cluster.calls(0)) {
             long term = calls.term();
-            Measured puts = load.run(ClusterLoad.timed(Operation.PUT, keys, CLIENTS, duration, 5));
+            Measured puts = send(cluster, protocol(cluster), Phase.timed(Operation.PUT, keys, CLIENTS, duration, 5));
             addLoad(cluster.side(), "cold puts", puts);
             if (members > 1) {
                 board.add(cluster.side(), "cold puts, elections", Unit.NUMBER, (double) (calls.term() - term));
@@ -205,10 +192,10 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
         board.add(cluster.side(), "cold restart, to the first read", Unit.TIME, launchAndRead(cluster));
     }
 
-    private void delete(BenchCluster cluster) throws IOException, InterruptedException {
+    private void deleteKeys(BenchCluster cluster) throws IOException, InterruptedException {
         ServerProcess member = cluster.members().get(0);
         board.add(cluster.side(), "held memory before the deletes", Unit.BYTES, (double) member.heldBytes());
-        try (GrpcCalls calls = cluster.calls()) {
+        try (GrpcCalls calls = cluster.calls(0)) {
             for (int range = 0; range < DELETED_RANGES; range++) {
                 calls.delete(rangeStart(range), rangeStart(range + 1));
             }
@@ -223,19 +210,12 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
     }
 
     private void addLoad(Side side, String label, Measured measured) {
-        board.add(side, label, Unit.RATE, measured.result().throughput(), measured.cpuNsPerRequest());
-        board.add(side, label + ", p99", Unit.TIME, measured.percentileNs(99));
-        board.add(side, label + ", max", Unit.TIME, measured.percentileNs(100));
+        board.addRate(side, label, measured);
+        board.addPercentile(side, label, 99, measured);
+        board.addPercentile(side, label, 100, measured);
     }
 
-    private ClusterLoad connect(BenchCluster cluster) {
-        ClusterLoad load = new ClusterLoad(cluster, isNative, board);
-        try {
-            load.connect(keys);
-            return load;
-        } catch (RuntimeException e) {
-            load.close();
-            throw e;
-        }
+    private String protocol(BenchCluster cluster) {
+        return isNative && cluster.side().isStele() ? "stele" : "etcd";
     }
 }

@@ -1,17 +1,18 @@
 package io.stele.perf.versus;
 
 import io.stele.perf.load.LoadKeys;
-import io.stele.perf.load.Mix;
-import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
-import io.stele.perf.load.PhaseResult;
 import io.stele.perf.report.Figures;
-import io.stele.perf.report.LoadCurves;
+import io.stele.perf.report.Latency;
+import io.stele.perf.report.SearchReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
@@ -23,13 +24,11 @@ import picocli.CommandLine.Option;
         description = {
             "Starts Stele and etcd on this machine, one after the other, and plots put latency against offered load.",
             "The loop is open: latency counts from when a put was due. A server's curve ends when it is overloaded.",
-            "The floor is a server that only appends to a file, syncs it and replies, on the same host.",
             "Rows: grpc and native, the protocols used for Stele. Exits with 1 if a request failed."
         })
 public final class LatencySuite extends Suite<LatencySuite.Row> {
 
-    private static final int IN_FLIGHT_MAX = 4096;
-    private static final int KEY_LENGTH = 32;
+    private static final int SLOTS = 4096;
 
     /** The protocols. etcd has only gRPC. */
     enum Row {
@@ -37,7 +36,7 @@ public final class LatencySuite extends Suite<LatencySuite.Row> {
         NATIVE
     }
 
-    private final LoadCurves curves = new LoadCurves();
+    private final Map<String, List<SearchReport.Step>> curves = new LinkedHashMap<>();
 
     @Option(names = "--members", paramLabel = "N", description = "Members of each cluster. Default: ${DEFAULT-VALUE}")
     private int members = 3;
@@ -58,85 +57,61 @@ public final class LatencySuite extends Suite<LatencySuite.Row> {
     @Option(names = "--warm-up", paramLabel = "TIME", description = "Unmeasured load at each rate. Default: 5s")
     private Duration warmUp = Duration.ofSeconds(5);
 
-    @Option(names = "--keys", paramLabel = "N", description = "Size of the key space. Default: ${DEFAULT-VALUE}")
-    private long keyCount = 100_000;
-
     @Option(names = "--value-size", paramLabel = "BYTES", description = "Length of a value. Default: ${DEFAULT-VALUE}")
     private int valueLength = 256;
 
     @Option(
             names = "--report",
             paramLabel = "DIR",
-            description = "Write the plot to index.html and latency.svg in this directory. Default: ${DEFAULT-VALUE}")
+            description = "Write the plot to latency.svg in this directory. Default: ${DEFAULT-VALUE}")
     private Path report = Path.of("latency-report");
 
     public LatencySuite() {
-        super(Row.class);
+        super(Row.class, 1, 100_000);
     }
 
     @Override
     void check() {
         require(
-                members > 0
-                        && keyCount > 0
-                        && !duration.isZero()
-                        && rates.stream().allMatch(rate -> rate > 0),
-                "--members, --keys, --duration and --rates must be positive");
+                members > 0 && !duration.isZero() && rates.stream().allMatch(rate -> rate > 0),
+                "--members, --duration and --rates must be positive");
         require(valueLength >= 0, "--value-size must not be negative");
     }
 
     @Override
     void run() throws IOException, InterruptedException {
-        Path page = Files.createDirectories(report).resolve("index.html");
-        for (Side side : sides) {
-            for (Row row : side.admin() == ClusterAdmin.STELE ? rows : Set.of(Row.GRPC)) {
-                runner.withCluster(side, members, cluster -> measure(cluster, row));
+        Path image = Files.createDirectories(report).resolve("latency.svg");
+        alternate(sides, side -> {
+            for (Row row : side.isStele() ? rows : Set.of(Row.GRPC)) {
+                withCluster(side, members, cluster -> measure(cluster, row));
             }
-        }
-        measureCurve("floor", rate -> HostFloor.measure(runner.directory(), rate, duration, KEY_LENGTH + valueLength));
-        String cluster = members == 1 ? "one member" : members + " members";
-        Files.writeString(page, curves.html("Puts of " + valueLength + " bytes to " + cluster));
-        Files.writeString(report.resolve("latency.svg"), curves.svg());
-        print("\n" + curves.text() + "\nplot: " + page);
+        });
+        print("\nplot: " + Files.writeString(image, SearchReport.svg(curves)));
     }
 
-    private void measure(BenchCluster cluster, Row row) throws IOException, InterruptedException {
-        String protocol = row == Row.NATIVE ? "native" : "gRPC";
-        LoadKeys keys = new LoadKeys("bench/", KEY_LENGTH, keyCount, valueLength, 1);
-        try (ClusterLoad load = new ClusterLoad(cluster, row == Row.NATIVE, board)) {
+    private void measure(BenchCluster cluster, Row row) throws InterruptedException {
+        LoadKeys keys = keys(valueLength);
+        try (ClusterLoad load =
+                new ClusterLoad(cluster, cluster.endpoints(), row == Row.NATIVE ? "stele" : "etcd", board)) {
             load.connect(keys);
-            measureCurve(load.side().name() + " " + protocol, rate -> {
-                Phase puts = new Phase(
-                        Mix.of(Operation.PUT), keys, IN_FLIGHT_MAX, 0, duration.toNanos(), rate, false, false, 0, rate);
+            for (long rate : new TreeSet<>(rates)) {
+                Phase puts = Phase.paced(keys, SLOTS, rate, duration, rate);
                 if (!warmUp.isZero()) {
                     load.run(puts.lasting(warmUp.toNanos()));
                 }
                 ClusterLoad.Measured measured = load.run(puts);
-                String label = Figures.count(rate) + " " + protocol + " puts/s, p99";
-                board.add(
-                        load.side(),
-                        label,
-                        Scoreboard.Unit.TIME,
-                        measured.percentileNs(99),
-                        measured.cpuNsPerRequest());
-                PhaseResult result = measured.result();
-                return LoadCurves.Step.of(
-                        rate, result.throughput(), result.all(), result.counts().unsent());
-            });
-        }
-    }
-
-    @FunctionalInterface
-    private interface Offer {
-        LoadCurves.Step at(long rate) throws IOException, InterruptedException;
-    }
-
-    private void measureCurve(String name, Offer offer) throws IOException, InterruptedException {
-        for (long rate : new TreeSet<>(rates)) {
-            LoadCurves.Step step = offer.at(rate);
-            curves.add(name, step);
-            if (step.isOverloaded()) {
-                return;
+                String label = Figures.count(rate) + " " + load.client() + " puts/s";
+                board.addRate(load.side(), label, measured);
+                board.addPercentile(load.side(), label, 50, measured);
+                board.addPercentile(load.side(), label, 99, measured);
+                Latency times = Latency.of(measured.result().all());
+                var step = new SearchReport.Step(
+                        rate, measured.result().throughput(), times.p50(), times.p99(), times.max(), null, Map.of());
+                if (!step.isCarried() || measured.result().isBehind()) {
+                    return;
+                }
+                curves.computeIfAbsent(load.side().name() + " " + load.client(), none -> new ArrayList<>())
+                        .add(step);
             }
         }
     }

@@ -4,9 +4,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.stele.harness.Program;
 import io.stele.perf.load.BenchException;
-import io.stele.perf.load.LoadKeys;
-import io.stele.perf.load.Mix;
-import io.stele.perf.load.Operation;
 import io.stele.perf.load.Pacing;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
@@ -18,9 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
@@ -37,7 +32,6 @@ import picocli.CommandLine.Option;
         })
 public final class OperationsSuite extends Suite<OperationsSuite.Row> {
     private static final int MEMBERS = 3;
-    private static final int KEY_LENGTH = 32;
     private static final int CLIENTS = 64;
     private static final int LIGHT_VALUE_LENGTH = 2048;
     private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(60);
@@ -49,21 +43,12 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
         RESTORE
     }
 
-    @Option(names = "--keys", paramLabel = "N", description = "Keys to load. Default: ${DEFAULT-VALUE}")
-    private long keyCount = 100_000;
-
     @Option(
             names = "--value-size",
             paramLabel = "BYTES",
             converter = LengthConverter.class,
             description = "Size of each loaded value. Default: ${DEFAULT-VALUE}")
     private int valueSize = 10_000;
-
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            description = "Measurements per row and server. Default: ${DEFAULT-VALUE}")
-    private int rounds = 1;
 
     @Option(
             names = "--interval",
@@ -78,57 +63,43 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
     private String etcdutl = "etcdutl";
 
     public OperationsSuite() {
-        super(Row.class);
+        super(Row.class, 1, 100_000);
     }
 
     @Override
     void check() {
-        require(rounds > 0 && keyCount > 0 && !interval.isZero(), "--rounds, --keys and --interval must be positive");
+        require(!interval.isZero(), "--interval must be positive");
         require(valueSize > 0 && valueSize <= VALUE_SIZE_MAX, "--value-size must be between 1 and " + VALUE_SIZE_MAX);
     }
 
     @Override
     void run() throws IOException, InterruptedException {
         for (Row row : rows) {
-            ComparisonRunner.alternate(
-                    rounds,
-                    sides,
-                    (side, round) -> runner.withCluster(side, row == Row.RESTORE ? 1 : MEMBERS, cluster -> {
-                        LoadKeys keys = keys(valueSize);
-                        try (ClusterLoad load = new ClusterLoad(cluster, false, board)) {
-                            load.run(
-                                    new Phase(Mix.of(Operation.PUT), keys, CLIENTS, keyCount, 0, 0, true, false, 0, 1));
-                        }
-                        switch (row) {
-                            case REPLACE_MEMBER -> replaceMember(cluster);
-                            case ROLLING_RESTART -> rollingRestart(cluster);
-                            case RESTORE -> restore(cluster);
-                        }
-                        try (GrpcCalls calls = cluster.calls()) {
-                            long count = calls.count(keys);
-                            if (count != keyCount) {
-                                throw new BenchException(side.name() + " has " + count + " of " + keyCount + " keys");
-                            }
-                        }
-                    }));
+            onNewClusters(row == Row.RESTORE ? 1 : MEMBERS, cluster -> {
+                send(cluster, Phase.load(keys(valueSize), CLIENTS, 1));
+                switch (row) {
+                    case REPLACE_MEMBER -> replaceMember(cluster);
+                    case ROLLING_RESTART -> rollingRestart(cluster);
+                    case RESTORE -> restore(cluster);
+                }
+                cluster.requireKeys(0, keys(valueSize), keyCount);
+            });
         }
     }
 
     private void replaceMember(BenchCluster cluster) throws IOException, InterruptedException {
         int follower = cluster.follower();
-        List<String> others = endpointsWithout(cluster, follower);
-        String endpoint = cluster.memberEndpoints().get(follower);
-        try (GrpcCalls admin = new GrpcCalls(others.get(0));
-                GrpcCalls old = new GrpcCalls(endpoint);
-                ClusterLoad load = new ClusterLoad(cluster, others, false, board)) {
+        try (GrpcCalls admin = cluster.calls(follower == 0 ? 1 : 0);
+                GrpcCalls old = cluster.calls(follower);
+                ClusterLoad load = loadWithout(cluster, follower)) {
             long memberId = old.status().getHeader().getMemberId();
             onceHealthy(() -> admin.removeMember(memberId));
             cluster.deleteMember(follower);
             onceHealthy(() -> admin.addMember(cluster.peerUrl(follower)));
-            FutureTask<Long> joining = inBackground(() -> {
+            Future<Long> joining = Pacing.start(() -> {
                 long beginNs = System.nanoTime();
                 cluster.start(follower, "--initial-cluster-state=existing");
-                try (GrpcCalls joined = new GrpcCalls(endpoint)) {
+                try (GrpcCalls joined = cluster.calls(follower)) {
                     onceHealthy(() -> joined.get("any"));
                 }
                 return System.nanoTime() - beginNs;
@@ -138,7 +109,8 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
                         cluster.side(),
                         load.runUnchecked(paced(200, Duration.ofSeconds(1))).errors());
             }
-            board.add(cluster.side(), "a replaced member serves after", Unit.TIME, (double) resultOf(joining));
+            board.add(cluster.side(), "a replaced member serves after", Unit.TIME, (double)
+                    Pacing.join(joining, "the new member did not start"));
         }
     }
 
@@ -148,20 +120,19 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
         long failedCount = 0;
         for (int i = 0; i < MEMBERS; i++) {
             int member = i;
-            try (ClusterLoad load = new ClusterLoad(cluster, endpointsWithout(cluster, member), false, board)) {
+            try (ClusterLoad load = loadWithout(cluster, member)) {
                 load.connect(keys(LIGHT_VALUE_LENGTH));
-                FutureTask<Long> restart = inBackground(() -> {
+                Future<?> restart = Pacing.beside(() -> {
                     TimeUnit.NANOSECONDS.sleep(interval.toNanos() / 4);
                     cluster.members().get(member).stop();
                     cluster.start(member);
-                    return 0L;
                 });
                 do {
                     PhaseResult puts = load.runUnchecked(paced(500, interval));
                     latency.add(puts.all());
                     failedCount += puts.errorCount();
                 } while (!restart.isDone());
-                resultOf(restart);
+                Pacing.join(restart, "a member did not come back");
             }
         }
         board.add(cluster.side(), "rolling restart, put p99", Unit.TIME, (double) latency.getValueAtPercentile(99));
@@ -170,15 +141,15 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
         board.add(cluster.side(), "rolling restart, failed puts", Unit.NUMBER, (double) failedCount);
     }
 
-    private static List<String> endpointsWithout(BenchCluster cluster, int member) {
-        List<String> others = new ArrayList<>(cluster.memberEndpoints());
+    private ClusterLoad loadWithout(BenchCluster cluster, int member) {
+        List<String> others = new ArrayList<>(cluster.endpoints());
         others.remove(member);
-        return others;
+        return new ClusterLoad(cluster, others, "etcd", board);
     }
 
     private void restore(BenchCluster cluster) throws IOException, InterruptedException {
-        Path snapshot = runner.directory().resolve("snapshot.db");
-        try (GrpcCalls calls = cluster.calls()) {
+        Path snapshot = directory.resolve("snapshot.db");
+        try (GrpcCalls calls = cluster.calls(0)) {
             calls.saveSnapshot(snapshot);
         }
         cluster.deleteMember(0);
@@ -186,8 +157,8 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
         List<String> arguments = new ArrayList<>(List.of("snapshot", "restore", snapshot.toString()));
         arguments.addAll(cluster.restoreFlags(0));
         long beginNs = System.nanoTime();
-        Program.Result result = Program.of(side.admin() == ClusterAdmin.STELE ? side.program() : etcdutl)
-                .run(arguments);
+        Program.Result result =
+                Program.of(side.isStele() ? side.program() : etcdutl).run(arguments);
         if (result.exitCode() != 0) {
             throw new BenchException(side.name() + " did not restore its snapshot: " + result.output());
         }
@@ -196,22 +167,8 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
         Files.delete(snapshot);
     }
 
-    private LoadKeys keys(int valueLength) {
-        return new LoadKeys("bench/", KEY_LENGTH, keyCount, valueLength, 1);
-    }
-
     private Phase paced(long rate, Duration duration) {
-        return new Phase(
-                Mix.of(Operation.PUT),
-                keys(LIGHT_VALUE_LENGTH),
-                CLIENTS,
-                0,
-                duration.toNanos(),
-                rate,
-                false,
-                false,
-                0,
-                1);
+        return Phase.paced(keys(LIGHT_VALUE_LENGTH), CLIENTS, rate, duration, 1);
     }
 
     /** Both servers refuse a change of members until the others have been connected for some seconds. */
@@ -227,23 +184,6 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
                 }
                 Thread.sleep(CHANGE_RETRY_MS);
             }
-        }
-    }
-
-    private static FutureTask<Long> inBackground(Callable<Long> work) {
-        FutureTask<Long> task = new FutureTask<>(work);
-        Thread thread = new Thread(task, "operator");
-        thread.setDaemon(true);
-        thread.start();
-        return task;
-    }
-
-    private static long resultOf(FutureTask<Long> task) throws InterruptedException {
-        try {
-            return task.get();
-        } catch (ExecutionException e) {
-            throw new BenchException(
-                    "a member did not come back: " + e.getCause().getMessage(), e);
         }
     }
 }

@@ -10,9 +10,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
+import org.HdrHistogram.Histogram;
 
 /** The figures of a suite: each is printed when it is measured, and the medians form a table with etcd beside Stele. */
-public final class Scoreboard {
+final class Scoreboard {
     /** How a row's figures are written. */
     enum Unit {
         TIME(Figures::time),
@@ -38,7 +39,7 @@ public final class Scoreboard {
     private long failedCount;
     private String baseline = "etcd";
 
-    public Scoreboard(PrintWriter out) {
+    Scoreboard(PrintWriter out) {
         this.out = out;
     }
 
@@ -55,7 +56,22 @@ public final class Scoreboard {
         print(side, label + ": " + unit.format.apply(value) + cpu);
     }
 
-    public void addFailures(Side side, Map<String, Long> countByReason) {
+    void addRate(Side side, String label, ClusterLoad.Measured measured) {
+        add(side, label, Unit.RATE, measured.result().throughput(), measured.cpuNsPerRequest());
+    }
+
+    void addPercentile(Side side, String label, int percentile, ClusterLoad.Measured measured) {
+        Histogram times = measured.result().all();
+        double ns = times.getTotalCount() == 0 ? Double.NaN : (double) times.getValueAtPercentile(percentile);
+        add(
+                side,
+                label + (percentile == 100 ? ", max" : ", p" + percentile),
+                Unit.TIME,
+                ns,
+                measured.cpuNsPerRequest());
+    }
+
+    void addFailures(Side side, Map<String, Long> countByReason) {
         countByReason.forEach((reason, count) -> {
             failedCount += count;
             print(side, count + " requests failed: " + reason);
@@ -77,11 +93,11 @@ public final class Scoreboard {
         return rows.isEmpty();
     }
 
-    public long failedCount() {
+    long failedCount() {
         return failedCount;
     }
 
-    public String text() {
+    String text() {
         List<List<String>> lines = new ArrayList<>();
         rows.forEach((row, figures) -> {
             List<String> line = new ArrayList<>(List.of(row.label));

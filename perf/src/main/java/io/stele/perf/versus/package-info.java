@@ -1,2 +1,2 @@
-/** Comparisons that start Stele and etcd themselves. {@link ComparisonRunner} runs them all. */
+/** Comparisons that start Stele and etcd themselves. {@link Suite} runs them all. */
 package io.stele.perf.versus;

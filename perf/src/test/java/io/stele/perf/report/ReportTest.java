@@ -17,6 +17,7 @@ import io.stele.perf.load.Sample;
 import io.stele.perf.load.ScrapedMetrics;
 import io.stele.perf.workload.Threshold;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -26,10 +27,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.w3c.dom.Document;
+import org.xml.sax.InputSource;
 
 class ReportTest {
     private static final long MS = 1_000_000;
@@ -308,16 +312,13 @@ class ReportTest {
     }
 
     @Test
-    void shouldTakeMediansOverRoundsInASuite() throws Exception {
-        SuiteReport suite = new SuiteReport(List.of("stele", "etcd"));
-        for (int scale : new int[] {3, 1, 2}) {
-            suite.add("put-1", "stele", summary("stele 1", scale * MS, scale, Map.of()));
-            suite.add("put-1", "etcd", summary("etcd 3", 10L * scale * MS, 10 * scale, Map.of()));
-        }
-        String text = suite.text();
-        assertTrue(text.contains("put-1"), text);
-        assertEquals("put-1 stele 500/s 1.00 s 1.98 s 2.00 s 0", row(text, "put-1 stele"));
-        assertEquals("put-1 etcd 50/s 10.0 s 19.8 s 20.0 s 10.0 × 0.10 × 0.10 × 0", row(text, "put-1 etcd"));
-        assertEquals(4, charts(suite.html()));
+    void shouldWriteAWellFormedImageWithALegend() throws Exception {
+        var step = new SearchReport.Step(1_000, 1_000, MS, 2 * MS, 3 * MS, null, Map.of());
+        String svg = SearchReport.svg(Map.of("<etcd>", List.of(step)));
+
+        Document image =
+                DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new InputSource(new StringReader(svg)));
+        assertEquals(2, image.getElementsByTagName("polyline").getLength());
+        assertTrue(image.getDocumentElement().getTextContent().contains("<etcd> p99"));
     }
 }

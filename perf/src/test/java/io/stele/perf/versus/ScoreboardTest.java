@@ -11,8 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ScoreboardTest {
-    private static final Side STELE = Side.stele("stele", List.of());
-    private static final Side ETCD = Side.etcd("etcd");
+    private static final Side STELE = new Side("stele", "stele", List.of());
+    private static final Side ETCD = new Side("etcd", "etcd", List.of());
 
     private final StringWriter out = new StringWriter();
     private final Scoreboard board = new Scoreboard(new PrintWriter(out));
