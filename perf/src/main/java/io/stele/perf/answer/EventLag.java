@@ -3,6 +3,7 @@ package io.stele.perf.answer;
 import io.stele.client.Bytes;
 import io.stele.perf.load.BesideLane;
 import io.stele.perf.load.Clock;
+import io.stele.perf.load.Companion;
 import io.stele.perf.load.Completion;
 import io.stele.perf.load.ForwardingClient;
 import io.stele.perf.load.LoadClient;
@@ -26,7 +27,7 @@ import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 
 /** A workload's watchers: the time from sending a value to each of its events, and the events that never come. */
-final class EventLag implements AutoCloseable {
+final class EventLag implements Companion {
     private static final long CREATED_SECONDS_MAX = 60;
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -47,7 +48,7 @@ final class EventLag implements AutoCloseable {
         this.watchers = watchers;
         this.keys = keys;
         this.clock = clock;
-        reset();
+        begin(false);
     }
 
     /** Call it while no write is under way. */
@@ -86,20 +87,21 @@ final class EventLag implements AutoCloseable {
         }
     }
 
-    BesideLane lane() {
-        return lags;
+    @Override
+    public List<BesideLane> lanes() {
+        return List.of(lags);
     }
 
-    void reset() {
+    @Override
+    public void begin(boolean hasOthers) {
         period = new Period(clock.nanoTime(), new LongAdder());
         lags.reset();
     }
 
     /** Waits for the events of all acknowledged writes. Those that do not come count as failed requests. */
-    PhaseResult addTo(PhaseResult result) {
-        if (watchers.count() == 0) {
-            return result;
-        }
+    @Override
+    public PhaseResult addTo(PhaseResult result) {
+
         long endNs = clock.nanoTime() + Phase.TIMEOUT_NS;
         while (period.missing.sum() > 0 && clock.nanoTime() < endNs) {
             clock.parkUntil(clock.nanoTime() + LOOK_NS);

@@ -7,6 +7,7 @@ import io.stele.perf.load.BenchException;
 import io.stele.perf.load.BesideLane;
 import io.stele.perf.load.ClientWarmUp;
 import io.stele.perf.load.Clock;
+import io.stele.perf.load.Companion;
 import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.LoadRunner;
 import io.stele.perf.load.Operation;
@@ -17,6 +18,7 @@ import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.ScrapedMetrics;
 import io.stele.perf.load.Target;
 import io.stele.perf.report.Figures;
+import io.stele.perf.report.Machine;
 import io.stele.perf.report.Stage;
 import io.stele.perf.report.Summary;
 import io.stele.perf.workload.Relister;
@@ -30,8 +32,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.HdrHistogram.Histogram;
+import org.agrona.CloseHelper;
 
 /** One workload on one cluster, from the reservation of its prefix to the clean-up. It can be measured many times. */
 public final class Experiment implements AutoCloseable {
@@ -57,7 +60,7 @@ public final class Experiment implements AutoCloseable {
     private final ProgressDisplay progress;
 
     /** Closed in the reverse order, so the load has stopped when its keys are removed. */
-    private final Deque<Runnable> closings = new ArrayDeque<>();
+    private final Deque<AutoCloseable> closings = new ArrayDeque<>();
 
     private Target target;
     private String server;
@@ -66,11 +69,8 @@ public final class Experiment implements AutoCloseable {
     private String prefix;
     private LoadKeys keys;
     private LoadRunner runner;
-    private EventLag events;
-    private WorkloadLeases leases;
-    private Relister relister;
     private FleetRun fleet;
-    private final List<BesideLane> beside = new ArrayList<>();
+    private final List<Companion> companions = new ArrayList<>();
     private long seed;
 
     /** Does nothing until {@link #prepare}. */
@@ -92,41 +92,43 @@ public final class Experiment implements AutoCloseable {
         members = members();
         Permit permit = reserve();
         keys = workload.data().under(prefix, seed);
-        events = new EventLag(workload.watchers(), keys, clock);
-        closings.push(events::close);
-        if (workload.watchers().count() > 0) {
-            beside.add(events.lane());
-        }
         if (workload.fleet() != null) {
             progress.begin("joining");
-            fleet = new FleetRun(workload.fleet(), target, site.endpoints(), prefix, keys, permit, clock);
-            closings.push(fleet::close);
-            beside.addAll(fleet.lanes());
+            fleet = add(new FleetRun(workload, target, site.endpoints(), prefix, keys, permit, clock));
             runner = new LoadRunner(() -> fleet.carrying(target.connect()), 1, clock, permit);
-            closings.push(runner::close);
+            closings.push(runner);
             fleet.awaitJoin();
             warmUp(fleet.hasJoined() ? workload.pace().warmUp() : Duration.ZERO);
             return;
         }
+        EventLag events = new EventLag(workload.watchers(), keys, clock);
         runner = new LoadRunner(
                 () -> events.stamping(target.connect(workload.pace().timeout())), connections(), clock, permit);
-        closings.push(runner::close);
+        closings.push(runner);
         runner.connect(keys);
         load();
-        events.start(number -> site.openAnother(target.protocol(), number));
+        if (workload.watchers().count() > 0) {
+            add(events).start(number -> site.openAnother(target.protocol(), number));
+        }
         if (workload.leases().count() > 0) {
             progress.begin("granting leases");
-            leases = new WorkloadLeases(workload.leases(), target, reservation, clock);
-            closings.push(leases::close);
-            beside.add(leases.lane());
-            leases.grantAll();
+            add(new WorkloadLeases(workload.leases(), target, reservation, clock))
+                    .grantAll();
         }
         if (!workload.relists().period().isZero()) {
-            relister = new Relister(workload, keys, site.openAnother(target.protocol(), 0), clock);
-            closings.push(relister::close);
-            beside.add(relister.lane());
+            add(new Relister(workload, keys, site.openAnother(target.protocol(), 0), clock));
         }
         warmUp(workload.pace().warmUp());
+    }
+
+    private <T extends Companion> T add(T companion) {
+        closings.push(companion);
+        companions.add(companion);
+        return companion;
+    }
+
+    private List<BesideLane> beside() {
+        return companions.stream().flatMap(each -> each.lanes().stream()).toList();
     }
 
     private List<String> members() {
@@ -213,7 +215,7 @@ public final class Experiment implements AutoCloseable {
     }
 
     /** Unmeasured load for so long, or with null until compilation settles. */
-    public void warmUp(Duration length) throws InterruptedException {
+    private void warmUp(Duration length) throws InterruptedException {
         if (Duration.ZERO.equals(length)) {
             return;
         }
@@ -236,34 +238,26 @@ public final class Experiment implements AutoCloseable {
             progress.end();
             return withBeside(fleet.addTo(PhaseResult.none(phase, clock.epochMs())), listener);
         }
-        events.reset();
+
         List<String> invalid = start == null ? List.of() : await(start);
-        if (leases != null) {
-            leases.reset();
-        }
-        if (relister != null) {
-            relister.reset();
-        }
-        if (fleet != null) {
-            fleet.begin(workload.pace().duration(), start != null);
-        }
+        companions.forEach(each -> each.begin(start != null));
         progress.begin(workload.name() + " on " + server);
-        PhaseListener companions = (running, sample, completed, lanes) -> {
+        PhaseListener seconds = (running, sample, completed, lanes) -> {
             closeIntervals(lanes.get(0).getStartTimeStamp(), lanes.get(0).getEndTimeStamp(), listener);
-            if (fleet != null && sample.atSeconds() * 1e9 < (double) phase.durationNs()) {
-                fleet.onSecond(sample.atSeconds());
+            if (sample.atSeconds() * 1e9 < (double) phase.durationNs()) {
+                companions.forEach(each -> each.onSecond(sample.atSeconds()));
             }
         };
-        PhaseResult result = runner.measure(phase, progress.and(listener).and(companions));
+        PhaseResult result = runner.measure(phase, progress.and(listener).and(seconds));
         if (fleet == null && isOverloaded(result)) {
             progress.begin("waiting for the cluster to recover");
             result = new RecoveryProbe(runner, connections(), timeoutNs(), clock).addTo(result, phase);
         }
-        result = events.addTo(result);
-        result = relister == null ? result : relister.addTo(result);
-        result = fleet == null ? result : fleet.addTo(result);
+        for (Companion companion : companions) {
+            result = companion.addTo(result);
+        }
         progress.end();
-        return withBeside(leases == null ? result : leases.addTo(result), listener)
+        return withBeside(result, listener)
                 .withInvalid(invalid)
                 .withInvalid(lostKeys(result) ? List.of(KEYS_MISSING) : List.of());
     }
@@ -282,7 +276,7 @@ public final class Experiment implements AutoCloseable {
     }
 
     private void closeIntervals(long startMs, long endMs, PhaseListener listener) {
-        for (BesideLane lane : beside) {
+        for (BesideLane lane : beside()) {
             Histogram interval = lane.closeInterval();
             interval.setStartTimeStamp(startMs);
             interval.setEndTimeStamp(endMs);
@@ -294,7 +288,7 @@ public final class Experiment implements AutoCloseable {
     private PhaseResult withBeside(PhaseResult result, PhaseListener listener) {
         closeIntervals(result.startedAtMs() + (long) (1e3 * result.seconds()), clock.epochMs(), listener);
         PhaseResult sum = result;
-        for (BesideLane lane : beside) {
+        for (BesideLane lane : beside()) {
             sum = sum.withBeside(lane.name(), lane.takeTotal());
         }
         return sum;
@@ -332,10 +326,18 @@ public final class Experiment implements AutoCloseable {
         return List.of();
     }
 
-    /** Returns a supplier of the members' stage times between now and its call. */
-    public Supplier<List<Stage>> watchStages() {
+    /** Returns a function that gives the report of a result, with the members' stage times between now and its call. */
+    public Function<PhaseResult, Summary> beginReport() {
         Map<String, ScrapedMetrics> before = target.metrics();
-        return () -> Stage.between(before, target.metrics());
+        return result -> {
+            List<Stage> stages = Stage.between(before, target.metrics());
+            return Summary.of(
+                    subject(result.offered()),
+                    Machine.describe(),
+                    result,
+                    VerdictRule.of(result, workload.thresholds()),
+                    stages);
+        };
     }
 
     public Workload workload() {
@@ -367,18 +369,11 @@ public final class Experiment implements AutoCloseable {
     @Override
     public void close() {
         progress.begin("cleaning up");
-        closeRest();
-    }
-
-    private void closeRest() {
-        if (closings.isEmpty()) {
-            progress.end();
-            return;
-        }
         try {
-            closings.pop().run();
+            CloseHelper.closeAll(closings);
         } finally {
-            closeRest();
+            closings.clear();
+            progress.end();
         }
     }
 }

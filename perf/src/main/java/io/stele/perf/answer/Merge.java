@@ -134,8 +134,7 @@ public final class Merge {
                         thresholds.stream()
                                 .map(text -> Threshold.parse(text, lanes))
                                 .toList()),
-                first.stages(),
-                null);
+                first.stages());
     }
 
     private String distinct(Function<Summary, String> text) {

@@ -135,6 +135,6 @@ public final class VerdictRule {
     /** The figures and the verdict, without a description of the run. */
     static Summary summary(PhaseResult result, List<Threshold> thresholds) {
         var subject = new Summary.Subject("", "", List.of(), "", Map.of());
-        return Summary.of(subject, Map.of(), result, of(result, thresholds), List.of(), null);
+        return Summary.of(subject, Map.of(), result, of(result, thresholds), List.of());
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.stele.perf.guard.Reservation;
 import io.stele.perf.load.BesideLane;
 import io.stele.perf.load.Clock;
+import io.stele.perf.load.Companion;
 import io.stele.perf.load.Completion;
 import io.stele.perf.load.ErrorTally;
 import io.stele.perf.load.LoadClient;
@@ -13,6 +14,7 @@ import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
 import io.stele.perf.workload.Workload;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** A workload's leases. Each has a key and is renewed three times per TTL, at evenly spread times. */
-final class WorkloadLeases implements AutoCloseable {
+final class WorkloadLeases implements Companion {
     static final String SHAPE = "lease-\\d+";
 
     private static final int RENEWALS_PER_TTL = 3;
@@ -98,17 +100,20 @@ final class WorkloadLeases implements AutoCloseable {
         }
     }
 
-    BesideLane lane() {
-        return latencies;
+    @Override
+    public List<BesideLane> lanes() {
+        return List.of(latencies);
     }
 
-    void reset() {
+    @Override
+    public void begin(boolean hasOthers) {
         latencies.reset();
         errors = new ErrorTally();
     }
 
     /** Waits for the keep-alives that were sent during the phase. */
-    PhaseResult addTo(PhaseResult result) {
+    @Override
+    public PhaseResult addTo(PhaseResult result) {
         Map.copyOf(unanswered).forEach((number, sentNs) -> {
             while (sentNs.equals(unanswered.get(number))) {
                 if (clock.nanoTime() - sentNs >= Phase.TIMEOUT_NS) {

@@ -3,17 +3,21 @@ package io.stele.perf.cli;
 import io.stele.ctl.ConnectionFlags;
 import io.stele.ctl.text.CliException;
 import io.stele.perf.load.Access;
+import io.stele.perf.option.Usage;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** The endpoints, TLS and authentication options, with etcdctl's names, and what stelectl's context adds to them. */
 @SuppressWarnings("UnusedVariable") // they are read by name, which also serves a second cluster's options
@@ -163,5 +167,28 @@ final class AccessOptions {
                     command.commandLine(), prefix + "user needs NAME:PASSWORD, or " + prefix + "password");
         }
         return access.as(name.substring(0, colon), name.substring(colon + 1));
+    }
+
+    /** {@code HOST:PORT}; a scheme before it is left out. */
+    static final class EndpointConverter implements ITypeConverter<String> {
+        private static final Pattern ENDPOINT = Pattern.compile("(?:https?://)?([^/\\s,]+:\\d{1,5})/?");
+
+        static String endpoint(String text) {
+            var matcher = ENDPOINT.matcher(text);
+            Usage.require(matcher.matches(), "'" + text + "' is not HOST:PORT");
+            String endpoint = matcher.group(1);
+            int port = Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
+            Usage.require(port > 0 && port < 65_536, "'" + text + "' has no port from 1 to 65535");
+            return endpoint;
+        }
+
+        @Override
+        public String convert(String text) {
+            try {
+                return endpoint(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
     }
 }

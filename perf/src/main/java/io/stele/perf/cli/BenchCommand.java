@@ -63,15 +63,7 @@ public final class BenchCommand implements Callable<Integer> {
         root.addSubcommand(new ChartCommand());
         root.addSubcommand(new ExampleCommand());
         root.addSubcommand(new CleanCommand());
-        for (Shorthand shorthand : Shorthand.values()) {
-            CommandLine command = new CommandLine(new LoadCommand(shorthand));
-            command.getCommandSpec().name(shorthand.label());
-            command.getCommandSpec().usageMessage().description(shorthand.description());
-            if (shorthand == Shorthand.RANGE) {
-                command.getCommandSpec().aliases("get");
-            }
-            root.addSubcommand(command);
-        }
+        Stream.of(LoadCommand.Shorthand.values()).map(LoadCommand::of).forEach(root::addSubcommand);
         CommandLine versus = new CommandLine(new ProductionSuite());
         root.addSubcommand(versus);
 

@@ -11,7 +11,6 @@ import io.stele.perf.report.Comparison;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
 import io.stele.perf.report.RunPage;
-import io.stele.perf.report.Stage;
 import io.stele.perf.report.Summary;
 import io.stele.perf.report.Verdict;
 import io.stele.perf.target.Targets;
@@ -25,7 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -162,8 +161,8 @@ final class CompareCommand extends WorkloadCommand {
                 Experiment second = experiment(candidate, target, workload, rounds)) {
             first.prepare();
             second.prepare();
-            Turns before = new Turns("baseline", first, first.watchStages(), new ArrayList<>());
-            Turns after = new Turns("candidate", second, second.watchStages(), new ArrayList<>());
+            Turns before = new Turns("baseline", first, first.beginReport(), new ArrayList<>());
+            Turns after = new Turns("candidate", second, second.beginReport(), new ArrayList<>());
             boolean goesOn = true;
             for (int round = 1; round <= rounds && goesOn; round++) { // a steady drift favours neither
                 goesOn = round % 2 == 1 ? take(before) && take(after) : take(after) && take(before);
@@ -190,7 +189,8 @@ final class CompareCommand extends WorkloadCommand {
         return new Regression(tolerance, comparison.baselineName(), comparison.candidateName());
     }
 
-    private record Turns(String name, Experiment experiment, Supplier<List<Stage>> stages, List<PhaseResult> results) {}
+    private record Turns(
+            String name, Experiment experiment, Function<PhaseResult, Summary> report, List<PhaseResult> results) {}
 
     /** Returns whether the comparison can go on. */
     private boolean take(Turns turns) throws InterruptedException {
@@ -211,10 +211,8 @@ final class CompareCommand extends WorkloadCommand {
     }
 
     private Summary save(Turns turns) throws IOException {
-        Summary summary = summary(
-                turns.experiment,
-                turns.results.stream().reduce(PhaseResult::then).orElseThrow(),
-                turns.stages.get());
+        Summary summary = turns.report.apply(
+                turns.results.stream().reduce(PhaseResult::then).orElseThrow());
         if (engine.report != null) {
             RunPage.write(Files.createDirectories(engine.report.resolve(turns.name)), summary);
         }

@@ -1,6 +1,5 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.report.Figures;
 import io.stele.perf.report.Latency;
 import io.stele.perf.report.RunPage;
 import io.stele.perf.report.Summary;
@@ -19,12 +18,7 @@ final class ResultText {
                 .formatted(RunPage.totals(summary).toArray()));
         RunPage.outcomes(summary).forEach((name, value) -> text.append("  %-11s %s\n".formatted(name, value)));
         text.append(TextTable.format(Latency.COLUMNS, RunPage.latencies(summary)));
-        if (summary.disk() != null && summary.oneAtATime()) {
-            text.append("  p50 is ")
-                    .append(Figures.ratio(
-                            summary.latency().p50(), summary.disk().p50()))
-                    .append(" the bare write + fdatasync\n");
-        }
+
         RunPage.troubles(summary).forEach(row -> text.append("  " + String.join(" ", row) + "\n"));
         summary.members().forEach(member -> text.append("  member      " + member + "\n"));
         return text + ending(summary.verdict(), report);

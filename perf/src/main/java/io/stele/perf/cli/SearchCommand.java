@@ -6,7 +6,6 @@ import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.SearchReport;
-import io.stele.perf.report.Stage;
 import io.stele.perf.report.Summary;
 import io.stele.perf.workload.Setting;
 import io.stele.perf.workload.Threshold;
@@ -15,7 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -112,9 +111,9 @@ final class SearchCommand extends WorkloadCommand {
     }
 
     private PhaseResult measure(Experiment experiment, long rate) throws InterruptedException {
-        Supplier<List<Stage>> stages = experiment.watchStages();
+        Function<PhaseResult, Summary> report = experiment.beginReport();
         PhaseResult result = experiment.measure(rate, null, PhaseListener.NONE);
-        runs.put(rate, summary(experiment, result, stages.get()));
+        runs.put(rate, report.apply(result));
         return result;
     }
 }

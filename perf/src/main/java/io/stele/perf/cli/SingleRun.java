@@ -1,32 +1,28 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.answer.Experiment;
-import io.stele.perf.answer.VerdictRule;
-import io.stele.perf.load.DiskBaseline;
 import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.PhaseResult;
-import io.stele.perf.option.InstantConverter;
 import io.stele.perf.option.Usage;
 import io.stele.perf.report.IntervalLog;
-import io.stele.perf.report.Machine;
 import io.stele.perf.report.RunPage;
-import io.stele.perf.report.Stage;
 import io.stele.perf.report.Summary;
 import io.stele.perf.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.HdrHistogram.Histogram;
+import java.util.function.Function;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** One measurement of a prepared experiment, with its options and its report. */
 final class SingleRun {
-    private static final long DISK_BASELINE_NS = TimeUnit.SECONDS.toNanos(2);
 
     @Option(
             names = "--threshold",
@@ -41,14 +37,8 @@ final class SingleRun {
             description = "Load and warm up, and then wait until 2030-01-31T12:00:00Z, or until so many Unix seconds.")
     Instant start;
 
-    @Option(
-            names = "--disk-dir",
-            paramLabel = "DIR",
-            description = "Also measure a bare write and fdatasync of one value there, right after the run.")
-    Path diskDir;
-
     void check() {
-        Usage.require(diskDir == null || Files.isDirectory(diskDir), "--disk-dir is not a directory: " + diskDir);
+
         Usage.require(start == null || start.isAfter(Instant.now()), "--start-at is in the past: " + start);
     }
 
@@ -57,8 +47,7 @@ final class SingleRun {
             throws IOException, InterruptedException {
         Workload workload = experiment.workload();
         Summary.Subject subject = experiment.subject(workload.pace().rate());
-        subject.options().putAll(moreOptions);
-        Supplier<List<Stage>> watched = experiment.watchStages();
+        Function<PhaseResult, Summary> reporter = experiment.beginReport();
         PhaseResult result;
         String comment = subject.scenario() + " " + subject.server() + ": " + subject.load();
         try (IntervalLog log = report == null
@@ -69,20 +58,26 @@ final class SingleRun {
                         (start == null ? Instant.now() : start).toEpochMilli())) {
             result = experiment.measure(workload.pace().rate(), start, log == null ? PhaseListener.NONE : log);
         }
-        List<Stage> stages = watched.get();
-        Histogram disk = diskDir == null || result.isStopped()
-                ? null
-                : DiskBaseline.measure(diskDir, workload.data().valueSize(), DISK_BASELINE_NS);
-        Summary summary = Summary.of(
-                subject,
-                Machine.describe(diskDir == null ? Path.of("") : diskDir),
-                result,
-                VerdictRule.of(result, workload.thresholds()),
-                stages,
-                disk);
+        Summary summary = reporter.apply(result);
+        summary.options().putAll(moreOptions);
         if (report != null) {
             RunPage.write(report, summary);
         }
         return summary;
+    }
+
+    /** A time with its zone, as in RFC 3339, or Unix seconds. */
+    static final class InstantConverter implements ITypeConverter<Instant> {
+        @Override
+        public Instant convert(String text) {
+            try {
+                return text.matches("\\d{1,11}")
+                        ? Instant.ofEpochSecond(Long.parseLong(text))
+                        : OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
+            } catch (DateTimeParseException e) {
+                throw new TypeConversionException(
+                        "'" + text + "' is neither a time such as 2030-01-31T12:00:00Z nor Unix seconds");
+            }
+        }
     }
 }

@@ -1,19 +1,12 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.answer.Experiment;
-import io.stele.perf.answer.VerdictRule;
 import io.stele.perf.guard.Reservation;
 import io.stele.perf.guard.StoreFootprint;
-import io.stele.perf.load.PhaseResult;
 import io.stele.perf.option.Usage;
-import io.stele.perf.report.Machine;
-import io.stele.perf.report.Stage;
-import io.stele.perf.report.Summary;
 import io.stele.perf.workload.Workload;
 import io.stele.perf.workload.WorkloadFile;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Consumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -98,15 +91,5 @@ abstract class WorkloadCommand extends GuardedCommand {
                 target,
                 workload,
                 engine.placement(StoreFootprint.newPrefix(parent), true, true, runs));
-    }
-
-    static Summary summary(Experiment experiment, PhaseResult result, List<Stage> stages) {
-        return Summary.of(
-                experiment.subject(result.offered()),
-                Machine.describe(Path.of("")),
-                result,
-                VerdictRule.of(result, experiment.workload().thresholds()),
-                stages,
-                null);
     }
 }

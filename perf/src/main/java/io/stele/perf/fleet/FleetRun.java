@@ -2,6 +2,7 @@ package io.stele.perf.fleet;
 
 import io.stele.perf.load.BesideLane;
 import io.stele.perf.load.Clock;
+import io.stele.perf.load.Companion;
 import io.stele.perf.load.Completion;
 import io.stele.perf.load.FleetResult;
 import io.stele.perf.load.ForwardingClient;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A fleet as a part of a workload: it joins, carries the workload's puts, and is counted after each measurement. */
-public final class FleetRun implements AutoCloseable {
+public final class FleetRun implements Companion {
     /** What follows the prefix in the keys that all clients watch. */
     public static final String SHAPE = "shared-\\d+";
 
@@ -26,6 +27,7 @@ public final class FleetRun implements AutoCloseable {
     private static final long STALL_MAX_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final Workload.Fleet plan;
+    private final Duration length;
     private final Target target;
     private final List<String> endpoints;
     private final String prefix;
@@ -40,14 +42,15 @@ public final class FleetRun implements AutoCloseable {
 
     /** The clients begin to join at once. The permit has a lease for each. */
     public FleetRun(
-            Workload.Fleet plan,
+            Workload workload,
             Target target,
             List<String> endpoints,
             String prefix,
             LoadKeys keys,
             Permit permit,
             Clock clock) {
-        this.plan = plan;
+        plan = workload.fleet();
+        length = workload.pace().duration();
         this.target = target;
         this.endpoints = endpoints;
         this.prefix = prefix;
@@ -104,28 +107,24 @@ public final class FleetRun implements AutoCloseable {
             public void put(byte[] key, byte[] values, int offset, int length, Completion completion) {
                 fleet.put(key, Arrays.copyOfRange(values, offset, offset + length), completion);
             }
-
-            @Override
-            public void txn(byte[] key, byte[] values, int offset, int length, Completion completion) {
-                other.txn(key, values, offset, length, completion);
-            }
         };
     }
 
     /** They are never reset: whatever happens to a client after it has begun to join counts. */
+    @Override
     public List<BesideLane> lanes() {
         return fleet.lanes();
     }
 
-    /** A measurement of this length begins, perhaps beside those of other generators. */
-    public void begin(Duration length, boolean hasOthers) {
+    @Override
+    public void begin(boolean hasOthers) {
         isPart = hasOthers;
         memoryAfter = memory();
         changeDueSeconds = 0;
         reconnectDueSeconds = plan.reconnects() ? length.toMillis() / 2e3 : Double.POSITIVE_INFINITY;
     }
 
-    /** The measurement has run for so long. */
+    @Override
     public void onSecond(double seconds) {
         if (seconds >= changeDueSeconds) {
             changeDueSeconds += plan.changePeriod().toMillis() / 1e3;
@@ -141,6 +140,7 @@ public final class FleetRun implements AutoCloseable {
      * Waits for up to a TTL until all clients are present and have every change. A lease is lost if its client was told
      * so, or if its key is gone.
      */
+    @Override
     public PhaseResult addTo(PhaseResult result) {
         boolean isComplete = hasJoined() && !result.isStopped();
         long endNs = clock.nanoTime() + fleet.ttlNs();

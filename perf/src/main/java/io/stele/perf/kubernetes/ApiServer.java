@@ -1,5 +1,8 @@
 package io.stele.perf.kubernetes;
 
+import static io.stele.perf.target.EtcdRequests.guarded;
+import static io.stele.perf.target.EtcdRequests.put;
+
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.stele.gateway.etcdserverpb.CompactionRequest;
@@ -10,7 +13,6 @@ import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
 import io.stele.gateway.etcdserverpb.LeaseGrantResponse;
 import io.stele.gateway.etcdserverpb.LeaseGrpc;
-import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.RequestOp;
@@ -38,71 +40,28 @@ final class ApiServer implements AutoCloseable {
 
     /** Creates the key if it does not exist. */
     CompletableFuture<TxnResponse> create(ByteString key, ByteString value, long lease) {
-        return txn(TxnRequest.newBuilder().addCompare(unchangedSince(key, 0)).addSuccess(put(key, value, lease)));
+        return txn(guarded(key, 0, put(key, value, lease)).clearFailure());
     }
 
     /** Succeeds only if the key is unchanged; otherwise returns its current value. */
     CompletableFuture<TxnResponse> update(ByteString key, long revision, ByteString value, long lease) {
-        return txn(TxnRequest.newBuilder()
-                .addCompare(unchangedSince(key, revision))
-                .addSuccess(put(key, value, lease))
-                .addFailure(get(key)));
+        return txn(guarded(key, revision, put(key, value, lease)));
     }
 
     CompletableFuture<TxnResponse> delete(ByteString key, long revision) {
-        return txn(TxnRequest.newBuilder()
-                .addCompare(unchangedSince(key, revision))
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)))
-                .addFailure(get(key)));
+        var delete = DeleteRangeRequest.newBuilder().setKey(key);
+        return txn(guarded(key, revision, RequestOp.newBuilder().setRequestDeleteRange(delete)));
     }
 
     private CompletableFuture<TxnResponse> txn(TxnRequest.Builder request) {
         return GrpcAnswer.of(kv::txn, request.build());
     }
 
-    private static Compare unchangedSince(ByteString key, long revision) {
-        return Compare.newBuilder()
-                .setTarget(Compare.CompareTarget.MOD)
-                .setResult(Compare.CompareResult.EQUAL)
-                .setKey(key)
-                .setModRevision(revision)
-                .build();
-    }
-
-    private static RequestOp put(ByteString key, ByteString value, long lease) {
-        return RequestOp.newBuilder()
-                .setRequestPut(
-                        PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
-                .build();
-    }
-
-    private static RequestOp get(ByteString key) {
-        return RequestOp.newBuilder()
-                .setRequestRange(RangeRequest.newBuilder().setKey(key))
-                .build();
-    }
-
     /** {@code limit} and {@code revision}: 0 for none. */
     CompletableFuture<RangeResponse> list(ByteString from, ByteString end, long limit, long revision) {
+        var request = RangeRequest.newBuilder().setKey(from).setRangeEnd(end);
         return GrpcAnswer.of(
-                kv::range,
-                RangeRequest.newBuilder()
-                        .setKey(from)
-                        .setRangeEnd(end)
-                        .setLimit(limit)
-                        .setRevision(revision)
-                        .build());
-    }
-
-    CompletableFuture<RangeResponse> count(ByteString from, ByteString end) {
-        return GrpcAnswer.of(
-                kv::range,
-                RangeRequest.newBuilder()
-                        .setKey(from)
-                        .setRangeEnd(end)
-                        .setCountOnly(true)
-                        .build());
+                kv::range, request.setLimit(limit).setRevision(revision).build());
     }
 
     CompletableFuture<LeaseGrantResponse> grant(long id, long seconds) {
@@ -113,16 +72,9 @@ final class ApiServer implements AutoCloseable {
 
     /** API servers use this key to agree on which of them compacts, and to which revision. */
     CompletableFuture<TxnResponse> claimCompaction(ByteString key, long version, long revision) {
-        Compare untouched = Compare.newBuilder()
-                .setTarget(Compare.CompareTarget.VERSION)
-                .setResult(Compare.CompareResult.EQUAL)
-                .setKey(key)
-                .setVersion(version)
-                .build();
-        return txn(TxnRequest.newBuilder()
-                .addCompare(untouched)
-                .addSuccess(put(key, ByteString.copyFromUtf8(String.valueOf(revision)), 0))
-                .addFailure(get(key)));
+        TxnRequest.Builder txn = guarded(key, 0, put(key, ByteString.copyFromUtf8(String.valueOf(revision)), 0));
+        txn.getCompareBuilder(0).setTarget(Compare.CompareTarget.VERSION).setVersion(version);
+        return txn(txn);
     }
 
     CompletableFuture<CompactionResponse> compact(long revision) {

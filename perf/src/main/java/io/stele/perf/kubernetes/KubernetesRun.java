@@ -126,7 +126,7 @@ public final class KubernetesRun implements AutoCloseable {
         reader = new ApiServer(endpoint, access);
         lists = new ObjectLists(reader, bytes, plan.objects(), differences);
         ByteString prefix = ByteString.copyFromUtf8(plan.prefix());
-        RangeResponse before = Pacing.await(reader.count(prefix, ObjectBytes.end(prefix)));
+        RangeResponse before = Pacing.await(reader.list(prefix, ObjectBytes.end(prefix), 1, 0));
         long fromRevision = before.getHeader().getRevision() + 1;
         for (int i = 0; i <= plan.watchers(); i++) {
             ApiServer server = new ApiServer(endpoint, access);

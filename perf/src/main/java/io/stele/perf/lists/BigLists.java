@@ -43,11 +43,7 @@ final class BigLists {
     /** Returns the total bytes of the response messages. */
     static CompletableFuture<Long> ask(ManagedChannel channel, RangeRequest request, boolean stream) {
         MethodDescriptor<RangeRequest, ?> like = stream ? KVGrpc.getRangeStreamMethod() : KVGrpc.getRangeMethod();
-        MethodDescriptor<RangeRequest, Long> method = MethodDescriptor.<RangeRequest, Long>newBuilder()
-                .setType(like.getType())
-                .setFullMethodName(like.getFullMethodName())
-                .setRequestMarshaller(KVGrpc.getRangeMethod().getRequestMarshaller())
-                .setResponseMarshaller(COUNTING)
+        var method = like.toBuilder(KVGrpc.getRangeMethod().getRequestMarshaller(), COUNTING)
                 .build();
         CompletableFuture<Long> result = new CompletableFuture<>();
         ClientCall<RangeRequest, Long> call = channel.newCall(method, CallOptions.DEFAULT);

@@ -13,6 +13,11 @@ public interface ForwardingClient extends LoadClient {
     }
 
     @Override
+    default void txn(byte[] key, byte[] values, int offset, int length, Completion completion) {
+        next().txn(key, values, offset, length, completion);
+    }
+
+    @Override
     default void cas(byte[] key, long revision, byte[] value, LongConsumer current, Completion completion) {
         next().cas(key, revision, value, current, completion);
     }

@@ -1,8 +1,8 @@
 package io.stele.perf.platform;
 
+import io.stele.harness.Program;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -19,13 +19,7 @@ public final class PageCache {
                 try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                     channel.force(false); // dirty pages cannot be dropped
                 }
-                Process dd = new ProcessBuilder("dd", "if=" + file, "iflag=nocache", "count=0", "status=none")
-                        .redirectErrorStream(true)
-                        .start();
-                String output = new String(dd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-                if (dd.waitFor() != 0) {
-                    throw new IOException("cannot drop " + file + " from the page cache: " + output.strip());
-                }
+                Program.of("dd").output("if=" + file, "iflag=nocache", "count=0", "status=none");
             }
         }
     }

@@ -1,8 +1,8 @@
 package io.stele.perf.process;
 
+import io.stele.harness.Program;
 import io.stele.perf.load.BenchException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -55,15 +55,6 @@ public final class MemberHosts {
         if (prefix == null) {
             throw new BenchException("partitions need network namespaces: see system-tests/scripts/partitions");
         }
-        Process nft = new ProcessBuilder("ip", "netns", "exec", prefix + member, "nft", "-f", "-")
-                .redirectErrorStream(true)
-                .start();
-        try (var in = nft.getOutputStream()) {
-            in.write(rules.getBytes(StandardCharsets.US_ASCII));
-        }
-        String output = new String(nft.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (nft.waitFor() != 0) {
-            throw new BenchException("nft failed for member " + member + ": " + output);
-        }
+        Program.of("nft").behind(wrapper(member)).output(rules);
     }
 }

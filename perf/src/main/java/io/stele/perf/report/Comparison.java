@@ -218,7 +218,7 @@ public final class Comparison {
         }
         body.append("</div>\n");
         body.append(Html.folded("Regression check: " + verdict.status(), verdict.html()));
-        body.append(Html.folded("All figures", Html.table(heading(""), figures()) + Curves.all(2, runs)));
+        body.append(Html.folded("All figures", Html.table(heading(""), figures()) + Curves.all(runs)));
         sides().forEach(side ->
                 body.append(Html.folded("Inside " + side.name(), RunPage.server("Server", side.middle()))));
         body.append(Html.folded(

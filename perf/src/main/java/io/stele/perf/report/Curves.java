@@ -12,7 +12,7 @@ final class Curves {
 
     private Curves() {}
 
-    static String all(int headingLevel, List<Named> runs) {
+    static String all(List<Named> runs) {
         Chart percentiles = new Chart("percentile", Scale.NINES, Scale.LATENCY);
         Chart throughput = new Chart("seconds", Scale.LINEAR, Scale.LINEAR);
         Chart latency = new Chart("seconds", Scale.LINEAR, Scale.LATENCY);
@@ -35,10 +35,10 @@ final class Curves {
                 throughput.line(name + " errors", i, true, run.timeline(), Sample::atSeconds, Sample::errors);
             }
         }
-        return "<div class=\"charts\">" + cell(headingLevel, "Latency over time", latency)
-                + cell(headingLevel, "Latency by percentile", percentiles)
-                + cell(headingLevel, "Operations per second over time", throughput)
-                + cell(headingLevel, "Latency against load, second by second", load) + "</div>\n";
+        return "<div class=\"charts\">" + cell("Latency over time", latency)
+                + cell("Latency by percentile", percentiles)
+                + cell("Operations per second over time", throughput)
+                + cell("Latency against load, second by second", load) + "</div>\n";
     }
 
     /** The latency of one operation by percentile, with its thresholds. The lane is null for all operations. */
@@ -72,7 +72,7 @@ final class Curves {
                 Latency.Point::ns);
     }
 
-    private static String cell(int headingLevel, String title, Chart chart) {
-        return chart.lines().isEmpty() ? "" : "<div>" + Html.heading(headingLevel, title) + chart.html() + "</div>";
+    private static String cell(String title, Chart chart) {
+        return chart.lines().isEmpty() ? "" : "<div>" + Html.heading(2, title) + chart.html() + "</div>";
     }
 }

@@ -57,7 +57,7 @@ public final class RunPage {
             body.append(Html.heading(2, "Errors and anomalies"));
             body.append(Html.table(null, troubles(summary)));
         }
-        body.append(Curves.all(2, List.of(new Curves.Named("all", summary))));
+        body.append(Curves.all(List.of(new Curves.Named("all", summary))));
         body.append(server("Inside the server", summary));
         body.append(Html.facts("The generator's machine", summary.machine()))
                 .append(Html.facts("Options", summary.options()));
@@ -74,9 +74,7 @@ public final class RunPage {
             rows.add(summary.service().row("  from send to reply"));
         }
         summary.beside().forEach((lane, latency) -> rows.add(latency.row(lane)));
-        if (summary.disk() != null) {
-            rows.add(summary.disk().row("bare write + fdatasync"));
-        }
+
         return rows;
     }
 

@@ -42,7 +42,6 @@ import org.apache.commons.math3.stat.StatUtils;
  * @param latency    of all operations, also the failed and unsent; in an open loop counted from when each was due.
  * @param lanes      the same by kind of operation.
  * @param service    from send to reply: an open loop's only, else null.
- * @param disk       a bare write and fdatasync of as many bytes, or null.
  * @param timeline   the run by seconds.
  * @param verdict    null in the reports of releases up to 0.6.0, which also lack the rest.
  * @param invalid    the reasons why the figures do not describe the server.
@@ -73,7 +72,7 @@ public record Summary(
         Latency latency,
         Map<String, Latency> lanes,
         Latency service,
-        Latency disk,
+
         List<Sample> timeline,
         Verdict verdict,
         List<String> invalid,
@@ -98,14 +97,9 @@ public record Summary(
     public record Subject(
             String scenario, String server, List<String> members, String load, Map<String, String> options) {}
 
-    /** Combines a result with the description of its run; {@code disk} may be null. */
+    /** Combines a result with the description of its run. */
     public static Summary of(
-            Subject subject,
-            Map<String, String> machine,
-            PhaseResult result,
-            Verdict verdict,
-            List<Stage> stages,
-            Histogram disk) {
+            Subject subject, Map<String, String> machine, PhaseResult result, Verdict verdict, List<Stage> stages) {
         return new Summary(
                 VERSION,
                 subject.scenario(),
@@ -127,7 +121,6 @@ public record Summary(
                 Latency.of(result.all()),
                 latencies(result.lanes()),
                 result.offered() == 0 ? null : Latency.of(result.service()),
-                disk == null ? null : Latency.of(disk),
                 result.timeline(),
                 verdict,
                 result.invalid(),
@@ -192,11 +185,6 @@ public record Summary(
 
     public long errorCount() {
         return errors.values().stream().mapToLong(Long::longValue).sum();
-    }
-
-    /** Whether the load is what a single caller who waits for each reply does. */
-    public boolean oneAtATime() {
-        return "1".equals(options.get("clients")) && "1".equals(options.get("in-flight"));
     }
 
     /** How a column or a curve of this run is called. */

@@ -1,7 +1,8 @@
 package io.stele.perf.target;
 
+import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
+
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -15,7 +16,6 @@ import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
-import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.perf.load.Completion;
@@ -49,7 +49,8 @@ final class EtcdLoadClient implements LoadClient {
 
     @Override
     public void put(byte[] key, byte[] values, int offset, int length, Completion completion) {
-        start(KVGrpc.getPutMethod(), putRequest(key, values, offset, length), completion, put -> 1, put -> length);
+        var request = PutRequest.newBuilder().setKey(unsafeWrap(key)).setValue(unsafeWrap(values, offset, length));
+        start(KVGrpc.getPutMethod(), request.build(), completion, put -> 1, put -> length);
     }
 
     @Override
@@ -59,12 +60,14 @@ final class EtcdLoadClient implements LoadClient {
 
     @Override
     public void txn(byte[] key, byte[] values, int offset, int length, Completion completion) {
-        commit(guarded(putRequest(key, values, offset, length), Compare.CompareResult.GREATER, 0), length, completion);
+        TxnRequest.Builder txn = guarded(key, 0, unsafeWrap(values, offset, length));
+        txn.getCompareBuilder(0).setResult(Compare.CompareResult.GREATER);
+        commit(txn.build(), length, completion);
     }
 
     @Override
     public void cas(byte[] key, long revision, byte[] value, LongConsumer current, Completion completion) {
-        TxnRequest request = guarded(putRequest(key, value, 0, value.length), Compare.CompareResult.EQUAL, revision);
+        TxnRequest request = guarded(key, revision, unsafeWrap(value)).build();
         ToLongFunction<TxnResponse> keys = txn -> {
             RangeResponse found = txn.getResponses(0).getResponseRange();
             long other = found.getKvsCount() == 0 ? 0 : found.getKvs(0).getModRevision();
@@ -74,53 +77,33 @@ final class EtcdLoadClient implements LoadClient {
         start(KVGrpc.getTxnMethod(), request, completion, keys, txn -> txn.getSucceeded() ? value.length : 0);
     }
 
-    private static TxnRequest guarded(PutRequest put, Compare.CompareResult relation, long revision) {
-        return TxnRequest.newBuilder()
-                .addCompare(Compare.newBuilder()
-                        .setTarget(Compare.CompareTarget.MOD)
-                        .setResult(relation)
-                        .setKey(put.getKey())
-                        .setModRevision(revision))
-                .addSuccess(RequestOp.newBuilder().setRequestPut(put))
-                .addFailure(RequestOp.newBuilder()
-                        .setRequestRange(RangeRequest.newBuilder().setKey(put.getKey())))
-                .build();
+    private static TxnRequest.Builder guarded(byte[] key, long revision, ByteString value) {
+        return EtcdRequests.guarded(unsafeWrap(key), revision, EtcdRequests.put(unsafeWrap(key), value, 0));
     }
 
     @Override
     public void delete(byte[] key, Completion completion) {
-        DeleteRangeRequest request = DeleteRangeRequest.newBuilder()
-                .setKey(UnsafeByteOperations.unsafeWrap(key))
-                .build();
+        DeleteRangeRequest request =
+                DeleteRangeRequest.newBuilder().setKey(unsafeWrap(key)).build();
         start(KVGrpc.getDeleteRangeMethod(), request, completion, DeleteRangeResponse::getDeleted, deleted -> 0);
     }
 
     @Override
     public void list(byte[] from, byte[] to, long limit, boolean serializable, Completion completion) {
-        ByteString end = UnsafeByteOperations.unsafeWrap(to);
+        ByteString end = unsafeWrap(to);
         read(range(from).setRangeEnd(end).setLimit(limit).setSerializable(serializable), completion);
     }
 
     @Override
     public void count(byte[] from, byte[] to, Completion completion) {
-        RangeRequest request = RangeRequest.newBuilder()
-                .setKey(UnsafeByteOperations.unsafeWrap(from))
-                .setRangeEnd(UnsafeByteOperations.unsafeWrap(to))
-                .setCountOnly(true)
-                .build();
+        RangeRequest request =
+                range(from).setRangeEnd(unsafeWrap(to)).setCountOnly(true).build();
         start(KVGrpc.getRangeMethod(), request, completion, RangeResponse::getCount, counted -> 0);
     }
 
     @Override
     public void create(byte[] key, long lease, Completion completion) {
-        ByteString name = UnsafeByteOperations.unsafeWrap(key);
-        TxnRequest.Builder txn = TxnRequest.newBuilder();
-        txn.addCompareBuilder()
-                .setTarget(Compare.CompareTarget.CREATE)
-                .setKey(name)
-                .setCreateRevision(0);
-        txn.addSuccessBuilder().getRequestPutBuilder().setKey(name).setLease(lease);
-        commit(txn.build(), 0, completion);
+        commit(EtcdRequests.createUnlessAny(unsafeWrap(key), ByteString.EMPTY, ByteString.EMPTY, lease), 0, completion);
     }
 
     @Override
@@ -137,7 +120,7 @@ final class EtcdLoadClient implements LoadClient {
     }
 
     private static RangeRequest.Builder range(byte[] key) {
-        return RangeRequest.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(key));
+        return RangeRequest.newBuilder().setKey(unsafeWrap(key));
     }
 
     private void read(RangeRequest.Builder request, Completion completion) {
@@ -188,13 +171,6 @@ final class EtcdLoadClient implements LoadClient {
         call.request(2); // one more than there may be, so that a second one is noticed
         call.sendMessage(request);
         call.halfClose();
-    }
-
-    private static PutRequest putRequest(byte[] key, byte[] values, int offset, int length) {
-        return PutRequest.newBuilder()
-                .setKey(UnsafeByteOperations.unsafeWrap(key))
-                .setValue(UnsafeByteOperations.unsafeWrap(values, offset, length))
-                .build();
     }
 
     @Override

@@ -14,7 +14,6 @@ import io.stele.gateway.etcdserverpb.AuthRoleListRequest;
 import io.stele.gateway.etcdserverpb.AuthUserListRequest;
 import io.stele.gateway.etcdserverpb.ClusterGrpc;
 import io.stele.gateway.etcdserverpb.CompactionRequest;
-import io.stele.gateway.etcdserverpb.Compare;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
@@ -29,13 +28,13 @@ import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.StatusResponse;
-import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.GrpcAnswer;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.Store;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,16 +44,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** The calls around a load, over gRPC. They go to the next endpoint when one does not answer. */
-final class EtcdStore implements Store, AutoCloseable {
+public final class EtcdStore implements Store, AutoCloseable {
     /** A member that reports a new leader has answered, so that attempt does not count, up to this many times. */
     private static final int ELECTIONS_MAX = 10;
 
     private final List<String> endpoints;
     private final Function<String, ManagedChannel> connector;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Duration timeout;
     private volatile int current;
 
     EtcdStore(List<String> endpoints, Function<String, ManagedChannel> connector) {
+        this(endpoints, connector, Duration.ofNanos(Phase.TIMEOUT_NS));
+    }
+
+    public EtcdStore(List<String> endpoints, Function<String, ManagedChannel> connector, Duration timeout) {
+        this.timeout = timeout;
         this.endpoints = endpoints;
         this.connector = connector;
     }
@@ -102,14 +107,7 @@ final class EtcdStore implements Store, AutoCloseable {
 
     @Override
     public void putIfEmpty(String key, String to, String value) {
-        TxnRequest.Builder txn = TxnRequest.newBuilder();
-        txn.addCompareBuilder()
-                .setTarget(Compare.CompareTarget.CREATE)
-                .setKey(bytes(key))
-                .setRangeEnd(bytes(to))
-                .setCreateRevision(0);
-        txn.addSuccessBuilder().getRequestPutBuilder().setKey(bytes(key)).setValue(bytes(value));
-        call(KVGrpc.getTxnMethod(), txn.build());
+        call(KVGrpc.getTxnMethod(), EtcdRequests.createUnlessAny(bytes(key), bytes(to), bytes(value), 0));
     }
 
     @Override
@@ -190,7 +188,7 @@ final class EtcdStore implements Store, AutoCloseable {
         return get("any").getHeader().getRevision();
     }
 
-    StatusResponse status() {
+    public StatusResponse status() {
         return call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     }
 
@@ -208,7 +206,7 @@ final class EtcdStore implements Store, AutoCloseable {
                 .toList();
     }
 
-    private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+    public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
         int first = current;
         int electionCount = 0;
         for (int attempt = 0; ; attempt++) {
@@ -236,7 +234,7 @@ final class EtcdStore implements Store, AutoCloseable {
         channel.resetConnectBackoff(); // the member may have come back since the last call
         GrpcAnswer<R> answer = new GrpcAnswer<>();
         ClientCalls.asyncUnaryCall(
-                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(Phase.TIMEOUT_NS, TimeUnit.NANOSECONDS)),
+                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)),
                 request,
                 answer);
         return answer;

@@ -1,6 +1,5 @@
 package io.stele.perf.versus;
 
-import io.grpc.StatusRuntimeException;
 import io.stele.client.BlockingClient;
 import io.stele.client.Bytes;
 import io.stele.client.SteleClient;
@@ -132,7 +131,7 @@ final class BenchCluster implements AutoCloseable {
 
     int follower() {
         try (GrpcCalls first = calls(0)) {
-            StatusResponse status = first.status();
+            StatusResponse status = first.store().status();
             return status.getLeader() == status.getHeader().getMemberId() ? 1 : 0;
         }
     }
@@ -206,7 +205,7 @@ final class BenchCluster implements AutoCloseable {
             try {
                 IntStream.range(0, processes.count()).forEach(this::requireReady);
                 return;
-            } catch (SteleException | StatusRuntimeException | BenchException e) {
+            } catch (SteleException | BenchException e) {
                 if (System.nanoTime() - deadlineNs > 0 || !members().stream().allMatch(ServerProcess::isAlive)) {
                     throw new BenchException(
                             "the cluster did not start; see the logs in " + directory + ": " + Reason.of(e), e);
@@ -219,7 +218,7 @@ final class BenchCluster implements AutoCloseable {
     /** A member of Stele must also have reached its own feature level, or the load would measure older code. */
     private void requireReady(int member) {
         try (GrpcCalls calls = calls(member)) {
-            if (calls.status().getLeader() == 0) {
+            if (calls.store().status().getLeader() == 0) {
                 throw new BenchException("no leader");
             }
         }

@@ -3,6 +3,7 @@ package io.stele.perf.versus;
 import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
+import io.stele.perf.load.Store;
 import io.stele.perf.report.Figures;
 import io.stele.perf.versus.ClusterLoad.Measured;
 import io.stele.perf.versus.Scoreboard.Unit;
@@ -48,6 +49,7 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
     private static final int LIGHT_RATE = 500;
     private static final int LIGHT_VALUE_LENGTH = 2000;
     private static final int HUGE_VALUE_CLIENTS = 18;
+    private static final long LEASE = 1;
 
     @Option(names = "--duration", paramLabel = "TIME", description = "Length of each round of puts-512k. Default: 4s")
     private Duration duration = Duration.ofSeconds(4);
@@ -106,7 +108,7 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
     /** Also lets {@code bin/stele} create its class data archive, which happens once per build. */
     private void warmUpClient(BenchCluster cluster) throws InterruptedException {
         try (GrpcCalls calls = cluster.calls(0)) {
-            calls.put("first");
+            calls.store().put("first", "");
         }
         if (!clientWarmUp.isZero() && cluster.side().equals(sides.get(0))) {
             send(cluster, Phase.timed(Operation.PUT, keys(VALUE_LENGTH), CLIENTS, clientWarmUp, 1));
@@ -119,7 +121,7 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
             long readyNs = cluster.launch();
             long beginNs = System.nanoTime();
             long cpuBeforeNs = cluster.cpuNs();
-            calls.put("first");
+            calls.store().put("first", "");
             double tookNs = (double) (System.nanoTime() - beginNs);
             double cpuNs = (double) (cluster.cpuNs() - cpuBeforeNs);
             board.add(side, "1 member, start to ready", Unit.TIME, (double) readyNs);
@@ -170,11 +172,11 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
     private void revoke(BenchCluster cluster) {
         LoadKeys keys = new LoadKeys("bench/", KEY_LENGTH, leaseKeys, VALUE_LENGTH, 1);
         try (GrpcCalls calls = cluster.calls(0)) {
-            long lease = calls.putWithLease(keys);
+            calls.putWithLease(keys, LEASE);
             IntStream.range(0, CLUSTER_MEMBERS).forEach(member -> cluster.requireKeys(member, keys, leaseKeys));
             long beginNs = System.nanoTime();
             long cpuBeforeNs = cluster.cpuNs();
-            calls.revoke(lease);
+            Store.await(calls.store().revoke(LEASE));
             double tookNs = (double) (System.nanoTime() - beginNs);
             IntStream.range(0, CLUSTER_MEMBERS).forEach(member -> cluster.requireKeys(member, keys, 0));
             String label = "3 members, revoke a lease with " + Figures.count(keys.keyCount()) + " keys";

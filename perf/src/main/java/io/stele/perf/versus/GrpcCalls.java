@@ -11,27 +11,22 @@ import io.stele.gateway.etcdserverpb.AuthRoleGrantPermissionRequest;
 import io.stele.gateway.etcdserverpb.AuthUserAddRequest;
 import io.stele.gateway.etcdserverpb.AuthUserGrantRoleRequest;
 import io.stele.gateway.etcdserverpb.ClusterGrpc;
-import io.stele.gateway.etcdserverpb.CompactionRequest;
-import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
-import io.stele.gateway.etcdserverpb.LeaseGrpc;
-import io.stele.gateway.etcdserverpb.LeaseRevokeRequest;
 import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.MemberAddRequest;
 import io.stele.gateway.etcdserverpb.MemberRemoveRequest;
-import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.SnapshotRequest;
-import io.stele.gateway.etcdserverpb.StatusRequest;
-import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.LoadKeys;
+import io.stele.perf.load.Store;
+import io.stele.perf.target.EtcdStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -43,27 +38,20 @@ final class GrpcCalls implements AutoCloseable {
     private static final int TXN_OPERATIONS_MAX = 128;
 
     private final ManagedChannel channel;
+    private final EtcdStore store;
 
     GrpcCalls(String endpoint, Access access) {
         channel = access.channel(endpoint).build();
+        store = new EtcdStore(List.of(endpoint), only -> channel, Duration.ofSeconds(TIMEOUT_SECONDS));
     }
 
-    void put(String key) {
-        ByteString bytes = ByteString.copyFromUtf8(key);
-        kv().put(PutRequest.newBuilder().setKey(bytes).setValue(bytes).build());
+    EtcdStore store() {
+        return store;
     }
 
-    void get(String key) {
-        kv().range(RangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key))
-                .build());
-    }
-
-    /** Grants a lease, puts every key with it, and returns its ID. */
-    long putWithLease(LoadKeys keys) {
-        long lease = leases().leaseGrant(
-                        LeaseGrantRequest.newBuilder().setTTL(LEASE_TTL_SECONDS).build())
-                .getID();
+    /** Grants the lease, and puts every key with it. */
+    void putWithLease(LoadKeys keys, long lease) {
+        Store.await(store.grant(lease, LEASE_TTL_SECONDS));
         byte[] key = keys.newKey();
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (long n = 0; n < keys.keyCount(); n++) {
@@ -74,17 +62,10 @@ final class GrpcCalls implements AutoCloseable {
                     .setValue(ByteString.copyFrom(keys.values(), keys.valueOffset(n), keys.valueLength()))
                     .setLease(lease);
             if (txn.getSuccessCount() == TXN_OPERATIONS_MAX || n == keys.keyCount() - 1) {
-                kv().txn(txn.build());
+                store.call(KVGrpc.getTxnMethod(), txn.build());
                 txn.clear();
             }
         }
-        return lease;
-    }
-
-    StatusResponse status() {
-        return MaintenanceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .status(StatusRequest.getDefaultInstance());
     }
 
     void saveSnapshot(Path file) throws IOException {
@@ -120,57 +101,31 @@ final class GrpcCalls implements AutoCloseable {
     }
 
     void addMember(String peerUrl) {
-        members().memberAdd(MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build());
+        store.call(
+                ClusterGrpc.getMemberAddMethod(),
+                MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build());
     }
 
     void removeMember(long memberId) {
-        members().memberRemove(MemberRemoveRequest.newBuilder().setID(memberId).build());
-    }
-
-    private ClusterGrpc.ClusterBlockingStub members() {
-        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    }
-
-    void revoke(long lease) {
-        leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+        store.call(
+                ClusterGrpc.getMemberRemoveMethod(),
+                MemberRemoveRequest.newBuilder().setID(memberId).build());
     }
 
     long count(LoadKeys keys) {
-        return kv().range(RangeRequest.newBuilder()
-                        .setKey(ByteString.copyFrom(keys.from()))
-                        .setRangeEnd(ByteString.copyFrom(keys.to()))
-                        .setCountOnly(true)
-                        .build())
+        var request = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFrom(keys.from()))
+                .setRangeEnd(ByteString.copyFrom(keys.to()));
+        return store.call(KVGrpc.getRangeMethod(), request.setCountOnly(true).build())
                 .getCount();
     }
 
-    void delete(String from, String to) {
-        kv().deleteRange(DeleteRangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(from))
-                .setRangeEnd(ByteString.copyFromUtf8(to))
-                .build());
-    }
-
-    /** Starts a compaction of the whole history. */
-    void compact() {
-        long revision = status().getHeader().getRevision();
-        kv().compact(CompactionRequest.newBuilder().setRevision(revision).build());
-    }
-
     long term() {
-        return status().getRaftTerm();
+        return store.status().getRaftTerm();
     }
 
     @Override
     public void close() {
         channel.shutdownNow();
-    }
-
-    private KVGrpc.KVBlockingStub kv() {
-        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    }
-
-    private LeaseGrpc.LeaseBlockingStub leases() {
-        return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 }

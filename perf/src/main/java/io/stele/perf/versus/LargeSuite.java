@@ -140,7 +140,7 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
         long beginNs = System.nanoTime();
         cluster.launch();
         try (GrpcCalls calls = cluster.calls(0)) {
-            calls.get(PREFIX);
+            calls.store().value(PREFIX);
         }
         return (double) (System.nanoTime() - beginNs);
     }
@@ -197,9 +197,9 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
         board.add(cluster.side(), "held memory before the deletes", Unit.BYTES, (double) member.heldBytes());
         try (GrpcCalls calls = cluster.calls(0)) {
             for (int range = 0; range < DELETED_RANGES; range++) {
-                calls.delete(rangeStart(range), rangeStart(range + 1));
+                calls.store().delete(rangeStart(range), rangeStart(range + 1));
             }
-            calls.compact();
+            calls.store().compact();
         }
         Thread.sleep(duration.toMillis());
         board.add(cluster.side(), "held memory after deleting 90 %", Unit.BYTES, (double) member.heldBytes());

@@ -1,7 +1,6 @@
 package io.stele.perf.versus;
 
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.stele.harness.Program;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Pacing;
@@ -92,7 +91,7 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
         try (GrpcCalls admin = cluster.calls(follower == 0 ? 1 : 0);
                 GrpcCalls old = cluster.calls(follower);
                 ClusterLoad load = loadWithout(cluster, follower)) {
-            long memberId = old.status().getHeader().getMemberId();
+            long memberId = old.store().status().getHeader().getMemberId();
             onceHealthy(() -> admin.removeMember(memberId));
             cluster.deleteMember(follower);
             onceHealthy(() -> admin.addMember(cluster.peerUrl(follower)));
@@ -100,7 +99,7 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
                 long beginNs = System.nanoTime();
                 cluster.start(follower, "--initial-cluster-state=existing");
                 try (GrpcCalls joined = cluster.calls(follower)) {
-                    onceHealthy(() -> joined.get("any"));
+                    onceHealthy(() -> joined.store().value("any"));
                 }
                 return System.nanoTime() - beginNs;
             });
@@ -178,8 +177,9 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
             try {
                 call.run();
                 return;
-            } catch (StatusRuntimeException e) {
-                if (e.getStatus().getCode() != Status.Code.UNAVAILABLE || System.nanoTime() - deadlineNs > 0) {
+            } catch (BenchException e) {
+                if (Status.fromThrowable(e).getCode() != Status.Code.UNAVAILABLE
+                        || System.nanoTime() - deadlineNs > 0) {
                     throw e;
                 }
                 Thread.sleep(CHANGE_RETRY_MS);

@@ -5,18 +5,20 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.BesideLane;
 import io.stele.perf.load.Clock;
+import io.stele.perf.load.Companion;
 import io.stele.perf.load.ErrorTally;
 import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
+import java.util.List;
 
 /**
  * Lists all keys periodically, in pages at one revision, as an API server does to fill its cache. Half a period later,
  * it may compact the store to that revision.
  */
-public final class Relister implements AutoCloseable {
+public final class Relister implements Companion {
     private final Workload workload;
     private final LoadKeys keys;
     private final Target target;
@@ -70,16 +72,19 @@ public final class Relister implements AutoCloseable {
         }
     }
 
-    public BesideLane lane() {
-        return latencies;
+    @Override
+    public List<BesideLane> lanes() {
+        return List.of(latencies);
     }
 
-    public void reset() {
+    @Override
+    public void begin(boolean hasOthers) {
         latencies.reset();
         errors = new ErrorTally();
     }
 
     /** Waits for a list that is under way. */
+    @Override
     public synchronized PhaseResult addTo(PhaseResult result) {
         return result.withErrors(errors.reasons());
     }

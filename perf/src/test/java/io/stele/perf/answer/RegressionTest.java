@@ -41,7 +41,7 @@ class RegressionTest {
     static Summary summary(PhaseResult result) {
         var subject = new Summary.Subject(
                 "put", "fake", List.of("m1"), "", Map.of("rate", "" + result.offered(), "thresholds", "p99 < 50ms"));
-        return Summary.of(subject, Map.of(), result, VerdictRule.of(result, List.of()), List.of(), null);
+        return Summary.of(subject, Map.of(), result, VerdictRule.of(result, List.of()), List.of());
     }
 
     /**
@@ -130,7 +130,7 @@ class RegressionTest {
                 slices(1, 0, 0, 0).stream().reduce(PhaseResult::then).orElseThrow();
         Function<String, List<Sections>> run = relist -> {
             var subject = new Summary.Subject("put", "fake", List.of(), "", Map.of("relist", relist));
-            return List.of(Sections.of(Summary.of(subject, Map.of(), result, null, List.of(), null)));
+            return List.of(Sections.of(Summary.of(subject, Map.of(), result, null, List.of())));
         };
         assertEquals(
                 "the runs had different loads",

@@ -77,7 +77,6 @@ class BenchCommandTest {
                 "watch --endpoints=a:1,b      | 'b' is not HOST:PORT",
                 "lists --endpoints=localhost  | 'localhost' is not HOST:PORT",
                 "kubernetes --endpoints=localhost | 'localhost' is not HOST:PORT",
-                "put --disk-dir=/no/such      | --disk-dir is not a directory: /no/such",
                 "space                         | Missing required option: '--data-dir=DIR'",
                 "space --data-dir=/no/such     | --data-dir is not a directory: /no/such",
                 "watch --members=3 --endpoints=a:1 | give --endpoints or a number of --members",

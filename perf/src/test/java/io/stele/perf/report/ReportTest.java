@@ -74,12 +74,7 @@ class ReportTest {
         var subject =
                 new Summary.Subject("put", server, List.of(), "some load", Map.of("clients", "1", "in-flight", "1"));
         return Summary.of(
-                subject,
-                Map.of("cpu", "<fast & loud>"),
-                result,
-                VERDICT,
-                List.of(new Stage("WAL fsync", 1, 2, 3)),
-                null);
+                subject, Map.of("cpu", "<fast & loud>"), result, VERDICT, List.of(new Stage("WAL fsync", 1, 2, 3)));
     }
 
     @Test
@@ -214,12 +209,7 @@ class ReportTest {
                 null,
                 null);
         Summary summary = Summary.of(
-                new Summary.Subject("put", "stele 1", List.of(), "", Map.of()),
-                Map.of(),
-                nothing,
-                VERDICT,
-                List.of(),
-                null);
+                new Summary.Subject("put", "stele 1", List.of(), "", Map.of()), Map.of(), nothing, VERDICT, List.of());
         String html = RunPage.html(summary);
         assertTrue(html.contains("refused") && html.contains("never sent"));
         assertEquals(0, charts(html));
@@ -249,8 +239,7 @@ class ReportTest {
                 Map.of(),
                 result,
                 new Verdict(check.status(), "", List.of(check), List.of()),
-                List.of(),
-                null);
+                List.of());
     }
 
     @Test
