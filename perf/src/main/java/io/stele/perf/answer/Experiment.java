@@ -87,7 +87,7 @@ public final class Experiment implements AutoCloseable {
     public void prepare() throws InterruptedException {
         progress.begin("connecting");
         target = site.open();
-        closings.push(target::close);
+        closings.push(target);
         server = target.describe();
         members = members();
         Permit permit = reserve();
@@ -165,7 +165,7 @@ public final class Experiment implements AutoCloseable {
                 wanted.keyCount(),
                 wanted.keyLength());
         reservation = Reservation.of(target, footprint, clock, progress::note);
-        closings.push(reservation::close);
+        closings.push(reservation);
         prefix = reservation.prefix();
         return reservation;
     }

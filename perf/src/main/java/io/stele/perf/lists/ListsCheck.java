@@ -36,7 +36,7 @@ import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures concurrent large lists, and the latency of puts beside them. Each list must have the length of the first. */
+/** Measures concurrent large lists, and the latency of puts beside them. Each must have the length of the first. */
 @Command(
         name = "lists",
         description = {

@@ -12,7 +12,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code stele-bench versus}: Stele and etcd as the manual sets them up: three members, with mutual TLS and authentication. */
+/** {@code stele-bench versus}: both servers as the manual sets them up, with mutual TLS and authentication. */
 @Command(
         name = "versus",
         description = {
@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
             "  updates                  guarded updates of 4 KB, 64 at a time",
             "  one-put                  puts of 1 KB, one at a time",
             "  light                    30 puts/s of 1 KB, for three times --duration",
-            "Takes about 20 minutes by default. Exits with 1 if a request failed. The commands below compare other states."
+            "Takes about 20 minutes by default. Exits with 1 if a request failed.",
+            "The commands below make other comparisons."
         })
 public final class ProductionSuite extends Suite<ProductionSuite.Row> {
 

@@ -206,8 +206,8 @@ abstract class Suite<R extends Enum<R>> extends Subcommand {
     }
 
     /**
-     * Warms each client of each cluster up, and then lets them take turns. etcd has only gRPC. A saturating load is judged by its
-     * rate, a paced one by its p99, and a single client by its p50.
+     * Warms each client of each cluster up, and then lets them take turns. etcd has only gRPC. A saturating load is
+     * judged by its rate, a paced one by its p99, and a single client by its p50.
      */
     final void compare(String label, List<BenchCluster> clusters, List<String> protocols, Phase phase, Duration warmUp)
             throws IOException, InterruptedException {

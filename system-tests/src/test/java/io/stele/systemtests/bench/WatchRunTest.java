@@ -18,8 +18,8 @@ class WatchRunTest {
         try (EmbeddedStele server = SmallNode.start(directory)) {
             BenchOutput output = BenchOutput.of(
                     "watch --watchers=20 --key-watchers=10 --connections=3 --rate=100 --duration=2s --keys=5"
-                            + " --value-size=64 --behind=300 --stall-connections=1 --stall=1s --stall-every=2s --context=none"
-                            + " --target=" + protocol + " --endpoints=" + SmallNode.address(server));
+                            + " --value-size=64 --behind=300 --stall-connections=1 --stall=1s --stall-every=2s"
+                            + " --context=none --target=" + protocol + " --endpoints=" + SmallNode.address(server));
 
             output.assertHas("once and in order");
             assertEquals(502, output.count("acknowledged"));
