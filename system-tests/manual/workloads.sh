@@ -21,6 +21,7 @@ run 'stele-bench clean' 'no run has left anything'
 page CONTRIBUTING.md
 export STELE_JAVA_OPTS=$given_java_options
 omit '^system-tests/(install-tools|release-check|scripts/|run +[^- ])' 'starts the system tests, of which this is one'
+omit '^perf/jmh ' 'builds the project with Maven'
 
 page docs/benchmarks.md
 omit . 'takes up to hours, on a machine that does nothing else'
