@@ -10,10 +10,15 @@ import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestGenerator;
 import io.stele.machine.record.MachineLimits;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.codec.PutReplyDecoder;
+import io.stele.protocol.codec.RangeReplyDecoder;
+import io.stele.protocol.codec.TxnReplyDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -154,6 +159,48 @@ final class LongReplyTest {
                     fixture.ask(random.nextBoolean() ? Request.delete(key) : Request.put(key + "0".repeat(i % 2), "w"));
                 }
             }
+        }
+    }
+
+    /** A scan shows by its slices. The range has 10 live keys and 10 tombstones, and other tombstones follow it. */
+    @ParameterizedTest
+    @CsvSource({"20, 1, false", "21, 1, true", "2, 10, false", "3, 7, true"})
+    void shouldScanAnOldRangeThatHasFewerRowsThanLaterChanges(int revisions, int changesEach, boolean isScanned) {
+        try (MachineFixture fixture = new MachineFixture(new MachineLimits().scanRowsPerSlice(3))) {
+            for (int i = 0; i < 40; i++) {
+                fixture.ask(Request.put(key(i), "v"));
+            }
+            fixture.ask(Request.deleteRange(key(10), key(40)));
+            long old = fixture.machine().revision();
+            for (int i = 0; i < revisions; i++) {
+                fixture.ask(Request.txn(IntStream.range(0, changesEach)
+                        .mapToObj(change -> Request.put("other" + change, ""))
+                        .toArray(Request.Operation[]::new)));
+            }
+            var count = new Request.Range(key(0), key(20), old, 0, 0, 0, 0, 0, 0, 0, false, true, false);
+            SlicedRead scan = fixture.startRead(count, 1000);
+            assertEquals(isScanned, scan != null);
+            assertEquals(10, ((Reply.Range) fixture.finish(scan, 1000)).count());
+        }
+    }
+
+    /** A session stores the outline, so members of all releases must know the same counts. */
+    @Test
+    void shouldOutlineTheCountOfAShortOldRangeInATransaction() {
+        try (MachineFixture fixture = new MachineFixture(new MachineLimits().wholeReplyLength(1))) {
+            fixture.ask(Request.put("a", "1"));
+            long old = fixture.machine().revision();
+            for (int i = 0; i < 5; i++) {
+                fixture.ask(Request.put("other", ""));
+            }
+            fixture.applyWithoutExpanding(Request.txn(Request.put("x", ""), Request.rangeAt("a", "b", old)));
+            DirectBuffer outline = fixture.encoder.outline();
+            MessageSequence heads = new MessageSequence().wrap(outline, 0, outline.capacity());
+            heads.next(TxnReplyDecoder.TEMPLATE_ID);
+            heads.next(PutReplyDecoder.TEMPLATE_ID);
+            heads.next(RangeReplyDecoder.TEMPLATE_ID);
+            var range = new RangeReplyDecoder().wrap(outline, heads.bodyOffset(), heads.blockLength(), heads.version());
+            assertEquals(1, range.count());
         }
     }
 

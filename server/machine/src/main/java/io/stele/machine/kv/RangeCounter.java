@@ -4,11 +4,12 @@ import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Counts the keys that a range had at a revision without reading them. It takes the current count from the branches of
- * the key tree and undoes the later changes, if there are few.
+ * the key tree and undoes the later changes, if there are few, and no more than the rows that a scan would read.
  */
 final class RangeCounter {
     /** Limits the bytes of the changes to undo, because they may have to be read from disk. */
@@ -18,12 +19,23 @@ final class RangeCounter {
     /** Changes that are worth undoing one by one. */
     private final int changesMax;
 
+    /** False in a transaction. Its stored reply shows whether the count was known, and is part of the digest. */
+    private final boolean prefersShortScan;
+
     private final Cursor revisionCursor;
+    private final Cursor tombstoneCursor;
     private final RevisionView content = new RevisionView();
     private final UnsafeBuffer seekKey = KeySpace.scratch(RevisionDescriptor.KEY_LENGTH);
 
-    RangeCounter(KeySpace space, MachineLimits limits) {
+    /** The range's live keys, and its tombstones before the cursor. */
+    private long rowCount;
+
+    private boolean hasTombstone;
+
+    RangeCounter(KeySpace space, MachineLimits limits, boolean prefersShortScan) {
         this.space = space;
+        this.prefersShortScan = prefersShortScan;
+        tombstoneCursor = space.tombstones.cursor();
         changesMax = limits.countedChangesMax();
         revisionCursor = space.revisions.cursor();
     }
@@ -40,17 +52,24 @@ final class RangeCounter {
         if (newest - revision > changesMax) {
             return -1;
         }
-        long now = space.keys.countRange(
-                range.buffer(),
-                range.keyOffset(),
-                range.keyLength(),
-                range.isUnbounded() ? null : range.buffer(),
-                range.endOffset(),
-                range.endLength());
+        long now = space.count(range);
         if (revision == newest) {
             return now;
         }
-        return undo(range, revision, now);
+        rowCount = now;
+        hasTombstone = prefersShortScan && tombstoneCursor.seek(range.buffer(), range.keyOffset(), range.keyLength());
+        return isScanShorter(range, newest - revision) ? -1 : undo(range, revision, now);
+    }
+
+    /** Counts the range's tombstones only as far as it takes to decide. */
+    private boolean isScanShorter(KeyRange range, long changeCount) {
+        while (hasTombstone && rowCount < changeCount) {
+            Slice key = tombstoneCursor.key();
+            boolean isInRange = range.isBeforeEnd(key.buffer(), key.offset(), key.length());
+            rowCount += isInRange ? 1 : 0;
+            hasTombstone = isInRange && tombstoneCursor.next();
+        }
+        return prefersShortScan && rowCount < changeCount;
     }
 
     private long undo(KeyRange range, long revision, long now) {
@@ -59,7 +78,7 @@ final class RangeCounter {
         boolean on = revisionCursor.seek(seekKey, 0, RevisionDescriptor.KEY_LENGTH);
         long bytes = 0;
         for (int changes = 0; on; changes++) {
-            if (changes == changesMax || bytes > CHANGED_BYTES_MAX) {
+            if (changes == changesMax || bytes > CHANGED_BYTES_MAX || isScanShorter(range, changes + 1)) {
                 return -1;
             }
             bytes += VersionSummary.header(revisionCursor, content).slice.length();

@@ -98,7 +98,7 @@ public final class RangeScan implements SlicedRead {
         cursor = new RowCursor(space);
         prefetcher = new RangePrefetcher(space);
         pairs = new RangePairs(space, limits);
-        counter = new RangeCounter(space, limits);
+        counter = new RangeCounter(space, limits, pageCounts != null);
     }
 
     public RangeQuery query() {
