@@ -39,8 +39,11 @@ public final class RowCursor {
     private KeyRange range;
     private long revision;
     private int changeCount;
-    private boolean liveOn;
-    private boolean hasTombstone;
+
+    /** The key that each cursor is at; null at the end of the range. */
+    private Slice live;
+
+    private Slice tombstone;
     /** Which cursor is at the smallest key: {@link #LIVE} or {@link #TOMBSTONE}. No key is in both trees. */
     private int head;
 
@@ -83,7 +86,7 @@ public final class RowCursor {
             // The first key greater than this one is this one with a zero byte appended.
             resumeKey.putByte(keyLength, (byte) 0);
             length = keyLength + 1;
-        } else if (liveOn || hasTombstone) {
+        } else if (hasKey()) {
             takeHeadKey();
             resumeKey.putBytes(0, keyBuffer, keyOffset, keyLength);
             length = keyLength;
@@ -127,7 +130,7 @@ public final class RowCursor {
             onRow = false;
             step();
         }
-        while (liveOn || hasTombstone) {
+        while (hasKey()) {
             if (isVisible(onlyCounts)) {
                 onRow = true;
                 return ROW;
@@ -135,7 +138,7 @@ public final class RowCursor {
             step();
             if (++skippedCount > skipsMax) {
                 head = order();
-                return liveOn || hasTombstone ? PAUSED : END;
+                return hasKey() ? PAUSED : END;
             }
         }
         return END;
@@ -185,21 +188,19 @@ public final class RowCursor {
     }
 
     private void takeHeadKey() {
-        Slice key = head == TOMBSTONE ? tombstoneCursor.key() : liveCursor.key();
+        Slice key = head == TOMBSTONE ? tombstone : live;
         keyBuffer = key.buffer();
         keyOffset = key.offset();
         keyLength = key.length();
     }
 
     private int order() {
-        if (!hasTombstone) {
+        if (tombstone == null) {
             return LIVE;
         }
-        if (!liveOn) {
+        if (live == null) {
             return TOMBSTONE;
         }
-        Slice live = liveCursor.key();
-        Slice tombstone = tombstoneCursor.key();
         int order = Bytes.compare(
                 live.buffer(),
                 live.offset(),
@@ -212,22 +213,25 @@ public final class RowCursor {
 
     private void step() {
         if (head == LIVE) {
-            liveOn = liveCursor.next() && isInRange(liveCursor.key());
+            live = liveCursor.next() ? keyInRange(liveCursor) : null;
         } else {
-            hasTombstone = tombstoneCursor.next() && isInRange(tombstoneCursor.key());
+            tombstone = tombstoneCursor.next() ? keyInRange(tombstoneCursor) : null;
         }
     }
 
     private void seek(DirectBuffer key, int offset, int length) {
         boolean empty = range.isEmptyRange();
-        liveOn = !empty && liveCursor.seek(key, offset, length) && isInRange(liveCursor.key());
-        hasTombstone = !empty
-                && (revision < space.revision() || changeCount != KeySpace.ALL_CHANGES)
-                && tombstoneCursor.seek(key, offset, length)
-                && isInRange(tombstoneCursor.key());
+        boolean isOld = revision < space.revision() || changeCount != KeySpace.ALL_CHANGES;
+        live = !empty && liveCursor.seek(key, offset, length) ? keyInRange(liveCursor) : null;
+        tombstone = !empty && isOld && tombstoneCursor.seek(key, offset, length) ? keyInRange(tombstoneCursor) : null;
     }
 
-    private boolean isInRange(Slice key) {
-        return range.isBeforeEnd(key.buffer(), key.offset(), key.length());
+    private boolean hasKey() {
+        return live != null || tombstone != null;
+    }
+
+    private Slice keyInRange(Cursor cursor) {
+        Slice key = cursor.key();
+        return range.isBeforeEnd(key.buffer(), key.offset(), key.length()) ? key : null;
     }
 }
