@@ -4,19 +4,21 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** A protobuf record of etcd's database, by field number. The server module has no generated message classes. */
 final class ProtoFields {
     private static final int FIELD_COUNT_MAX = 200_000;
 
-    private final Map<Integer, Long> numbers = new HashMap<>();
-    private final Map<Integer, List<byte[]>> strings = new HashMap<>();
+    private final long[] numbers;
+    private final List<Bytes> strings = new ArrayList<>();
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Bytes(int field, byte[] content) {}
 
     /** A field above {@code fieldMax} is refused: skipping it could drop data. */
     ProtoFields(BoltFile file, byte[] record, int fieldMax) {
+        numbers = new long[fieldMax + 1];
         CodedInputStream in = CodedInputStream.newInstance(record);
         try {
             for (int count = 0; !in.isAtEnd(); count++) {
@@ -24,10 +26,8 @@ final class ProtoFields {
                 int field = WireFormat.getTagFieldNumber(tag);
                 file.require(field <= fieldMax && count < FIELD_COUNT_MAX, "a record has unexpected fields");
                 switch (WireFormat.getTagWireType(tag)) {
-                    case WireFormat.WIRETYPE_VARINT -> numbers.put(field, in.readInt64());
-                    case WireFormat.WIRETYPE_LENGTH_DELIMITED ->
-                        strings.computeIfAbsent(field, unused -> new ArrayList<>())
-                                .add(in.readByteArray());
+                    case WireFormat.WIRETYPE_VARINT -> numbers[field] = in.readInt64();
+                    case WireFormat.WIRETYPE_LENGTH_DELIMITED -> strings.add(new Bytes(field, in.readByteArray()));
                     default -> throw file.damaged("a record has a field of an unexpected type", null);
                 }
             }
@@ -37,15 +37,19 @@ final class ProtoFields {
     }
 
     long number(int field) {
-        return numbers.getOrDefault(field, 0L);
+        return numbers[field];
     }
 
     byte[] bytes(int field) {
-        List<byte[]> all = repeated(field);
-        return all.isEmpty() ? new byte[0] : all.get(all.size() - 1);
+        for (int i = strings.size() - 1; i >= 0; i--) {
+            if (strings.get(i).field == field) {
+                return strings.get(i).content;
+            }
+        }
+        return new byte[0];
     }
 
     List<byte[]> repeated(int field) {
-        return strings.getOrDefault(field, List.of());
+        return strings.stream().filter(string -> string.field == field).map(Bytes::content).toList();
     }
 }

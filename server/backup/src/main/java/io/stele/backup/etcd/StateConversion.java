@@ -20,6 +20,7 @@ import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.storage.page.PageStore;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Copies etcd's database into an empty page store and verifies the copy. The result depends only on the file, so
@@ -52,14 +53,20 @@ final class StateConversion {
 
     void run() {
         metadata.compactRevision(database.compactRevision());
-        database.leases(this::grant);
-        metadata.revision(database.versions(this::copy));
-        history.finish(digest, leases, this::replaceMissingLease);
+        store.beginBatch();
+        try {
+            database.leases(this::grant);
+            metadata.revision(database.versions(this::copy));
+            history.finish(digest, leases, this::replaceMissingLease);
+        } finally {
+            store.endBatch();
+        }
         copyAuth();
         metadata.digest(digest.low(), digest.high());
         metadata.applied(StateBootstrap.LOG_INDEX, StateBootstrap.TERM);
 
-        database.versions(this::verify);
+        Predicate<HistoryImport.Version> isStored = history.comparison();
+        database.versions(version -> verify(version, isStored));
         try (KeyIndex index = new AbsentKeyIndex()) {
             List<String> problems = StateCheck.run(new StateMachine(store, index, new MachineLimits()));
             require(problems.isEmpty(), "the converted state is inconsistent: " + problems);
@@ -124,8 +131,8 @@ final class StateConversion {
         }
     }
 
-    private void verify(HistoryImport.Version version) {
-        if (!history.holds(version)) {
+    private void verify(HistoryImport.Version version, Predicate<HistoryImport.Version> isStored) {
+        if (!isStored.test(version)) {
             throw refused("the copy of revision " + version.main() + " differs from the snapshot");
         }
         if (++verifiedCount % PROGRESS_VERSIONS == 0) {

@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -93,6 +94,31 @@ class EtcdExportTest {
             }
         }
         assertTrue(listedCount > 0, "no version was listed as compacted");
+    }
+
+    /** Appends keep their pages open, while the other changes split, shrink and overwrite leaves of the same trees. */
+    @Test
+    void shouldRestoreAscendingKeysAmongOverwritesAndDeletions() throws IOException {
+        Random random = new Random(1);
+        state.ask(new Request.LeaseGrant(7, 100));
+        for (int last = 10_000; last < 13_000; last++) {
+            String other = "key" + random.nextInt(10_000, last + 1);
+            state.ask(Request.put("key" + last, "v".repeat(random.nextInt(300)), random.nextBoolean() ? 7 : 0));
+            switch (random.nextInt(8)) {
+                case 0 -> state.ask(Request.delete(other));
+                case 1 -> state.ask(Request.deleteRange(other.substring(0, 7), other));
+                case 2, 3, 4 -> state.ask(Request.put(other, "w".repeat(random.nextInt(2000))));
+                default -> {}
+            }
+        }
+        byte[] original = export(state);
+        try (MachineFixture restored = load(file, true)) {
+            for (long at = state.machine().revision(); at > 0; at -= 1000) {
+                Request all = Request.rangeAt("\0", "\0", at);
+                assertEquals(state.ask(all), restored.ask(all));
+            }
+            assertArrayEquals(original, export(restored));
+        }
     }
 
     @Test

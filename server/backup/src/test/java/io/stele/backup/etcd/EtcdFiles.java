@@ -23,6 +23,7 @@ final class EtcdFiles {
     static MachineFixture load(Path file, boolean checksHash) {
         try (EtcdSnapshot snapshot = EtcdSnapshot.open(file, checksHash, line -> {})) {
             MachineFixture state = new MachineFixture();
+            state.store().expectBulkLoad(); // as a restore does
             snapshot.load(state.store());
             state.checkpointAndRestart();
             state.settle();

@@ -1,5 +1,6 @@
 package io.stele.machine.kv;
 
+import io.stele.machine.record.Bytes;
 import io.stele.machine.record.KeyDescriptor;
 import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineMetadata;
@@ -10,8 +11,10 @@ import io.stele.machine.record.TombstoneDescriptor;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
+import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -67,8 +70,10 @@ public final class HistoryImport {
             tombstones.put(key, 0, key.capacity(), entry, 0, TombstoneDescriptor.LENGTH, false);
             keys.remove(key, 0, key.capacity());
         } else {
-            keys.put(key, 0, key.capacity(), entry, 0, KeyDescriptor.encode(entry, 0, next), true);
-            tombstones.remove(key, 0, key.capacity());
+            keys.putSought(entry, 0, KeyDescriptor.encode(entry, 0, next), true);
+            if (previous != null && previous.version == 0) {
+                tombstones.remove(key, 0, key.capacity());
+            }
         }
     }
 
@@ -90,28 +95,39 @@ public final class HistoryImport {
         }
     }
 
-    /** Whether the store holds exactly this version. */
-    public boolean holds(Version version) {
+    /** Returns a test of whether the store holds exactly a version. It must get all versions, in revision order. */
+    public Predicate<Version> comparison() {
+        Cursor cursor = revisions.cursor();
+        cursor.first();
         RevisionView stored = new RevisionView();
-        RevisionDescriptor.encodeKey(revisionKey, 0, version.main(), version.sub());
-        if (!revisions.get(revisionKey, 0, RevisionDescriptor.KEY_LENGTH, stored.slice)) {
-            return false;
-        }
-        stored.wrap();
-        return version.equals(new Version(
-                version.main(),
-                version.sub(),
-                new UnsafeBuffer(stored.buffer(), stored.keyOffset(), stored.keyLength()),
-                new UnsafeBuffer(stored.buffer(), stored.valueOffset(), stored.valueLength()),
-                stored.createRevision(),
-                stored.version(),
-                stored.lease()));
+        return version -> {
+            if (!cursor.valid()) {
+                return false;
+            }
+            Slice at = cursor.key();
+            Slice value = cursor.value();
+            stored.slice.wrap(value.buffer(), value.offset(), value.length());
+            stored.wrap();
+            boolean isSame = RevisionDescriptor.main(at.buffer(), at.offset()) == version.main()
+                    && RevisionDescriptor.sub(at.buffer(), at.offset()) == version.sub()
+                    && stored.createRevision() == version.createRevision()
+                    && stored.version() == version.version()
+                    && stored.lease() == version.lease()
+                    && isEqual(version.key(), stored, stored.keyOffset(), stored.keyLength())
+                    && isEqual(version.value(), stored, stored.valueOffset(), stored.valueLength());
+            cursor.next();
+            return isSame;
+        };
     }
 
-    /** The key's newest version or tombstone so far, or null. */
+    private static boolean isEqual(DirectBuffer whole, RevisionView stored, int offset, int length) {
+        return Bytes.equal(whole, 0, whole.capacity(), stored.buffer(), offset, length);
+    }
+
+    /** The key's newest version or tombstone so far, or null. A put of the key need not search again. */
     private KeyRecord newest(DirectBuffer key) {
         KeyRecord record = new KeyRecord();
-        if (keys.get(key, 0, key.capacity(), slice)) {
+        if (keys.seekForPut(key, 0, key.capacity(), slice)) {
             KeyDescriptor.decode(slice, record);
         } else if (tombstones.get(key, 0, key.capacity(), slice)) {
             TombstoneDescriptor.decode(slice, record);
