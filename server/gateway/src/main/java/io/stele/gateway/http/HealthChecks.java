@@ -43,6 +43,7 @@ final class HealthChecks {
         boolean serializable =
                 parameters.getOrDefault("serializable", List.of()).contains("true");
         List<String> excluded = parameters.getOrDefault("exclude", List.of());
+        Read read = new Read(serializable);
         status(status -> {
             String alarm = alarm(status, excluded);
             if (status.problem() == MemberProblem.DECLARED_LOST) {
@@ -54,10 +55,7 @@ final class HealthChecks {
             } else if (writeFailure(status) != null && !serializable) {
                 sendHealth(call, writeFailure(status) + lostWrites(status));
             } else {
-                read(
-                        serializable,
-                        failure ->
-                                sendHealth(call, failure == null ? null : "RANGE ERROR:" + PageRoutes.text(failure)));
+                read.then(failure -> sendHealth(call, failure == null ? null : "RANGE ERROR:" + PageRoutes.text(failure)));
             }
         });
     }
@@ -137,6 +135,8 @@ final class HealthChecks {
         private final List<String> names;
         private final Verdict verdict;
         private final String[] lines;
+        private Read serializable;
+        private Read linearizable;
         private int doneCount;
         private boolean passed = true;
 
@@ -151,6 +151,8 @@ final class HealthChecks {
             if (names.isEmpty()) {
                 verdict.onDone("", true);
             } else {
+                serializable = names.contains("serializable_read") ? new Read(true) : null;
+                linearizable = names.contains("linearizable_read") ? new Read(false) : null;
                 status(status -> names.forEach(name -> check(name, status, failure -> onChecked(name, failure))));
             }
         }
@@ -169,7 +171,7 @@ final class HealthChecks {
             switch (name) {
                 case "serializable_read" -> {
                     if (!status.isDiskStalled()) { // otherwise the read might hang too
-                        read(true, failure -> done.accept(isExcused(failure) ? null : textOrNull(failure)));
+                        serializable.then(failure -> done.accept(isExcused(failure) ? null : textOrNull(failure)));
                     } else {
                         // A restart does not help a disk that is slow.
                         boolean isAlive = root.equals("/livez") && status.problem() != MemberProblem.DISK_HUNG;
@@ -178,7 +180,7 @@ final class HealthChecks {
                 }
                 case "linearizable_read" -> {
                     if (writeFailure(status) == null) {
-                        read(false, failure -> done.accept(textOrNull(failure)));
+                        linearizable.then(failure -> done.accept(textOrNull(failure)));
                     } else {
                         done.accept(writeFailure(status));
                     }
@@ -202,22 +204,47 @@ final class HealthChecks {
 
     // ---- requests to the node
 
-    /** Attempts a read, and calls back with the failure or null. */
-    private void read(boolean serializable, Consumer<Status> done) {
-        RangeRequest request = RangeRequest.newBuilder()
-                .setKey(FIRST_KEY)
-                .setRangeEnd(FIRST_KEY)
-                .setCountOnly(true)
-                .setSerializable(serializable)
-                .build();
-        attempt(node.writer().range(request), failure -> {
-            if (failure != null && Statuses.is(failure, ApiError.NOT_FOR_LEARNER)) {
-                // A learner refuses linearizable reads but is not unhealthy. A member list also needs a read index.
-                attempt(node.writer().memberList(true), done);
-            } else {
+    /**
+     * A read that leaves together with the request for the status, so that the node wakes once for both. The status
+     * decides whether a check waits for it.
+     */
+    private final class Read {
+        private Consumer<Status> waiter;
+        private boolean isDone;
+        private Status failure;
+
+        Read(boolean serializable) {
+            RangeRequest request = RangeRequest.newBuilder()
+                    .setKey(FIRST_KEY)
+                    .setRangeEnd(FIRST_KEY)
+                    .setCountOnly(true)
+                    .setSerializable(serializable)
+                    .build();
+            attempt(node.writer().range(request), refusal -> {
+                if (refusal != null && Statuses.is(refusal, ApiError.NOT_FOR_LEARNER)) {
+                    // A learner refuses linearizable reads but is not unhealthy. A member list also needs a read index.
+                    attempt(node.writer().memberList(true), this::onDone);
+                } else {
+                    onDone(refusal);
+                }
+            });
+        }
+
+        /** Calls back with the failure or null. */
+        void then(Consumer<Status> done) {
+            waiter = done;
+            if (isDone) {
                 done.accept(failure);
             }
-        });
+        }
+
+        private void onDone(Status result) {
+            isDone = true;
+            failure = result;
+            if (waiter != null) {
+                waiter.accept(result);
+            }
+        }
     }
 
     private void attempt(RequestWriter request, Consumer<Status> done) {
