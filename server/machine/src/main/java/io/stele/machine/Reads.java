@@ -63,7 +63,9 @@ public final class Reads {
 
     Reads(StateParts state) {
         points = new PointReads(state.space);
-        txn = new Txn(state.space, state.leases, state.operations, state.txnScan, points);
+        pageCounts = new PageCounts(state.space);
+        RangeScan txnScan = new RangeScan(state.space, state.limits, state.txnSortBudget, pageCounts);
+        txn = new Txn(state.space, state.leases, state.operations, txnScan, points);
         request = new CurrentRequest(state, txn);
         sequence = request.sequence;
         limits = state.limits;
@@ -76,7 +78,6 @@ public final class Reads {
         systemOperations = state.systemOperations;
         sortBudget = new SortBudget(limits.sortedRowsMax());
         store = state.store;
-        pageCounts = new PageCounts(space);
         dryRunScan = new RangeScan(space, limits, sortBudget, pageCounts);
     }
 

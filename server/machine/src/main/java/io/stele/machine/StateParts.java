@@ -47,6 +47,7 @@ final class StateParts {
     final KeySpace space;
     final Indexes indexes;
     final Operations operations;
+    final SortBudget txnSortBudget;
     final RangeScan txnScan;
     final Txn txn;
     final Compactor compactor;
@@ -77,7 +78,7 @@ final class StateParts {
         operations = new Operations(space, leases, counts);
         leaseOperations = new LeaseOperations(leases, space, operations, counts);
         // A transaction's reply is stored, so it must not depend on other reads on this member.
-        SortBudget txnSortBudget = new SortBudget(limits.sortedRowsMax());
+        txnSortBudget = new SortBudget(limits.sortedRowsMax());
         txnScan = new RangeScan(space, limits, txnSortBudget, null);
         txn = new Txn(space, leases, operations, txnScan, null);
         compactor = new Compactor(space, metadata);

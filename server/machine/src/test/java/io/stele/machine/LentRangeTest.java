@@ -85,7 +85,7 @@ final class LentRangeTest {
             while (fixture.encoder.length() == 0) {
                 fixture.next(scan, 1);
             }
-            read = new MeasuredRead(scan);
+            read = new MeasuredRead(scan, fixture.encoder);
             while (read.lengths() == null) {
                 fixture.next(read, SLICE_BYTES);
             }

@@ -1,8 +1,9 @@
 package io.stele.machine.kv;
 
-import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.ExtentPlace;
+import io.stele.storage.page.layout.Slice;
 import java.util.ArrayDeque;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -14,9 +15,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   | main | sub | head length | place length | head | [place] |
  * </pre>
  *
- * <p>The head is the version's header and key, and without a place also its value.
+ * <p>The head is the version's header and key, and without a place also its value. If main is
+ * {@link #ENCODED}, it is a KeyValue message instead.
  */
 final class FoundVersions {
+    /** No version has this revision. */
+    static final long ENCODED = 0;
+
     private static final int SUB = 8;
     private static final int HEAD_LENGTH = 12;
     private static final int PLACE_LENGTH = 16;
@@ -26,6 +31,7 @@ final class FoundVersions {
     private final Pool pool;
     private final long poolBytesMax;
     private final ArrayDeque<Chunk> chunks = new ArrayDeque<>(1);
+    private final Slice encoded = new Slice();
     private int count;
     private boolean isComplete = true;
 
@@ -79,9 +85,13 @@ final class FoundVersions {
         return count;
     }
 
+    void addEncoded(DirectBuffer pair, int offset, int length) {
+        add(ENCODED, 0, encoded.wrap(pair, offset, length), null);
+    }
+
     /** {@code place} is null if {@code head} is the whole version. */
-    void add(long main, int sub, RevisionView head, ExtentPlace place) {
-        int headLength = head.slice.length();
+    void add(long main, int sub, Slice head, ExtentPlace place) {
+        int headLength = head.length();
         int placeLength = place == null ? 0 : ExtentPlace.ENCODED_LENGTH;
         Chunk chunk = isComplete ? chunkFor(HEAD + headLength + placeLength) : null;
         if (chunk == null) {
@@ -94,7 +104,7 @@ final class FoundVersions {
         buffer.putInt(chunk.end + SUB, sub);
         buffer.putInt(chunk.end + HEAD_LENGTH, headLength);
         buffer.putInt(chunk.end + PLACE_LENGTH, placeLength);
-        buffer.putBytes(chunk.end + HEAD, head.buffer(), head.slice.offset(), headLength);
+        buffer.putBytes(chunk.end + HEAD, head.buffer(), head.offset(), headLength);
         if (place != null) {
             place.encode(buffer, chunk.end + HEAD + headLength);
         }
@@ -123,12 +133,11 @@ final class FoundVersions {
     }
 
     /** Takes the first version; true if it has a place. Its head is valid until the next {@link #add} to any queue. */
-    boolean take(RevisionView head, ExtentPlace place) {
+    boolean take(Slice head, ExtentPlace place) {
         Chunk chunk = chunks.getFirst();
         int headLength = chunk.buffer.getInt(chunk.begin + HEAD_LENGTH);
         boolean hasPlace = chunk.buffer.getInt(chunk.begin + PLACE_LENGTH) > 0;
-        head.slice.wrap(chunk.buffer, chunk.begin + HEAD, headLength);
-        head.wrap();
+        head.wrap(chunk.buffer, chunk.begin + HEAD, headLength);
         if (hasPlace) {
             place.decode(chunk.buffer, chunk.begin + HEAD + headLength);
         }

@@ -8,8 +8,8 @@ import io.stele.storage.page.io.Fetch;
 import org.agrona.DirectBuffer;
 
 /**
- * Starts a read again and runs it twice: first to measure its items, which writes nothing and reads no values, and then
- * to write them. It is for replies with one head.
+ * Runs a read twice: first to measure its items, which writes nothing and reads no long values, and then to write them.
+ * It is for replies with one head.
  */
 public final class MeasuredRead implements SlicedRead {
     private final SlicedRead read;
@@ -17,10 +17,11 @@ public final class MeasuredRead implements SlicedRead {
     private DirectBuffer head;
     private boolean isMeasured;
 
-    /** Takes over a read that has written a slice, which the caller discards. */
-    public MeasuredRead(SlicedRead read) {
+    /** Takes over a read that has written its first items into {@code slice}, and empties that. */
+    public MeasuredRead(SlicedRead read, ReplyEncoder slice) {
         this.read = read;
-        read.rewind(true);
+        read.beginMeasuring(slice, lengths);
+        slice.reset();
     }
 
     @Override

@@ -19,7 +19,7 @@ final class RangeCounter {
     /** Changes that are worth undoing one by one. */
     private final int changesMax;
 
-    /** False in a transaction. Its stored reply shows whether the count was known, and is part of the digest. */
+    /** False in an apply: a stored reply shows whether the count was known, and is part of the digest. */
     private final boolean prefersShortScan;
 
     private final Cursor revisionCursor;
@@ -41,7 +41,8 @@ final class RangeCounter {
     }
 
     /** The number of keys, or -1 if they have to be scanned. A single key is not counted here. */
-    long count(KeyRange range, long revision) {
+    long count(RangeQuery query, long revision) {
+        KeyRange range = query.range();
         if (range.isSingleKey()) {
             return -1;
         }
@@ -55,6 +56,9 @@ final class RangeCounter {
         long now = space.count(range);
         if (revision == newest) {
             return now;
+        }
+        if (prefersShortScan && now > 0 && !query.countOnly && query.pairLimit == Long.MAX_VALUE) {
+            return -1; // the scan passes every row anyway
         }
         rowCount = now;
         hasTombstone = prefersShortScan && tombstoneCursor.seek(range.buffer(), range.keyOffset(), range.keyLength());

@@ -2,11 +2,12 @@ package io.stele.machine.kv;
 
 import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineLimits;
-import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
+import io.stele.protocol.MessageSequence;
+import io.stele.protocol.ReplyLengths;
+import io.stele.protocol.codec.KeyValueDecoder;
 import io.stele.storage.page.ExtentPlace;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Writes the pairs of one range. Of a value in an extent it finds only the place, if the reply
@@ -18,7 +19,6 @@ final class RangePairs {
     private final KeySpace space;
     private final RevisionView version = new RevisionView();
     private final ExtentPlace place = new ExtentPlace();
-    private final ExpandableArrayBuffer keyOnly = new ExpandableArrayBuffer();
     private final MachineLimits limits;
     private long extentBytes;
 
@@ -41,20 +41,42 @@ final class RangePairs {
 
     /** Likewise without the value. */
     void writeKey(DirectBuffer key, int offset, int length, KeyRecord row, ReplyEncoder reply) {
-        reply.keyOnly(key, offset, length, row.createRevision, row.modRevision, row.version, row.lease);
+        int at = reply.length();
+        reply.encodeKeyOnly(key, offset, length, row.createRevision, row.modRevision, row.version, row.lease);
         if (reply.measured() != null) {
-            int headerLength = RevisionDescriptor.encodeHeader(keyOnly, row, null, length);
-            keyOnly.putBytes(headerLength, key, offset, length);
-            version.slice.wrap(keyOnly, 0, headerLength + length);
-            found.add(row.modRevision, 0, version, null);
+            reply.measured().addPair(length, 0, row.createRevision, row.modRevision, row.version, row.lease);
+            found.addEncoded(reply.buffer(), at, reply.length() - at);
+            reply.cancel(at);
         }
+    }
+
+    /** Measures and keeps the pairs of a range's frame, unless it has values that are lent or may be cut. */
+    boolean tryKeep(ReplyEncoder frame, ReplyLengths lengths) {
+        if (frame.loan() != null || !frame.longValues.isEmpty()) {
+            return false;
+        }
+        MessageSequence messages = new MessageSequence().first(frame.buffer(), 0, frame.length());
+        KeyValueDecoder pair = new KeyValueDecoder();
+        while (messages.next()) {
+            int keyLength = messages.decode(pair).skipKey();
+            lengths.addPair(
+                    keyLength, pair.skipValue(), pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
+            found.addEncoded(frame.buffer(), messages.messageOffset(), messages.messageLength());
+        }
+        return true;
     }
 
     /** Writes the first pair of {@link #found}. */
     void writeFound(ReplyEncoder reply, boolean mayLend) {
         long main = found.main();
         int sub = found.sub();
-        if (!found.take(version, place)) {
+        boolean hasPlace = found.take(version.slice, place);
+        if (main == FoundVersions.ENCODED) {
+            reply.append(version.buffer(), version.slice.offset(), version.slice.length());
+            return;
+        }
+        version.wrap();
+        if (!hasPlace) {
             reply.keyValue(version, main, sub);
         } else if (!mayLend || !space.extents.isCurrent(place) || !lend(main, sub, reply)) {
             write(main, sub, reply, mayLend);
@@ -68,7 +90,7 @@ final class RangePairs {
     }
 
     private void measure(long main, int sub, ReplyEncoder reply) {
-        found.add(main, sub, version, lookUp(main, sub) ? place : null);
+        found.add(main, sub, version.slice, lookUp(main, sub) ? place : null);
         int length = space.revisions.foundValueLength() - (version.valueOffset() - version.slice.offset());
         reply.measured()
                 .addPair(

@@ -5,6 +5,7 @@ import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.MessageSequence;
+import io.stele.protocol.ReplyLengths;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.protocol.codec.SortOrder;
 import io.stele.protocol.codec.SortTarget;
@@ -57,7 +58,7 @@ public final class RangeScan implements SlicedRead {
     private final RangePrefetcher prefetcher;
     private final RevisionView content = new RevisionView();
 
-    /** Null for the scans of a transaction. */
+    /** Null for the scans of a transaction that is applied, and of an outline. */
     private final PageCounts pageCounts;
 
     /** The row that has been found and not written yet, with its key if only keys are wanted. */
@@ -162,6 +163,14 @@ public final class RangeScan implements SlicedRead {
     }
 
     @Override
+    public void beginMeasuring(ReplyEncoder slice, ReplyLengths lengths) {
+        isMeasuring = true;
+        if (!pairs.tryKeep(slice, lengths)) {
+            rewind(true);
+        }
+    }
+
+    @Override
     public void rewind(boolean onlyMeasures) {
         isMeasuring = onlyMeasures;
         if (state == State.DONE) {
@@ -183,10 +192,10 @@ public final class RangeScan implements SlicedRead {
         KeyRange range = query.range();
         int rowsMax = (int) Math.min(PageCounts.GAP_ROWS_MAX, space.revision() - atRevision);
         if (rowsMax == 0 || pageCounts == null || range.isSingleKey() || range.isEmptyRange()) {
-            return counter.count(range, atRevision);
+            return counter.count(query, atRevision);
         }
         long count = pageCounts.count(range, atRevision, rowsMax);
-        count = count < 0 ? counter.count(range, atRevision) : count;
+        count = count < 0 ? counter.count(query, atRevision) : count;
         boolean mayReadMore = count < 0 && rowsMax < PageCounts.GAP_ROWS_MAX;
         return mayReadMore ? pageCounts.count(range, atRevision, PageCounts.GAP_ROWS_MAX) : count;
     }

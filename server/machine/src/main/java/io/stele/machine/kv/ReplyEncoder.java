@@ -623,8 +623,14 @@ public final class ReplyEncoder {
             DirectBuffer key, int offset, int length, long createRevision, long modRevision, long version, long lease) {
         if (measured != null) {
             measured.addPair(length, 0, createRevision, modRevision, version, lease);
-            return;
+        } else {
+            encodeKeyOnly(key, offset, length, createRevision, modRevision, version, lease);
         }
+    }
+
+    /** Writes such a pair even while items are being measured. */
+    void encodeKeyOnly(
+            DirectBuffer key, int offset, int length, long createRevision, long modRevision, long version, long lease) {
         keyValue.wrapAndApplyHeader(buffer, position, header);
         keyValue.createRevision(createRevision).modRevision(modRevision);
         keyValue.version(version).lease(lease);

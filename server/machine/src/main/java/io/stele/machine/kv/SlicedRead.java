@@ -24,6 +24,14 @@ public interface SlicedRead extends AutoCloseable {
         throw new UnsupportedOperationException("this read is not measured from outside");
     }
 
+    /**
+     * Prepares to measure the items. {@code slice} has all that were written so far. A read that can keep them adds
+     * them to {@code lengths} and goes on; any other starts again. Only {@link MeasuredRead} calls it.
+     */
+    default void beginMeasuring(ReplyEncoder slice, ReplyLengths lengths) {
+        rewind(true);
+    }
+
     /** What the reply will contain, from the moment that it has been measured; otherwise null. */
     default ReplyLengths lengths() {
         return null;

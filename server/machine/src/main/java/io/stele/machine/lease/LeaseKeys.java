@@ -46,10 +46,10 @@ final class LeaseKeys implements SlicedRead {
         long end = Math.min(keyCount, writtenCount + keysPerSlice);
         while (writtenCount < end) {
             boolean isOnKey = writtenCount++ == 0 ? cursor.seek(prefix, 0, prefix.capacity()) : cursor.next();
-            if (!isOnKey || !Bytes.startsWith(cursor.key(), prefix, prefix.capacity())) {
+            Slice key = isOnKey ? cursor.key() : null;
+            if (key == null || !Bytes.startsWith(key, prefix, prefix.capacity())) {
                 throw new IllegalStateException("a lease has fewer than its " + keyCount + " keys");
             }
-            Slice key = cursor.key();
             reply.key(key.buffer(), key.offset() + prefix.capacity(), key.length() - prefix.capacity());
             if (reply.length() >= bytes) {
                 break;

@@ -502,8 +502,7 @@ final class LongReplies {
         ReplyLengths lengths = reply.read().lengths();
         if (lengths == null) {
             if (slice.length() > 0) { // only now is it certain that the reply takes several frames
-                slice.reset();
-                reply.measure();
+                reply.measure(slice);
             }
         } else {
             reply.recipient.pace().announce(lengths);

@@ -2,6 +2,7 @@ package io.stele.node.request;
 
 import io.stele.machine.kv.CutValues;
 import io.stele.machine.kv.MeasuredRead;
+import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.node.envelope.Envelope;
 import io.stele.node.usage.Account;
@@ -120,10 +121,10 @@ final class LongReply implements ConcurrencyLimit.Request {
                 || recipient.pace().isOpen();
     }
 
-    /** Starts again, with a pass that only measures. */
-    void measure() {
+    /** Takes back its first slice, and goes on with a pass that only measures. */
+    void measure(ReplyEncoder slice) {
         assert state == State.PREPARING;
-        read = new MeasuredRead(read);
+        read = new MeasuredRead(read, slice);
     }
 
     /** A frame is about to be sent. {@code cut}: the values that were cut from it, or null. */

@@ -13,6 +13,7 @@ import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.ReplyCodec;
 import io.stele.machine.model.Request;
+import io.stele.protocol.ReplyLengths;
 import io.stele.machine.model.RequestCodec;
 import io.stele.machine.model.RequestGenerator;
 import io.stele.machine.record.KeyRecord;
@@ -74,7 +75,8 @@ class DifferentialTest {
                 }
                 for (int i = 0; i < 60; i++) {
                     Request.Range range = longRange(model.revision(), random);
-                    assertEquals(expect(model, range), measured(fixture, range), "seed " + seed + " " + range);
+                    Reply reply = measured(fixture, range, 1 + random.nextInt(2) * random.nextInt(10_000));
+                    assertEquals(expect(model, range), reply, "seed " + seed + " " + range);
                     Request.Operation put = new Request.Put("k" + i, values.get(i), 0, true, false, false);
                     Request txn = new Request.Txn(
                             List.of(), List.of(range, put, longRange(model.revision(), random)), List.of());
@@ -109,14 +111,28 @@ class DifferentialTest {
     }
 
     /** Reads as the node does for a gRPC client. */
-    private static Reply measured(MachineFixture fixture, Request range) {
-        SlicedRead read = fixture.startRead(range, 1);
+    private static Reply measured(MachineFixture fixture, Request range, int firstBytes) {
+        SlicedRead read = fixture.startRead(range, firstBytes);
         while (read != null && fixture.encoder.length() == 0) {
-            fixture.next(read, 1);
+            fixture.next(read, firstBytes);
         }
         if (read != null && !read.isDone()) {
-            fixture.encoder.reset();
-            read = new MeasuredRead(read);
+            MeasuredRead measured = new MeasuredRead(read, fixture.encoder);
+            Reply.Range reply = (Reply.Range) fixture.finish(measured, 5000);
+            ReplyLengths expected = new ReplyLengths();
+            for (Reply.Pair pair : reply.pairs()) {
+                expected.addPair(
+                        pair.key().length(),
+                        pair.value().length(),
+                        pair.create(),
+                        pair.mod(),
+                        pair.version(),
+                        pair.lease());
+            }
+            expected.endHead(fixture.encoder.buffer(), 0, 0);
+            assertEquals(expected.itemCount(0), measured.lengths().itemCount(0));
+            assertEquals(expected.itemsLength(0), measured.lengths().itemsLength(0));
+            return reply;
         }
         return fixture.finish(read, 5000);
     }
