@@ -145,7 +145,8 @@ public final class VersionChain {
      * positive, and both are unknown.
      */
     boolean goBack(KeyRecord record, long atRevision, int changeCount) {
-        boolean anchorIsPrevious = record.version > 1 && record.depth % FAN == 1 && record.anchorRevision != 0;
+        // Only a first version can follow a tombstone. A tombstone has the number 0.
+        boolean anchorIsPrevious = record.version != 1 && record.depth % FAN == 1 && record.anchorRevision != 0;
         if (anchorIsPrevious && !isAfter(record.anchorRevision, record.anchorSubRevision, atRevision, changeCount)) {
             main = record.anchorRevision;
             sub = record.anchorSubRevision;
