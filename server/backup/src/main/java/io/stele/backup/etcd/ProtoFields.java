@@ -50,6 +50,9 @@ final class ProtoFields {
     }
 
     List<byte[]> repeated(int field) {
-        return strings.stream().filter(string -> string.field == field).map(Bytes::content).toList();
+        return strings.stream()
+                .filter(string -> string.field == field)
+                .map(Bytes::content)
+                .toList();
     }
 }

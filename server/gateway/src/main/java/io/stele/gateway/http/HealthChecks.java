@@ -55,7 +55,8 @@ final class HealthChecks {
             } else if (writeFailure(status) != null && !serializable) {
                 sendHealth(call, writeFailure(status) + lostWrites(status));
             } else {
-                read.then(failure -> sendHealth(call, failure == null ? null : "RANGE ERROR:" + PageRoutes.text(failure)));
+                read.then(failure ->
+                        sendHealth(call, failure == null ? null : "RANGE ERROR:" + PageRoutes.text(failure)));
             }
         });
     }

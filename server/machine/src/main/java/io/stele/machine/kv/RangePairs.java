@@ -60,7 +60,12 @@ final class RangePairs {
         while (messages.next()) {
             int keyLength = messages.decode(pair).skipKey();
             lengths.addPair(
-                    keyLength, pair.skipValue(), pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
+                    keyLength,
+                    pair.skipValue(),
+                    pair.createRevision(),
+                    pair.modRevision(),
+                    pair.version(),
+                    pair.lease());
             found.addEncoded(frame.buffer(), messages.messageOffset(), messages.messageLength());
         }
         return true;
