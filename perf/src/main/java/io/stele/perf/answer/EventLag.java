@@ -39,6 +39,7 @@ final class EventLag implements Companion {
     private final Map<ByteBuffer, Integer> watchersByKey = new HashMap<>();
     private final BesideLane lags = new BesideLane(Workload.WATCH_LANE);
     private volatile Period period;
+    private volatile boolean isEnded;
     private volatile String lastLoss = "";
 
     /** The events of the values that were sent since a time. */
@@ -96,12 +97,17 @@ final class EventLag implements Companion {
     public void begin(boolean hasOthers) {
         period = new Period(clock.nanoTime(), new LongAdder());
         lags.reset();
+        isEnded = false;
+    }
+
+    @Override
+    public void end() {
+        isEnded = true;
     }
 
     /** Waits for the events of all acknowledged writes. Those that do not come count as failed requests. */
     @Override
     public PhaseResult addTo(PhaseResult result) {
-
         long endNs = clock.nanoTime() + Phase.TIMEOUT_NS;
         while (period.missing.sum() > 0 && clock.nanoTime() < endNs) {
             clock.parkUntil(clock.nanoTime() + LOOK_NS);
@@ -143,14 +149,15 @@ final class EventLag implements Companion {
         };
     }
 
+    /** A value that is sent after the load gets a time before the period, so that its events do not count. */
     private byte[] stamped(byte[] values, int offset, int length) {
         byte[] value = Arrays.copyOfRange(values, offset, offset + length);
-        ByteBuffer.wrap(value).putLong(clock.nanoTime());
+        ByteBuffer.wrap(value).putLong(isEnded ? period.beginNs - 1 : clock.nanoTime());
         return value;
     }
 
     private Completion expecting(byte[] key, int length, Completion completion) {
-        int events = watchers.ofPrefix() + watchersByKey.getOrDefault(ByteBuffer.wrap(key), 0);
+        int events = isEnded ? 0 : watchers.ofPrefix() + watchersByKey.getOrDefault(ByteBuffer.wrap(key), 0);
         LongAdder missing = period.missing;
         return Completion.of(
                 written -> {

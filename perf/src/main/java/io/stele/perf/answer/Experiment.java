@@ -249,6 +249,7 @@ public final class Experiment implements AutoCloseable {
             }
         };
         PhaseResult result = runner.measure(phase, progress.and(listener).and(seconds));
+        companions.forEach(Companion::end);
         if (fleet == null && isOverloaded(result)) {
             progress.begin("waiting for the cluster to recover");
             result = new RecoveryProbe(runner, connections(), timeoutNs(), clock).addTo(result, phase);

@@ -12,6 +12,9 @@ public interface Companion extends AutoCloseable {
     /** The measurement has run for so long. */
     default void onSecond(double seconds) {}
 
+    /** The measured load is over. Later operations only probe the cluster. */
+    default void end() {}
+
     /** Waits for what is still under way, and adds what has gone wrong since the measurement began. */
     PhaseResult addTo(PhaseResult result);
 

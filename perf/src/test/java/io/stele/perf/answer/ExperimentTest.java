@@ -93,6 +93,15 @@ class ExperimentTest implements ProgressDisplay {
     }
 
     @Test
+    void shouldLeaveTheEventsOfTheRecoveryProbeOutOfTheWatchLatency() throws InterruptedException {
+        PhaseResult result =
+                measureSlow("operations: {put: 1}\nwatchers: {prefix: 2}\nrate: 300\nduration: 1s\nwarm-up: 0s");
+        assertTrue(result.overload().hasRecovered());
+        assertEquals(600, result.beside().get("watch").getTotalCount());
+        assertEquals(Map.of(), result.errors());
+    }
+
+    @Test
     void shouldCountEveryConflictAndNameThemAsTheCause() throws InterruptedException {
 
         PhaseResult result =
