@@ -1,59 +1,72 @@
 package io.stele.perf.report;
 
 import io.stele.perf.report.Verdict.Check;
+import io.stele.perf.report.Verdict.Difference;
 import io.stele.perf.report.Verdict.Status;
 import java.util.ArrayList;
-import java.util.DoubleSummaryStatistics;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The sentence that says whether the candidate is better than the baseline. */
 final class Answer {
+    private static final int NAMED_MAX = 3;
+
     private Answer() {}
 
-    /** A verdict without checks has compared no figures. {@code isValid} is whether all rounds were. */
+    /**
+     * Has no full stop. A verdict without checks has compared no figures. {@code isValid} is whether all rounds were.
+     */
     static String of(String candidate, String baseline, Verdict verdict, boolean isValid) {
         if (verdict.checks().isEmpty()) {
             String relation = verdict.status() == Status.FAIL ? " is worse than " : " cannot be compared with ";
-            return candidate + relation + baseline + ": " + verdict.headline() + ".";
+            return candidate + relation + baseline + ": " + verdict.headline();
         }
-        List<Check> figures = verdict.checks().stream()
-                .filter(check -> check.difference() != null)
+        List<String> better = changes(verdict, check -> check.difference().better(), " better");
+        List<String> worse = changes(verdict, check -> check.status() == Status.FAIL, " worse");
+        List<String> unclear = verdict.checks().stream()
+                .filter(Check::undecided)
+                .map(check -> check.difference() == null
+                        ? check.condition()
+                        : check.difference().figure())
                 .toList();
-        List<Check> better =
-                figures.stream().filter(check -> check.difference().better()).toList();
-        List<Check> worse =
-                figures.stream().filter(check -> check.status() == Status.FAIL).toList();
-        String ofAll = " of " + figures.size() + " figures";
         List<String> reasons = new ArrayList<>();
         if (!better.isEmpty()) {
-            reasons.add(factors(better) + " better in " + better.size() + ofAll);
+            reasons.add(some(better));
         }
         if (!worse.isEmpty()) {
-            reasons.add(factors(worse) + " worse in " + worse.size() + ofAll);
+            reasons.add(some(worse));
         }
         verdict.checks().stream()
                 .filter(check -> check.status() == Status.FAIL && check.difference() == null)
                 .forEach(check -> reasons.add("only " + candidate + " misses '" + check.condition() + "'"));
-        long unclear = verdict.checks().stream().filter(Check::undecided).count();
-        if (unclear > 0) {
-            reasons.add("the data cannot decide on " + unclear + (reasons.isEmpty() ? ofAll : "")
-                    + " without a longer run");
+        if (!unclear.isEmpty()) {
+            reasons.add("without a longer run the data cannot decide on " + some(unclear));
         }
         String relation = verdict.status() == Status.FAIL
                 ? better.isEmpty() ? "worse" : "partly better and partly worse"
-                : better.isEmpty() ? "not clearly better or worse" : "better";
+                : better.isEmpty() || !unclear.isEmpty() ? "not clearly better or worse" : "better";
         return candidate + (isValid ? " is " : " seems ") + relation + " than " + baseline
-                + (reasons.isEmpty() ? "" : ": " + String.join(", and ", reasons)) + ".";
+                + (reasons.isEmpty() ? "" : ": " + String.join("; ", reasons));
     }
 
-    /** Such as "1.40 × to 3.10 ×". */
-    private static String factors(List<Check> checks) {
-        DoubleSummaryStatistics factors = checks.stream()
-                .mapToDouble(check -> check.difference().ratio())
-                .map(ratio -> Math.max(ratio, 1 / ratio))
-                .summaryStatistics();
-        String least = Figures.ratio(factors.getMin(), 1);
-        String most = Figures.ratio(factors.getMax(), 1);
-        return least.equals(most) ? most : least + " to " + most;
+    /** Such as "put p50 1.61 × better", with the largest change first. */
+    private static List<String> changes(Verdict verdict, Predicate<Check> applies, String direction) {
+        return verdict.checks().stream()
+                .filter(check -> check.difference() != null && applies.test(check))
+                .map(Check::difference)
+                .sorted(Comparator.comparingDouble(Answer::factor).reversed())
+                .map(each -> each.figure() + " " + Figures.ratio(factor(each), 1) + direction)
+                .toList();
+    }
+
+    private static double factor(Difference difference) {
+        return Math.max(difference.ratio(), 1 / difference.ratio());
+    }
+
+    private static String some(List<String> figures) {
+        return figures.size() <= NAMED_MAX
+                ? String.join(", ", figures)
+                : String.join(", ", figures.subList(0, NAMED_MAX)) + " and " + (figures.size() - NAMED_MAX) + " more";
     }
 }

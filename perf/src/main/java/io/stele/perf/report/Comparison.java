@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -41,18 +40,29 @@ public final class Comparison {
         return candidate.name();
     }
 
-    /** One figure of a chart. The check is that of the regression verdict. */
-    private record Row(String figure, double before, double after, Optional<Check> check) {
+    /** One figure of a chart. */
+    private record Row(String figure, double before, double after, String change) {
         String label() {
             return figure.substring(figure.lastIndexOf(' ') + 1);
         }
+    }
 
-        String change() {
-            return check.map(each -> each.difference().text()
-                            + (each.difference().better() ? ", better" : "")
-                            + (each.holds() ? "" : each.undecided() ? ", UNCLEAR" : ", WORSE"))
-                    .orElse("not judged");
+    /** What the regression verdict says about a figure, or why it says nothing. */
+    private static String change(Verdict verdict, String figure) {
+        for (Check check : verdict.checks()) {
+            if (check.difference() != null && check.difference().figure().equals(figure)) {
+                String word = switch (check.status()) {
+                    case PASS -> check.difference().better() ? "better" : "not worse";
+                    case FAIL -> "WORSE";
+                    case INVALID -> "UNCLEAR";
+                };
+                return check.difference().text() + ", " + word;
+            }
         }
+        if (verdict.checks().isEmpty()) {
+            return "not judged";
+        }
+        return figure.equals("p50") ? "judged for each operation" : "too few samples to judge";
     }
 
     /** One operation, or all together. {@code lane} is null for the latter. */
@@ -63,10 +73,7 @@ public final class Comparison {
                 figure,
                 before.getOrDefault(figure, Double.NaN),
                 after.getOrDefault(figure, Double.NaN),
-                verdict.checks().stream()
-                        .filter(check -> check.difference() != null
-                                && check.difference().figure().equals(figure))
-                        .findFirst());
+                change(verdict, figure));
         Summary run = baseline.middle();
         List<Operation> operations = new ArrayList<>();
         for (String lane : run.byOperation().keySet()) {
@@ -93,11 +100,19 @@ public final class Comparison {
     private String answer(Verdict verdict) {
         String protocol = Contender.protocol(baseline.middle());
         boolean isCommon = !protocol.isEmpty() && protocol.equals(Contender.protocol(candidate.middle()));
-        return Answer.of(
+        String answer = Answer.of(
                 candidate.name(),
                 baseline.name() + (isCommon ? ", both" + protocol : ""),
                 verdict,
                 sides().allMatch(side -> side.invalid().isEmpty()));
+        long missed = conditions()
+                .filter(each -> sides().allMatch(side -> side.misses(each)))
+                .count();
+        return answer + (missed == 0 ? "" : "; both miss " + missed + " of " + conditions().count() + " thresholds") + ".";
+    }
+
+    private Stream<String> conditions() {
+        return sides().flatMap(Contender::checks).map(Check::condition).distinct();
     }
 
     /** Why the figures do not describe the servers. */
@@ -113,9 +128,7 @@ public final class Comparison {
 
     /** Each condition of the runs, as the given function writes it, and a cell for each side. */
     private List<List<String>> thresholds(Function<String, String> name, Function<Check, String> cell) {
-        return sides().flatMap(Contender::checks)
-                .map(Check::condition)
-                .distinct()
+        return conditions()
                 .map(each ->
                         row(name.apply(each), side -> side.check(each).map(cell).orElse(Figures.NONE)))
                 .toList();

@@ -41,6 +41,10 @@ record Contender(String name, List<Summary> runs) {
                 .min(Comparator.comparingInt(check -> check.holds() ? 2 : check.undecided() ? 1 : 0));
     }
 
+    boolean misses(String condition) {
+        return checks().anyMatch(check -> check.condition().equals(condition) && check.status() == Verdict.Status.FAIL);
+    }
+
     Optional<String> invalid() {
         return runs.stream()
                 .flatMap(run -> run.invalid().stream())

@@ -59,7 +59,7 @@ public record Verdict(Status status, String headline, List<Check> checks, List<S
         }
 
         String htmlCell() {
-            return Html.escape(measured) + " " + htmlMark();
+            return Html.escape(measured) + ": " + htmlMark();
         }
     }
 

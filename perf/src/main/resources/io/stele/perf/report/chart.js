@@ -23,12 +23,14 @@ window.plot = ({label, x, y, lines, limits}) => {
     ? [0, Math.max(max, ...also) * 1.05 || 1] : uPlot.rangeLog(Math.min(min, ...also), Math.max(max, ...also), 10, true)});
   const drawLimits = ({ctx, bbox, valToPos}) => limits.forEach((limit, i) => {
     const top = valToPos(limit.y, 'y', true);
+    // Curves of percentiles rise steeply at the left, and those against load at the right.
+    const isRight = (i % 2 === 0) === (x === 'NINES');
     ctx.save();
-    Object.assign(ctx, {fillStyle: color('--bad')(), textAlign: i % 2 ? 'right' : 'left', textBaseline: 'bottom'});
+    Object.assign(ctx, {fillStyle: color('--bad')(), textAlign: isRight ? 'right' : 'left', textBaseline: 'bottom'});
     for (let left = 0; left < bbox.width; left += 5) {
       ctx.fillRect(bbox.left + left, top, 2, uPlot.pxRatio);
     }
-    ctx.fillText(limit.name, bbox.left + (i % 2 ? bbox.width - 4 : 4), top - 2);
+    ctx.fillText(limit.name, bbox.left + (isRight ? bbox.width - 4 : 4), top - 2);
     ctx.restore();
   });
   const chart = new uPlot({

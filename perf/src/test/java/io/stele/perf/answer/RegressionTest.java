@@ -224,9 +224,9 @@ class RegressionTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "10 | 50 | 999 | is better than fake (baseline): 2.00 × better in 2 of 3 figures.",
+                "10 | 50 | 999 | is better than fake (baseline): p50 2.00 × better, p99 2.00 × better.",
                 "19 | 50 | 999 | is not clearly better or worse than fake (baseline).",
-                "40 | 50 | 999 | is worse than fake (baseline): 2.00 × worse in 2 of 3 figures.",
+                "40 | 50 | 999 | is worse than fake (baseline): p50 2.00 × worse, p99 2.00 × worse.",
                 "10 | 50 | 200 | is worse than fake (baseline): 1 requests to new failed or were never sent.",
                 "10 | 60 | 999 | cannot be compared with fake (baseline): the runs had different loads."
             })

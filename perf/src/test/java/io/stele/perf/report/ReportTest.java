@@ -249,7 +249,7 @@ class ReportTest {
         var gain = new Verdict.Difference("put p99", 0.25, 0.2, 0.3, true);
         Verdict verdict = new Verdict(
                 Verdict.Status.PASS, "", List.of(new Verdict.Check("", "", true, false, null, gain)), List.of());
-        String answer = "stele 1 is better than etcd 3, both over gRPC: 4.00 × better in 1 of 1 figures.";
+        String answer = "stele 1 is better than etcd 3, both over gRPC: put p99 4.00 × better.";
 
         String text = comparison.text(verdict);
         assertTrue(text.startsWith(answer + "\n"), text);
@@ -262,9 +262,54 @@ class ReportTest {
 
         String html = comparison.html(verdict);
         String open = html.substring(0, html.indexOf("<details>"));
-        assertTrue(open.contains("<h1>" + answer + "</h1>") && open.contains("MISSED"));
+        assertTrue(open.contains("<h1>" + answer + "</h1>") && open.contains("7.92 s: <b class=\"FAIL\">MISSED"));
         assertEquals(3, charts(open), "get, put and both together");
         assertEquals(1, open.split("\"y\":3.0E9", -1).length - 1, "only the chart of the puts has their threshold");
+    }
+
+    private static Verdict.Check change(String figure, double ratio, boolean isUndecided) {
+        var difference = new Verdict.Difference(figure, ratio, ratio, ratio, ratio < 0.9);
+        return new Verdict.Check("", "", !isUndecided, isUndecided, null, difference);
+    }
+
+    @Test
+    void shouldNotCallACandidateBetterWhileAFigureMayBeWorse() {
+        Comparison comparison =
+                new Comparison(List.of(mix("etcd 3", "", 4 * MS)), List.of(mix("stele 1", "", 2 * MS)));
+        List<Verdict.Check> checks =
+                List.of(change("put p50", 0.5, false), change("get p99", 1.75, true), change("rate", 1, false));
+
+        String text = comparison.text(new Verdict(Verdict.Status.INVALID, "", checks, List.of()));
+
+        assertEquals(
+                "stele 1 is not clearly better or worse than etcd 3: put p50 2.00 × better; without a longer run the"
+                        + " data cannot decide on get p99; both miss 1 of 1 thresholds.",
+                text.lines().findFirst().orElseThrow());
+        assertEquals(
+                List.of(
+                        "too few samples to judge",
+                        "+75 % (+75 % to +75 %), UNCLEAR",
+                        "-50 % (-50 % to -50 %), better",
+                        "too few samples to judge",
+                        "+0 % (+0 % to +0 %), not worse",
+                        "judged for each operation",
+                        "too few samples to judge"),
+                text.lines()
+                        .filter(line -> line.contains("█") && line.contains("stele 1"))
+                        .map(line -> line.replaceAll(".*█ +", ""))
+                        .toList());
+    }
+
+    @Test
+    void shouldNameTheThreeLargestChanges() {
+        List<Verdict.Check> checks = List.of(
+                change("p50", 0.8, false),
+                change("p99", 0.25, false),
+                change("put p50", 0.5, false),
+                change("put p99", 0.2, false));
+        assertEquals(
+                "b is better than a: put p99 5.00 × better, p99 4.00 × better, put p50 2.00 × better and 1 more",
+                Answer.of("b", "a", new Verdict(Verdict.Status.PASS, "", checks, List.of()), true));
     }
 
     @Test
