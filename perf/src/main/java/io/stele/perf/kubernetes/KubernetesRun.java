@@ -246,7 +246,8 @@ public final class KubernetesRun implements AutoCloseable {
             differences.add("an update of a stale version succeeded: object " + object);
             return;
         }
-        KeyValue now = response.getResponses(0).getResponseRange().getKvs(0);
+        RangeResponse found = response.getResponses(0).getResponseRange();
+        KeyValue now = found.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : found.getKvs(0);
         if (now.getModRevision() != log.revision(object)
                 || bytes.generation(object, now.getValue()) != log.generation(object)) {
             differences.add("a rejected update did not return the latest version: object " + object);
