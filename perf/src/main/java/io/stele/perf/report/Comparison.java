@@ -108,7 +108,10 @@ public final class Comparison {
         long missed = conditions()
                 .filter(each -> sides().allMatch(side -> side.misses(each)))
                 .count();
-        return answer + (missed == 0 ? "" : "; both miss " + missed + " of " + conditions().count() + " thresholds") + ".";
+        return answer
+                + (missed == 0
+                        ? ""
+                        : "; both miss " + missed + " of " + conditions().count() + " thresholds") + ".";
     }
 
     private Stream<String> conditions() {

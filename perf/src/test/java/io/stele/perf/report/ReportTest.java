@@ -274,8 +274,7 @@ class ReportTest {
 
     @Test
     void shouldNotCallACandidateBetterWhileAFigureMayBeWorse() {
-        Comparison comparison =
-                new Comparison(List.of(mix("etcd 3", "", 4 * MS)), List.of(mix("stele 1", "", 2 * MS)));
+        Comparison comparison = new Comparison(List.of(mix("etcd 3", "", 4 * MS)), List.of(mix("stele 1", "", 2 * MS)));
         List<Verdict.Check> checks =
                 List.of(change("put p50", 0.5, false), change("get p99", 1.75, true), change("rate", 1, false));
 
