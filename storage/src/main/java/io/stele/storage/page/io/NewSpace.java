@@ -8,6 +8,7 @@ import java.util.BitSet;
  *
  * <p>That allocation can take milliseconds for each megabyte, as in a virtual machine that has returned its free memory
  * to the host. Done for a whole region at once, it would hold up the queued writes, and take a core from the node.
+ * All members grow at the same log index, so that would delay every put in flight.
  */
 public final class NewSpace {
     /** Steps of the file and groups of free blocks are multiples of this. */
