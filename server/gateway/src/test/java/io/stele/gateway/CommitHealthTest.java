@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.RequestFrame;
 import io.stele.protocol.SendResult;
+import io.stele.protocol.codec.CancelRequestDecoder;
 import io.stele.protocol.codec.ErrorReplyEncoder;
 import io.stele.protocol.codec.MemberProblem;
 import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.RangeRequestDecoder;
 import io.stele.protocol.codec.StatusReplyEncoder;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
@@ -22,7 +25,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +51,8 @@ final class CommitHealthTest implements ClientHandler {
                     PortUse.CLIENTS,
                     frontEnd.protocols(PortUse.CLIENTS)));
     private final HttpClient client = HttpClient.newHttpClient();
+    private final Set<Long> heldReads = new HashSet<>();
+    private boolean holdsReads;
     private ApiError refusal;
     private String errors = "another line\n" + REASON + "\n" + FINDING;
     private MemberProblem problem = MemberProblem.CANNOT_COMMIT;
@@ -146,6 +153,19 @@ final class CommitHealthTest implements ClientHandler {
         }
     }
 
+    /** Such a read would time out, and the member would log it as slow and count it as failed. */
+    @Test
+    void shouldLeaveNoReadWaitingWhenTheStatusDecides() throws Exception {
+        holdsReads = true;
+        for (String path : List.of("/health", "/readyz/linearizable_read")) {
+            assertEquals(503, get(path).statusCode(), path);
+            while (!heldReads.isEmpty() && !Thread.currentThread().isInterrupted()) {
+                link.poll(this, 10);
+            }
+            assertEquals(Set.of(), heldReads, path);
+        }
+    }
+
     private static String health(String reason) {
         return "{\"health\":\"false\",\"reason\":\"" + reason + "\"}\n";
     }
@@ -166,6 +186,15 @@ final class CommitHealthTest implements ClientHandler {
     /** A read check takes any reply that is not an error as success, so the status serves for both. */
     @Override
     public void onRequest(long connectionId, DirectBuffer request, int offset, int length) {
+        int templateId = RequestFrame.templateId(request, offset);
+        if (templateId == CancelRequestDecoder.TEMPLATE_ID) {
+            heldReads.remove(ReplySplitter.correlationId(request, offset));
+            return;
+        }
+        if (holdsReads && templateId == RangeRequestDecoder.TEMPLATE_ID) {
+            heldReads.add(ReplySplitter.correlationId(request, offset));
+            return;
+        }
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         if (refusal != null) {
             ErrorReplyEncoder error = new ErrorReplyEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());

@@ -58,6 +58,7 @@ final class HealthChecks {
                 read.then(failure ->
                         sendHealth(call, failure == null ? null : "RANGE ERROR:" + PageRoutes.text(failure)));
             }
+            read.cancelIfUnused();
         });
     }
 
@@ -183,6 +184,7 @@ final class HealthChecks {
                     if (writeFailure(status) == null) {
                         linearizable.then(failure -> done.accept(textOrNull(failure)));
                     } else {
+                        linearizable.cancelIfUnused();
                         done.accept(writeFailure(status));
                     }
                 }
@@ -210,6 +212,7 @@ final class HealthChecks {
      * decides whether a check waits for it.
      */
     private final class Read {
+        private long correlationId;
         private Consumer<Status> waiter;
         private boolean isDone;
         private Status failure;
@@ -221,10 +224,10 @@ final class HealthChecks {
                     .setCountOnly(true)
                     .setSerializable(serializable)
                     .build();
-            attempt(node.writer().range(request), refusal -> {
+            correlationId = attempt(node.writer().range(request), refusal -> {
                 if (refusal != null && Statuses.is(refusal, ApiError.NOT_FOR_LEARNER)) {
                     // A learner refuses linearizable reads but is not unhealthy. A member list also needs a read index.
-                    attempt(node.writer().memberList(true), this::onDone);
+                    correlationId = attempt(node.writer().memberList(true), this::onDone);
                 } else {
                     onDone(refusal);
                 }
@@ -239,6 +242,13 @@ final class HealthChecks {
             }
         }
 
+        /** Without a leader the read would wait for its timeout, and then be logged as slow and counted as failed. */
+        void cancelIfUnused() {
+            if (waiter == null && !isDone) {
+                node.connection().forget(correlationId, true);
+            }
+        }
+
         private void onDone(Status result) {
             isDone = true;
             failure = result;
@@ -248,8 +258,8 @@ final class HealthChecks {
         }
     }
 
-    private void attempt(RequestWriter request, Consumer<Status> done) {
-        var unused = node.connection().call(Caller.PROBE, request, new ReplyHandler() {
+    private long attempt(RequestWriter request, Consumer<Status> done) {
+        return node.connection().call(Caller.PROBE, request, new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 done.accept(null);
