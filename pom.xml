@@ -396,6 +396,25 @@
               </filesets>
             </configuration>
           </execution>
+          <!-- The plugins would overwrite a jar in place, under a member that runs from this checkout. -->
+          <execution>
+            <id>jars-in-use</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>${project.artifactId}-*.jar</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
           <!-- Error Prone sees only what is compiled, so classes from an earlier build must not count as up to date. -->
           <execution>
             <id>recompile</id>

@@ -52,11 +52,6 @@ stele_build() {
     reason=$(stele_stale "$module")
     if [[ -n $reason ]]; then
         echo "stele: building ($reason)…" >&2
-        # Maven overwrites jars in place. Replace each by a copy first, so that a running node keeps the old file.
-        local jar
-        for jar in "$stele_root"/{,*/}*/target/stele-*.jar; do
-            if [[ -f $jar ]]; then cp -p "$jar" "$jar.new" && mv -f "$jar.new" "$jar"; fi
-        done
         # The server's first user needs stelectl next, and a second Maven run costs more than compiling it now.
         local projects=:stele-${module/gateway/gateway,:stele-ctl} log=$stele_root/target/build.log
         # Maven inherits the lock, and keeps it if this shell is killed.
