@@ -171,6 +171,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     @Override
     public void exceptionCaught(ChannelHandlerContext handlerContext, Throwable cause) {
         channel.close();
+        if (cause instanceof Error) { // not the client's doing, such as a class that cannot be loaded
+            handlerContext.fireExceptionCaught(cause); // Netty logs it
+        }
     }
 
     @Override

@@ -214,6 +214,15 @@ class ClientConnectionTest {
     }
 
     @Test
+    void shouldReportAnErrorOfTheJvmThatEndsTheConnection() {
+        open();
+        channel.pipeline().fireExceptionCaught(new NoClassDefFoundError("a decoder"));
+
+        assertThrows(NoClassDefFoundError.class, channel::checkException);
+        assertFalse(channel.isOpen());
+    }
+
+    @Test
     void shouldForgetCompletedWritesEvenIfTheQueueNeverEmpties() {
         FullSocket socket = open();
         connection.write(bytes(new byte[10]), null);

@@ -333,5 +333,8 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         var unused = context.close();
+        if (cause instanceof Error) { // not the client's doing, such as a class that cannot be loaded
+            context.fireExceptionCaught(cause); // Netty logs it
+        }
     }
 }
