@@ -523,6 +523,9 @@ public final class BTree {
 
     private boolean descendAndPut(DirectBuffer value, int valueOffset, int valueLength, int flags) {
         writer.createRoot();
+        if (sought != Sought.NOTHING) {
+            appender.resumeSoughtPath();
+        }
         boolean found = sought == Sought.NOTHING ? path.descendForPut(searchKey) : sought == Sought.ON_PATH;
         sought = Sought.NOTHING;
         int leaf = path.leaf();

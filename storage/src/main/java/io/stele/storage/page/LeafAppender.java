@@ -55,6 +55,16 @@ final class LeafAppender {
         }
     }
 
+    /**
+     * Call it before a put on a path that was sought earlier. If the leaf was open then, its guard updates no checksums,
+     * but a put into another tree may have closed it since.
+     */
+    void resumeSoughtPath() {
+        if (written.isBulkLoad()) {
+            path.visit(path.leaf());
+        }
+    }
+
     /** Returns false, and changes nothing, unless the key follows all others and an open leaf or path has room. */
     boolean tryAppend(SearchKey key, DirectBuffer value, int offset, int length, int flags) {
         return (pages.isOpenLeaf(root.lastLeaf) && (flags & PageDescriptor.FLAG_COUNTED) == 0)

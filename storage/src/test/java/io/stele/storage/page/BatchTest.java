@@ -17,6 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -54,9 +55,12 @@ final class BatchTest {
 
     /** As an apply does: a key is sought, another tree is appended to, and then the key is put. */
     @ParameterizedTest
-    @ValueSource(ints = {20, 300, 5000})
+    @CsvSource({"20, false", "300, false", "5000, false", "20, true", "300, true", "5000, true"})
     @Tag("slow")
-    void shouldKeepChecksumsRightWhateverHappensBetweenChanges(int keyCount) {
+    void shouldKeepChecksumsRightWhateverHappensBetweenChanges(int keyCount, boolean isBulkLoad) {
+        if (isBulkLoad) {
+            store.expectBulkLoad();
+        }
         Random random = new Random(keyCount);
         ModelTree appended = new ModelTree();
         for (int step = 0; step < KEYS; step++) {
