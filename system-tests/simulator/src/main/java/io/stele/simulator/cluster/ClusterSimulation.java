@@ -48,7 +48,12 @@ public final class ClusterSimulation {
 
     /** Runs a seed's cluster and clients with a script in place of the random faults, and then recovers as usual. */
     static Verdict runScript(long seed, ClusterPorts ports, Consumer<ClusterWorld> script) {
-        return run(seed, ports, null, false, simulation -> {
+        return runScript(seed, ports, false, script);
+    }
+
+    /** With {@code mayHaveReplicas}, the seed's read replicas join while the script runs. */
+    static Verdict runScript(long seed, ClusterPorts ports, boolean mayHaveReplicas, Consumer<ClusterWorld> script) {
+        return run(seed, ports, null, mayHaveReplicas, simulation -> {
             simulation.nemesis.end();
             script.accept(simulation.world);
         });

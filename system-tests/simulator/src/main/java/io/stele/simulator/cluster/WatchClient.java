@@ -183,7 +183,7 @@ final class WatchClient implements ConnectedClient {
     }
 
     /** Resumes its watches at the same moment as the other clients, and replaces one by a watch of old events. */
-    private void gatherAt(SimMember target) {
+    void gatherAt(SimMember target) {
         if (connection != null) {
             leave("moves to " + target + " with the other watchers");
         }

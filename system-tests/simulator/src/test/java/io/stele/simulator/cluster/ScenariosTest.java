@@ -137,6 +137,32 @@ class ScenariosTest {
                 })));
     }
 
+    /** A replica ends its watches once it is behind, so the leader's log must move on within a short partition. */
+    @Test
+    void shouldKeepTheWatchesOfAReplicaThatInstallsASnapshot() {
+        assertReaches(
+                Sometimes.REPLICA_SENT_EVENTS_ACROSS_SNAPSHOT,
+                Profile.WATCHED_REPLICAS,
+                seed -> ClusterSimulation.runScript(seed, ClusterPorts.NO_BUGS, true, world -> {
+                    await(world, "a ready replica", () -> readyReplica(world) != null);
+                    SimMember replica = readyReplica(world);
+                    WatchClient watcher = world.watchers.get(0);
+                    watcher.settle();
+                    watcher.gatherAt(replica);
+                    world.runTo(world.time.nanoTime() + SECOND_NS);
+                    world.networkFaults.isolate(replica);
+                    ClusterClient client = ClusterClient.passive(world, 200);
+                    client.connect(awaitLeader(world, 0));
+                    for (int i = 0; i < 100; i++) {
+                        client.send(new RequestWriter().put(new byte[] {'k'}, new byte[1000], 0, 0), "put");
+                        world.runTo(world.time.nanoTime() + 20 * MS_NS);
+                    }
+                    client.cut();
+                    world.networkFaults.calm();
+                    world.runTo(world.time.nanoTime() + 3 * SECOND_NS);
+                }));
+    }
+
     /** Crashes its victim at a disk call in the next duty cycle that applies an entry. */
     private static final class CrashAfterApply implements ClusterPorts {
         private SimMember victim;
@@ -154,8 +180,11 @@ class ScenariosTest {
 
     /** A seed's timing can defeat a script, for example with a split vote, so it runs until one seed succeeds. */
     private static void assertReaches(Sometimes situation, LongFunction<Verdict> script) {
-        boolean isReached = Profile.SCRIPTED
-                .seeds()
+        assertReaches(situation, Profile.SCRIPTED, script);
+    }
+
+    private static void assertReaches(Sometimes situation, Profile profile, LongFunction<Verdict> script) {
+        boolean isReached = profile.seeds()
                 .limit(SEEDS_MAX)
                 .mapToObj(script)
                 .anyMatch(verdict -> Seeds.passed(verdict).coverage().count(situation) > 0);
@@ -176,6 +205,14 @@ class ScenariosTest {
     private static SimMember candidate(ClusterWorld world) {
         return world.up().stream()
                 .filter(member -> member.node().raft().role() == Role.CANDIDATE)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static SimMember readyReplica(ClusterWorld world) {
+        return world.up().stream()
+                .filter(member ->
+                        member.joinedAsReplica && member.node().status().ready())
                 .findFirst()
                 .orElse(null);
     }
