@@ -56,8 +56,8 @@ final class LeafAppender {
     }
 
     /**
-     * Call it before a put on a path that was sought earlier. If the leaf was open then, its guard updates no checksums,
-     * but a put into another tree may have closed it since.
+     * Call it before a put on a path that was sought earlier. If the leaf was open then, its guard updates no
+     * checksums, but a put into another tree may have closed it since.
      */
     void resumeSoughtPath() {
         if (written.isBulkLoad()) {
