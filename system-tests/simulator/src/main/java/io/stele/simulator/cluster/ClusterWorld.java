@@ -33,6 +33,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /** Drives a {@link Testbed} and its clients from a seed, and passes every event to the checks. */
 final class ClusterWorld {
@@ -379,11 +380,29 @@ final class ClusterWorld {
                 && raft.commitIndex() == prefix.lastIndex()
                 && !leader.isPaused()
                 && !leader.node().isOutOfSpace();
+        if (isFree && !reachesQuorum(leader)) {
+            coverage.note(Sometimes.IDLE_LEADER_WITHOUT_QUORUM);
+            isFree = false;
+        }
         leases.observe(
                 new LeaseCheck.Leader(
                         leader.number, leader.bootNumber(), raft.term(), time.nanoTime(), leader.sleptNs()),
                 leader.applied(),
                 isFree);
+    }
+
+    /** By the simulated network, and not by the leader's own view. */
+    private boolean reachesQuorum(SimMember leader) {
+        long[] voters = leader.node().raft().membership().voters();
+        long reachedCount = LongStream.of(voters)
+                .mapToObj(this::memberById)
+                .filter(voter -> voter == leader
+                        || (voter != null
+                                && voter.isUp()
+                                && !voter.isPaused()
+                                && networkFaults.connects(leader, voter)))
+                .count();
+        return reachedCount > voters.length / 2;
     }
 
     // The run

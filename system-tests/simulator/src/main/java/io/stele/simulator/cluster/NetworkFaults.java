@@ -104,6 +104,16 @@ final class NetworkFaults implements SimPeerFaults {
         flaps[link(from, to)] = flap;
     }
 
+    /** Whether frames pass in both directions now. */
+    boolean connects(SimMember one, SimMember other) {
+        return isOpen(link(one, other)) && isOpen(link(other, one));
+    }
+
+    private boolean isOpen(int link) {
+        long nowNs = world.time.nanoTime();
+        return !cut[link] && clogUntilNs[link] <= nowNs && (flaps[link] == null || !flaps[link].isDown(nowNs));
+    }
+
     boolean isCut() {
         for (boolean each : cut) {
             if (each) {

@@ -57,6 +57,8 @@ class RegressionsTest {
                         + " | check: a lease had to expire before the leader had applied its grant",
                 "LEADER_COMMIT_STALLED_A_SECOND | LEASES_ON_STALLED_DISKS"
                         + " | check: a lease had to expire as soon as a leader could commit again",
+                "IDLE_LEADER_WITHOUT_QUORUM | LEASES_ON_STALLED_DISKS"
+                        + " | check: a leader had to expire a lease while it was cut off from its quorum",
                 "LEASE_TTL_REQUESTED | LEASES_ON_STALLED_DISKS"
                         + " | a lease's remaining TTL came from a stale clock reading",
                 "LEADER_FENCED | ROT" + " | a fenced leader reported that its pending proposals had had no effect",

@@ -253,8 +253,8 @@ public final class LeaseCheck {
     }
 
     /**
-     * Called periodically with the leader, and with whether its log is fully committed, so that it could expire a
-     * lease.
+     * Called periodically with the leader, and with whether its log is fully committed and it reaches a quorum, so that
+     * it could expire a lease.
      */
     public void observe(Leader now, long appliedIndex, boolean isFree) {
         if (!isSame(leader, now)) {
