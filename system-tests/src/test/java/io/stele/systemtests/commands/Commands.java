@@ -1,11 +1,14 @@
 package io.stele.systemtests.commands;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.stele.harness.Program;
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,6 +74,20 @@ final class Commands {
         Program.Result result = Program.of("cp").run("-r", from.toString(), to.toString());
         assertTrue(Files.exists(to.resolve("superblock")), result.output());
         return to;
+    }
+
+    /**
+     * Overwrites every copy of a text in place. After a checkpoint, some copies lie in free pages, which nothing reads.
+     */
+    static void damage(Path path, String text, String replacement) throws IOException {
+        String content = Files.readString(path, ISO_8859_1);
+        assertTrue(content.contains(text), text + " is not in " + path);
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            for (int at = content.indexOf(text); at >= 0; at = content.indexOf(text, at + 1)) {
+                file.seek(at);
+                file.writeBytes(replacement);
+            }
+        }
     }
 
     private static Optional<MatchResult> find(String pattern, String output) {

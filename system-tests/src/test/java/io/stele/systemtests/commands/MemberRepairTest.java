@@ -4,15 +4,14 @@ import static io.stele.systemtests.commands.Commands.STELE;
 import static io.stele.systemtests.commands.Commands.assertPrints;
 import static io.stele.systemtests.commands.Commands.awaitOutput;
 import static io.stele.systemtests.commands.Commands.ctl;
+import static io.stele.systemtests.commands.Commands.damage;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.perf.process.ProcessCluster;
 import io.stele.perf.process.ServerProcess;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class MemberRepairTest {
     private static final String BALANCE = "balance=1000";
+    private static final String RAISED = "balance=9000";
     private static final String THREE_VOTERS = "(?:^.*, started, .*, false\n){3}";
 
     @TempDir
@@ -60,7 +60,7 @@ final class MemberRepairTest {
         readDamagedValue();
         awaitOutput("repaired from a snapshot", this::log);
         assertPrints(BALANCE, at(0, "get", "account"));
-        damage();
+        damage(cluster.dataDirectory(0).resolve("pages"), BALANCE, RAISED);
         awaitOutput("(?s)repaired from a snapshot.*repaired from a snapshot", this::log);
         assertPrints(BALANCE, at(0, "get", "account"));
     }
@@ -118,22 +118,9 @@ final class MemberRepairTest {
     private void readDamagedValue() throws Exception {
         awaitOutput("^OK", () -> at(0, "put", "account", BALANCE));
         assertPrints(BALANCE, at(0, "get", "account"));
-        damage();
+        damage(cluster.dataDirectory(0).resolve("pages"), BALANCE, RAISED);
         String answer = at(0, "get", "account", "--dial-timeout=3s", "--command-timeout=3s");
-        assertFalse(answer.contains("balance=9000"), "the damaged value was served");
-    }
-
-    /** Raises the balance to 9000 under the running member. */
-    private void damage() throws IOException {
-        Path path = cluster.dataDirectory(0).resolve("pages");
-        String pages = Files.readString(path, ISO_8859_1);
-        assertTrue(pages.contains(BALANCE), "the value is not in the page file");
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-            for (int at = pages.indexOf(BALANCE); at >= 0; at = pages.indexOf(BALANCE, at + 1)) {
-                file.seek(at + BALANCE.indexOf('1'));
-                file.write('9');
-            }
-        }
+        assertFalse(answer.contains(RAISED), "the damaged value was served");
     }
 
     private void start(int count) throws Exception {

@@ -5,6 +5,7 @@ import static io.stele.systemtests.commands.Commands.assertPrints;
 import static io.stele.systemtests.commands.Commands.copy;
 import static io.stele.systemtests.commands.Commands.ctl;
 import static io.stele.systemtests.commands.Commands.ctlWithInput;
+import static io.stele.systemtests.commands.Commands.damage;
 import static io.stele.systemtests.commands.Commands.with;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -15,7 +16,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.harness.Program;
 import io.stele.perf.process.ServerProcess;
 import io.stele.transport.platform.FreePorts;
-import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -118,7 +118,7 @@ final class MistakesAndDamageTest {
 
         Path first = copy(whole, work.resolve("first"));
         Path log = firstSegment(first);
-        damageKey(log);
+        damage(log, "damaged/20", "damaged/2X");
         assertCheckFinds(log.getFileName().toString(), first);
         assertRefusal(DAMAGED, "wal-.*offset|offset.*wal-", run(first));
 
@@ -131,7 +131,7 @@ final class MistakesAndDamageTest {
                         .filter(line -> line.startsWith("damaged/"))
                         .count());
         assertEquals(0, member.stop());
-        damageKey(second.resolve("pages"));
+        damage(second.resolve("pages"), "damaged/20", "damaged/2X");
         assertCheckFinds("page", second);
         start(second); // it has not read the damaged page yet
         assertFalse(ctl(endpoint, "get", "damaged/20", "--command-timeout=10s").contains("vvv"));
@@ -182,18 +182,6 @@ final class MistakesAndDamageTest {
             return files.filter(file -> file.getFileName().toString().matches("wal-.*\\.log"))
                     .min(Path::compareTo)
                     .orElseThrow();
-        }
-    }
-
-    /** Inverts one byte of a key in the middle. */
-    private static void damageKey(Path path) throws Exception {
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-            byte[] start = new byte[(int) Math.min(file.length(), 16 << 20)];
-            file.readFully(start);
-            int at = new String(start, ISO_8859_1).indexOf("damaged/20");
-            assertTrue(at >= 0, "the key is not in " + path);
-            file.seek(at);
-            file.write(~start[at]);
         }
     }
 }
