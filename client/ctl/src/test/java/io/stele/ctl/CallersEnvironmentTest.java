@@ -52,6 +52,7 @@ final class CallersEnvironmentTest {
                         "--dial-timeout=1m",
                         "--command-timeout=1m",
                         "lock",
+                        "--ttl=600",
                         "nightly",
                         "env"))
                 .redirectOutput(output.toFile())
@@ -71,7 +72,7 @@ final class CallersEnvironmentTest {
         Path output = root.resolve("output");
         Path errors = root.resolve("errors");
         String script = "ulimit -Sn 500 && exec \"$0\" --endpoints=$1 --dial-timeout=1m --command-timeout=1m"
-                + " lock limited -- sh -c 'ulimit -Sn'";
+                + " lock --ttl=600 limited -- sh -c 'ulimit -Sn'";
         ProcessBuilder builder = Program.of("sh")
                 .builder(
                         List.of("-c", script, install().toString(), CTL.server().endpoint(0)))

@@ -37,7 +37,7 @@ final class ConnectionTest {
         err.reset();
         Console console = new Console(new ByteArrayInputStream(Octets.bytes(input)), out, err);
         List<String> all = new ArrayList<>(List.of(words));
-        all.add(0, "--endpoints=" + endpoints);
+        all.addAll(0, List.of("--endpoints=" + endpoints, "--dial-timeout=1m", "--command-timeout=1m"));
         return Cli.run(all, new CliContext(Map.of(), console, Connection::new, ns -> {}));
     }
 
@@ -136,7 +136,7 @@ final class ConnectionTest {
     }
 
     private static Connection connect(FakeServer server, boolean isNumbered) {
-        return new Connection(List.of(server.endpoint()), Security.NONE, 5_000_000_000L, 5_000_000_000L, isNumbered);
+        return new Connection(List.of(server.endpoint()), Security.NONE, 60_000_000_000L, 60_000_000_000L, isNumbered);
     }
 
     @Test

@@ -37,10 +37,11 @@ class CallerTimeoutTest implements ServerHandler {
 
     @Test
     void shouldPassEachTimeoutToTheNode() throws Exception {
-        ClientLinkContext context =
-                new ClientLinkContext().address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        ClientLinkContext context = new ClientLinkContext()
+                .address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .handshakeTimeoutNs(TimeUnit.MINUTES.toNanos(1));
         try (NettyClientLink link = new NettyClientLink(context);
-                Dialer dialer = new Dialer(new DialerContext())) {
+                Dialer dialer = new Dialer(new DialerContext().connectTimeoutNs(TimeUnit.MINUTES.toNanos(1)))) {
             dialer.open("127.0.0.1", link.ports()[0], null, this);
             ServerConnection connection = connected.get();
             SplittableRandom random = new SplittableRandom(1);

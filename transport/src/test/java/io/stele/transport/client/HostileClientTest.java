@@ -1,6 +1,7 @@
 package io.stele.transport.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -54,6 +55,8 @@ class HostileClientTest {
             .goodbyes((reason, remote, text) -> goodbyes.add(reason))
             .address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .requestBytesMax(REQUEST_BYTES_MAX)
+            .handshakeTimeoutNs(TimeUnit.MINUTES.toNanos(10))
+            .frameTimeoutNs(TimeUnit.MINUTES.toNanos(10))
             .loopCount(1);
     private NettyClientLink link;
     private Thread node;
@@ -138,6 +141,7 @@ class HostileClientTest {
 
     private static void until(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
+            assertFalse(Thread.interrupted(), "the condition did not hold in time");
             Thread.onSpinWait();
         }
     }

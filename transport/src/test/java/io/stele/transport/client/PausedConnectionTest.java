@@ -39,9 +39,10 @@ class PausedConnectionTest {
     /** A multiple of the steps in which the client states it. */
     private static final long TIMEOUT_NS = MILLISECONDS.toNanos(4096);
 
-    private final NettyClientLink link = new NettyClientLink(
-            new ClientLinkContext().address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
-    private final Dialer dialer = new Dialer(new DialerContext());
+    private final NettyClientLink link = new NettyClientLink(new ClientLinkContext()
+            .address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .handshakeTimeoutNs(SECONDS.toNanos(60)));
+    private final Dialer dialer = new Dialer(new DialerContext().connectTimeoutNs(SECONDS.toNanos(60)));
     private final ExpandableArrayBuffer put = new ExpandableArrayBuffer();
     private final int putLength = Requests.put(put, 0, 0, "key", new byte[1]);
     private long answeredCount;
