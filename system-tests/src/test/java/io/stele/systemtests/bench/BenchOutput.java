@@ -2,6 +2,7 @@ package io.stele.systemtests.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.stele.perf.cli.BenchCommand;
 import io.stele.perf.cli.Console;
@@ -9,6 +10,7 @@ import io.stele.perf.report.Findings;
 import io.stele.perf.target.Targets;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -32,9 +34,13 @@ public record BenchOutput(String text) {
 
     /** The number with which the figure of this name begins. */
     public long count(String name) {
+        return find(name).orElseGet(() -> fail("no figure '" + name + "' in\n" + text));
+    }
+
+    /** A latency has no line if no request was counted for it. */
+    public OptionalLong find(String name) {
         Matcher line = Pattern.compile("(?m)^" + name + " +([\\d,]+)").matcher(text);
-        assertTrue(line.find(), () -> "no figure '" + name + "' in\n" + text);
-        return Long.parseLong(line.group(1).replace(",", ""));
+        return line.find() ? OptionalLong.of(Long.parseLong(line.group(1).replace(",", ""))) : OptionalLong.empty();
     }
 
     public void assertHas(String words) {

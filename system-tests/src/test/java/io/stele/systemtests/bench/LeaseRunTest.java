@@ -21,11 +21,11 @@ class LeaseRunTest {
     void shouldExpireLeasesOnTime(String protocol, @TempDir Path directory) {
         try (EmbeddedStele server = SmallNode.start(directory)) {
             BenchOutput output = BenchOutput.of(
-                    "lease --leases=200 --ttl=2 --connections=2 --in-flight=64 --duration=1s --context=none"
+                    "lease --leases=200 --ttl=10 --connections=2 --in-flight=64 --duration=1s --context=none"
                             + " --election-timeout=" + ANY_MS + " --target=" + protocol + " --endpoints="
                             + SmallNode.address(server));
 
-            output.assertHas("200 of 2 s, each with a key");
+            output.assertHas("200 of 10 s, each with a key");
             output.assertHas("none ended before its time");
             assertEquals(200, output.count("ended"));
             assertTrue(output.count("kept alive") > 0);

@@ -96,7 +96,11 @@ final class CrashLoop {
         int killAfterMs = random.nextInt(KILL_AFTER_MS_MIN, KILL_AFTER_MS_MAX);
         try (SteleClient client = connect(node)) {
             Thread writer = new Thread(() -> write(client, writerRandom, slots, stopped), "crash-writer");
+            long acknowledgedBefore = ledger.acknowledgedCount();
             writer.start();
+            while (ledger.acknowledgedCount() == acknowledgedBefore) { // the first write of a cold JVM is slow
+                Thread.sleep(1);
+            }
             writer.join(killAfterMs); // the random time of the kill
             node.kill();
             stopped.set(true);
@@ -157,6 +161,7 @@ final class CrashLoop {
                 .endpoints(node.endpoint())
                 .connectionCount(1)
                 .inFlightMax(2 * KEYS)
+                .connectTimeout(Duration.ofSeconds(TIMEOUT_S))
                 .requestTimeout(Duration.ofSeconds(TIMEOUT_S)));
     }
 

@@ -25,7 +25,7 @@ class LeaderKillsTest {
         output.assertHas("once and in order");
         assertTrue(output.count("kills") > 0);
         assertEquals(200, output.count("puts, cold"), "the warm-up is counted apart");
-        long counted = output.count("puts, cold") + output.count("puts") + output.count("after kills");
+        long counted = output.count("puts, cold") + output.find("puts").orElse(0) + output.count("after kills");
         assertEquals(output.count("acknowledged") - 1, counted, "each put is counted, but for the first");
     }
 

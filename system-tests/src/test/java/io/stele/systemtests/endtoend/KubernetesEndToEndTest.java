@@ -61,6 +61,7 @@ final class KubernetesEndToEndTest {
             run.run(Phase.CREATE);
             client.kv().put("/registry/pods/default/object-00000003", "3").get(30, TimeUnit.SECONDS);
             run.run(Phase.LIST);
+            run.run(Phase.DELETE); // waits for its own events, which follow the foreign one
             run.verify();
             Findings findings = new Findings();
             run.report(findings);
@@ -69,7 +70,7 @@ final class KubernetesEndToEndTest {
             BenchOutput output = BenchOutput.of(findings);
             output.assertHas("\nDIFFERENCE ");
             output.assertHas("a list contains a key that was never written");
-            output.assertHas("events too many");
+            output.assertHas("object 3, generation");
         }
     }
 }

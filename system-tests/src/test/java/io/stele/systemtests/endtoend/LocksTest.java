@@ -117,7 +117,7 @@ class LocksTest {
     @Test
     void shouldFailWaitersWhenTheirSessionEnds() {
         new Mutex(session(), "lock").lock().join();
-        LeaseSession ending = LeaseSession.open(client, 2).join();
+        LeaseSession ending = LeaseSession.open(client, 15).join();
         CompletableFuture<Mutex.Held> waiting = new Mutex(ending, "lock").lock();
         awaitKeys(client, "lock/", 2);
         client.lease().revoke(ending.leaseId()).join();

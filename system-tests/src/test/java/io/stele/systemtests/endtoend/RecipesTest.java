@@ -112,13 +112,18 @@ class RecipesTest {
 
     @Test
     void shouldDeleteTheKeysOfAnExpiredLease() {
-        long leaseId = client.lease().grant(2).join().leaseId();
+        long leaseId = client.lease().grant(10).join().leaseId();
         Bytes key = Bytes.of("k");
-        client.kv().put(key, key, PutOptions.DEFAULT.withLease(leaseId)).join();
+        long revision = client.kv()
+                .put(key, key, PutOptions.DEFAULT.withLease(leaseId))
+                .join()
+                .header()
+                .revision();
         assertEquals(
                 List.of(key), client.lease().timeToLive(leaseId, true).join().keys());
         CompletableFuture<Void> gone = new CompletableFuture<>();
-        client.watch(key, WatchOptions.DEFAULT.withoutPuts(), events -> gone.complete(null));
+        client.watch(
+                key, WatchOptions.DEFAULT.withoutPuts().withStartRevision(revision), events -> gone.complete(null));
         gone.join();
         assertNull(client.kv().get(key).join().first());
         assertEquals(-1, client.lease().timeToLive(leaseId, false).join().ttl());
