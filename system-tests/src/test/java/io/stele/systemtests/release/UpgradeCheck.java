@@ -16,8 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -153,7 +151,7 @@ public final class UpgradeCheck {
         UpgradedMember m1 = members.get(1);
         UpgradedMember m2 = members.get(2);
         UpgradedMember replica = members.get(VOTER_COUNT);
-        await("the release's feature level", () -> featureLevel(m0) == releasedLevel);
+        await("the release's feature level", () -> m0.featureLevel() == releasedLevel);
         String[] addition = {"member", "add", replica.name, "--replica", "--peer-urls=" + replica.peerUrl};
         expect(0, "added", current.stelectl(endpoints(), addition));
         replica.start(released);
@@ -193,14 +191,14 @@ public final class UpgradeCheck {
 
         raiseLevel();
         expect(0, "new stelectl", released.stelectl(m0.endpoint, "get", "by"));
-        if (featureLevel(m0) > releasedLevel) {
+        if (m0.featureLevel() > releasedLevel) {
             checkReleaseRefusesNewData(m0, m2);
         }
     }
 
     private void checkLevelIsHeld() throws Exception {
         for (UpgradedMember member : members) {
-            check(featureLevel(member) <= releasedLevel, "the feature level rose on " + member.name);
+            check(member.featureLevel() <= releasedLevel, "the feature level rose on " + member.name);
         }
     }
 
@@ -208,9 +206,9 @@ public final class UpgradeCheck {
         for (UpgradedMember member : members) {
             restart(member, current);
         }
-        int newLevel = reportedLevel(members.get(0), "memberFeatureLevel");
+        int newLevel = members.get(0).version().memberFeatureLevel();
         for (UpgradedMember member : members) {
-            await("feature level " + newLevel + " on " + member.name, () -> featureLevel(member) == newLevel);
+            await("feature level " + newLevel + " on " + member.name, () -> member.featureLevel() == newLevel);
         }
         verify("feature level " + newLevel);
     }
@@ -315,18 +313,6 @@ public final class UpgradeCheck {
         System.out.printf(Locale.ROOT, "ok  %-60s writes of each client: %s%n", step, counts);
     }
 
-    private int featureLevel(UpgradedMember member) throws Exception {
-        return reportedLevel(member, "clusterFeatureLevel");
-    }
-
-    private int reportedLevel(UpgradedMember member, String field) throws Exception {
-        String status =
-                expect(0, "", current.stelectl(member.endpoint, "endpoint", "status", "--feature-level", "-w", "json"));
-        Matcher level = Pattern.compile(field + "\":(\\d+)").matcher(status);
-        check(level.find(), "no feature level in " + status);
-        return Integer.parseInt(level.group(1));
-    }
-
     /** Saves a snapshot of the member, and lets the released build restore it. */
     private Program.Result restoreByRelease(UpgradedMember member, String name) throws Exception {
         String file = work.resolve(name + ".snapshot").toString();
@@ -334,11 +320,10 @@ public final class UpgradeCheck {
         return released.stele().run(List.of("snapshot", "restore", file, "--data-dir=" + work.resolve(name)));
     }
 
-    private static String expect(int exitCode, String text, Program.Result result) {
+    private static void expect(int exitCode, String text, Program.Result result) {
         check(
                 result.exitCode() == exitCode && result.output().contains(text),
                 "expected exit code " + exitCode + " and '" + text + "', got " + result);
-        return result.output();
     }
 
     static void await(String what, Callable<Boolean> condition) throws Exception {

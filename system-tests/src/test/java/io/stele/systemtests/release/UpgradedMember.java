@@ -3,6 +3,7 @@ package io.stele.systemtests.release;
 import io.stele.client.ClientContext;
 import io.stele.client.StatusResult;
 import io.stele.client.SteleClient;
+import io.stele.client.VersionResult;
 import io.stele.perf.process.ServerProcess;
 import io.stele.protocol.ClusterLayout;
 import java.io.IOException;
@@ -89,6 +90,14 @@ final class UpgradedMember {
 
     StatusResult status() {
         return client().maintenance().status().join();
+    }
+
+    VersionResult version() {
+        return client().maintenance().version().join();
+    }
+
+    int featureLevel() {
+        return version().clusterFeatureLevel();
     }
 
     boolean isLeader() {
