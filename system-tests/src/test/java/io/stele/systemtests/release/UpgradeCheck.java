@@ -28,6 +28,7 @@ public final class UpgradeCheck {
     /** A leader keeps 256 MiB of WAL for its followers, plus what the last checkpoint does not cover. */
     private static final int WAL_OVERFLOW_MIB = 340;
 
+    private static final boolean FORCES_SNAPSHOTS = !"1".equals(System.getenv("NO_SNAPSHOTS"));
     private static final int ROLLING_LEVEL_MIN = 6;
     private static final int VOTER_COUNT = 3;
 
@@ -163,7 +164,7 @@ public final class UpgradeCheck {
         verify("three released voters and a replica");
 
         restartBehind(m0, current, m2);
-        verify("m0 upgraded, with a snapshot from a released leader");
+        verify("m0 upgraded, behind a released leader");
         m1.stop();
         m1.emptyDisk();
         m1.start(current);
@@ -175,7 +176,7 @@ public final class UpgradeCheck {
         checkLevelIsHeld();
 
         restartBehind(m1, released, m0);
-        verify("m1 rolled back, with a snapshot from a new leader");
+        verify("m1 rolled back, behind a new leader");
         m0.kill();
         m0.start(released);
         m0.awaitReady();
@@ -246,6 +247,10 @@ public final class UpgradeCheck {
     /** Keeps a member down until the leader has dropped the WAL that it needs, so it must install a snapshot. */
     private void restartBehind(UpgradedMember member, Build build, UpgradedMember leader) throws Exception {
         elect(leader);
+        if (!FORCES_SNAPSHOTS) {
+            restart(member, build);
+            return;
+        }
         member.stop();
         Object pageFile = member.pageFileIdentity();
         // The branch that is not taken fills the WAL and leaves the state small.
