@@ -4,7 +4,7 @@
 
   <groupId>io.stele</groupId>
   <artifactId>stele-parent</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <packaging>pom</packaging>
   <name>stele</name>
   <description>A distributed key-value store with etcd's data model, guarantees and API, on an off-heap engine</description>

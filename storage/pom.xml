@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.stele</groupId>
     <artifactId>stele-parent</artifactId>
-    <version>0.10.0</version>
+    <version>0.11.0</version>
   </parent>
 
   <artifactId>stele-storage</artifactId>

@@ -5,7 +5,7 @@
   <!-- No parent: importing this must not impose the server's versions of Netty, Gson and JUnit. -->
   <groupId>io.stele</groupId>
   <artifactId>stele-bom</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <packaging>pom</packaging>
   <description>The versions of Stele's artifacts for applications</description>
   <licenses>

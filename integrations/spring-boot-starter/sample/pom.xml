@@ -19,7 +19,7 @@
       <dependency>
         <groupId>io.stele</groupId>
         <artifactId>stele-bom</artifactId>
-        <version>0.10.0</version>
+        <version>0.11.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

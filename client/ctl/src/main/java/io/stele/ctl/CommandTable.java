@@ -26,7 +26,7 @@ import io.stele.ctl.keys.WatchCommand;
 
 /** All commands and flags, with their help texts. */
 final class CommandTable {
-    static final String VERSION = "0.10.0";
+    static final String VERSION = "0.11.0";
     static final int API_VERSION = 1;
 
     private static final String IGNORED = "ignored; accepted for compatibility with etcdctl";

@@ -4,7 +4,7 @@ import io.stele.machine.record.MachineLimits;
 
 /** The versions of this build and of the formats that it writes. */
 public final class Version {
-    public static final String NUMBER = "0.10.0";
+    public static final String NUMBER = "0.11.0";
     /** Layout of the data directory. */
     public static final String STORAGE = "1";
     /** The etcd API whose semantics these are. */
