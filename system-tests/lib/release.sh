@@ -19,7 +19,7 @@ class_path() {
 fail_usage() {
     echo "${0##*/}: $1" >&2
     echo "usage: ${0##*/} [VERSION | --release DIR]" >&2
-    echo "  VERSION: 0.1.0, 0.2.0, 0.3.0, 0.4.0, 0.5.0, 0.6.0, 0.7.0, 0.8.0 or 0.9.0 (the default), built from git history" >&2
+    echo "  VERSION: 0.1.0, 0.2.0, 0.3.0, 0.4.0, 0.5.0, 0.6.0, 0.7.0, 0.8.0, 0.9.0 or 0.10.0 (the default), built from git history" >&2
     echo "  DIR: a built checkout of one of those" >&2
     exit 2
 }
@@ -30,7 +30,7 @@ if [[ $# == 2 && $1 == --release ]]; then
     release=$(readlink -f "$2")
     version=$(sed -n '/<version>/{s/.*<version>\([0-9.]*\).*/\1/p;q}' "$release/pom.xml")
 elif (($# <= 1)); then
-    version=${1:-0.9.0}
+    version=${1:-0.10.0}
 else
     fail_usage "too many arguments"
 fi
@@ -45,6 +45,7 @@ case $version in
     0.7.0) release_commit=a591b18c feature_level=5 ctl_module=ctl modules=gateway,ctl,:stele-testkit${libraries:+,$libraries} ;;
     0.8.0) release_commit=9a9fb372 feature_level=5 ctl_module=ctl modules=:stele-gateway,:stele-ctl,:stele-testkit${libraries:+,$libraries} ;;
     0.9.0) release_commit=e909f0d0 feature_level=6 ctl_module=ctl modules=:stele-gateway,:stele-ctl,:stele-testkit${libraries:+,$libraries} ;;
+    0.10.0) release_commit=8958ecb0 feature_level=7 ctl_module=ctl modules=:stele-gateway,:stele-ctl,:stele-testkit${libraries:+,$libraries} ;;
     *) fail_usage "'$version' is not a release" ;;
 esac
 if [[ -z $release ]]; then need git mvn; fi

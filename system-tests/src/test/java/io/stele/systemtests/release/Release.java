@@ -16,7 +16,8 @@ enum Release {
     V0_6_0("0.6.0", 4),
     V0_7_0("0.7.0", 5),
     V0_8_0("0.8.0", 5),
-    V0_9_0("0.9.0", 6);
+    V0_9_0("0.9.0", 6),
+    V0_10_0("0.10.0", 7);
 
     private final String version;
     private final int featureLevel;
