@@ -38,7 +38,7 @@ enum CaStep {
     /** In the reply to {@link #TRY}: the host's record of its clients' certificates. */
     static final String CLIENTS = "clients";
 
-    /** In the reply to {@link #TRY}: whether the host lacks the CA's key, and gets no key. Since 0.10.0. */
+    /** In the reply to {@link #TRY}: whether the host lacks the CA's key, and gets no key. */
     static final String KEYLESS = "keyless";
 
     static final String KEY = "ca-key";

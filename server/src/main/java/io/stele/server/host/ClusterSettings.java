@@ -37,8 +37,6 @@ public final class ClusterSettings {
     static final String MODE = "auto-compaction-mode";
     static final String RETENTION = "auto-compaction-retention";
     static final String BACKUP = "backup-dir";
-    /** A flag in every report. Release 0.9.0 expects it, and earlier releases lack it. */
-    static final String IS_CURRENT = "has-budgets";
 
     /** Stands for the bundle in each member's host directory. */
     static final String HOST_CA = "the CA of --host-dir";
@@ -51,11 +49,9 @@ public final class ClusterSettings {
     private static final String FLAGS = "settings";
     private static final String PREFIX = "setting.";
     private static final String DIGEST_PREFIX = "digest.";
-    private static final String HAS_SAFE_DEFAULTS = "has-safe-defaults";
 
-    /** Release 0.9.0 reports these defaults as it does an operator's values, and no host should keep them. */
-    private static final Map<String, String> UNSAFE_DEFAULTS =
-            Map.of("cors", "*", "host-whitelist", "*", "backup-retention-count", "14");
+    /** Release 0.10.0 expects these flags in every report. */
+    private static final List<String> MARKS = List.of("has-budgets", "has-safe-defaults");
 
     private static final int SHOWN_DIGEST_LENGTH = 16;
 
@@ -144,7 +140,8 @@ public final class ClusterSettings {
                 .toList();
         flags.forEach(flag -> reply.with(PREFIX + flag, values.get(flag)));
         files(host, receiver).forEach(file -> reply.with(DIGEST_PREFIX + file.name(), file.digest()));
-        return reply.with(IS_CURRENT, true).with(HAS_SAFE_DEFAULTS, true).with(FLAGS, String.join(",", flags));
+        MARKS.forEach(mark -> reply.with(mark, true));
+        return reply.with(FLAGS, String.join(",", flags));
     }
 
     /** A plain replica's host can neither read, change or delete the backup, nor sign a JWT. */
@@ -172,10 +169,7 @@ public final class ClusterSettings {
     }
 
     static List<String> reportedIn(Fields report) {
-        return Host.items(report.text(FLAGS)).stream()
-                .filter(flag ->
-                        report.flag(HAS_SAFE_DEFAULTS) || !valueIn(report, flag).equals(UNSAFE_DEFAULTS.get(flag)))
-                .toList();
+        return Host.items(report.text(FLAGS));
     }
 
     static String valueIn(Fields report, String flag) {

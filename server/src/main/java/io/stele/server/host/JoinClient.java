@@ -66,18 +66,13 @@ public final class JoinClient {
                 .with("host-id", host.directory().hostId())
                 .with("name", host.config().name())
                 .with("name-is-fixed", isNameFixed)
-                .with("takes-all-settings", true) // without it, release 0.9.0 logs a warning
                 .with("replica", isReplica)
                 .with("was-replica", wasReplica)
                 .with("peer-url", host.peerUrl());
         plan = call("plan");
-        if (!plan.flag(ClusterSettings.IS_CURRENT)) {
-            throw new JoinRefusedException("the token's issuer runs a release before 0.9.0; upgrade the cluster first");
-        }
-        if ((isReplica || wasReplica) && plan.text("role").isEmpty()) {
+        if (plan.text("role").isEmpty()) { // which every later release sends
             throw new JoinRefusedException(
-                    "the token's issuer runs a release before 0.10.0, which would give this replica a vote or the"
-                            + " CA's key; upgrade it");
+                    "the token's issuer runs a release before 0.10.0; upgrade the cluster first");
         }
     }
 

@@ -66,7 +66,7 @@ final class JoinRequests {
         }
         ListenUrl peerUrl = ListenUrl.parse("the peer URL", request.text("peer-url"));
         return switch (request.text("request")) {
-            case "plan" -> plan(applicant(request, peerUrl), request);
+            case "plan" -> plan(applicant(request, peerUrl));
             case "file" -> file(applicant(request, peerUrl), request.text("file"), request.number("position"));
             case "admit" -> admit(applicant(request, peerUrl), request);
             case "clock" -> {
@@ -87,8 +87,8 @@ final class JoinRequests {
     }
 
     private static JoinAdmission.Applicant applicant(Fields request, ListenUrl peerUrl) throws IOException {
-        if (request.text("replica").isEmpty()) { // which every later release sends
-            throw new JoinRefusedException("this host runs a release before 0.9.0; install release " + Version.NUMBER);
+        if (request.text("was-replica").isEmpty()) { // which every later release sends
+            throw new JoinRefusedException("this host runs a release before 0.10.0; install release " + Version.NUMBER);
         }
         if (!request.text("name").matches(Host.NAME_PATTERN) || !peerUrl.isTls()) {
             throw new JoinRefusedException("a new member needs a valid name and an https:// peer URL");
@@ -103,12 +103,8 @@ final class JoinRequests {
                 request.flag("was-replica"));
     }
 
-    private Fields plan(JoinAdmission.Applicant applicant, Fields request) throws IOException {
+    private Fields plan(JoinAdmission.Applicant applicant) throws IOException {
         JoinAdmission.Plan plan = admission.plan(applicant, Instant.now());
-        if (!plan.role().getsKeys() && request.text("public-key").isEmpty()) {
-            throw new JoinRefusedException(
-                    "this host's release cannot run a replica without the CA's key; install release " + Version.NUMBER);
-        }
         ClusterCa.requirePermitted(host.directory(), applicant.peerUrl().host());
         if (new LocalAdmin(host).publish()) { // the new member will look for this one at its listed address
             plan = admission.plan(applicant, Instant.now());
@@ -122,7 +118,6 @@ final class JoinRequests {
         return ClusterSettings.addForJoin(ticket(host, applicant.peerUrl()), host, plan.role())
                 .with("only-adds", plan.replacedId() == 0)
                 .with("name", plan.name())
-                .with("replica", plan.role().isReplica())
                 .with("role", plan.role())
                 .with("running", MemberLists.format(byAnswer.get(true)))
                 .with("down", MemberLists.format(byAnswer.get(false)))

@@ -8,7 +8,7 @@ public enum JoinRole {
     /** A read replica whose host gets no secret of the cluster. */
     REPLICA;
 
-    /** Empty is what releases up to 0.9.0 record and send. */
+    /** Empty is what releases up to 0.9.0 record. */
     static JoinRole parse(String name) {
         return name.isEmpty() ? VOTER : valueOf(name);
     }

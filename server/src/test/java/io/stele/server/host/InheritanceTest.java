@@ -87,21 +87,6 @@ class InheritanceTest {
     }
 
     @Test
-    void shouldIgnoreTheUnsafeDefaultsOfTheLastRelease() {
-        Fields report = new Fields()
-                .with("settings", "cors,host-whitelist,backup-retention-count")
-                .with("setting.cors", "*")
-                .with("setting.host-whitelist", "stele.example")
-                .with("setting.backup-retention-count", "14");
-
-        assertEquals(List.of("host-whitelist"), ClusterSettings.reportedIn(report));
-        assertEquals(
-                3,
-                ClusterSettings.reportedIn(report.with("has-safe-defaults", true))
-                        .size());
-    }
-
-    @Test
     void shouldCompareByMeaning() {
         Fields other = ClusterSettings.addTo(new Fields(), host);
         report.with("setting.backup-retention", "1h")

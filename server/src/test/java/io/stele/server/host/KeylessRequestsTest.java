@@ -51,10 +51,14 @@ class KeylessRequestsTest {
 
     @Test
     void shouldTellAHostOfAnOlderReleaseToUpgradeBeforeItJoins() {
-        Fields request = new Fields().with("request", "plan").with("name", "m2").with("peer-url", "https://m2:2380");
+        Fields request = new Fields()
+                .with("request", "plan")
+                .with("name", "m2")
+                .with("replica", false)
+                .with("peer-url", "https://m2:2380");
         String refusal = assertThrows(JoinRefusedException.class, () -> new JoinRequests(voter).answer(request, false))
                 .getMessage();
-        assertTrue(refusal.contains("before 0.9.0; install release"), refusal);
+        assertTrue(refusal.contains("before 0.10.0; install release"), refusal);
     }
 
     @Test
