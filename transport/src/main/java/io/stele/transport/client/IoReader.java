@@ -38,14 +38,7 @@ public interface IoReader {
         void reply(DirectBuffer frame, int length);
 
         /** False if the node's queue is full. The reader then gets another turn when there is room. */
-        default boolean passToNode(Caller caller, long receivedNs, long timeoutNs, DirectBuffer frame, int length) {
-            return passToNode(caller, receivedNs, frame, length);
-        }
-
-        /** Likewise without a timeout, as before 0.9.0. A connection implements one of the two. */
-        default boolean passToNode(Caller caller, long receivedNs, DirectBuffer frame, int length) {
-            return passToNode(caller, receivedNs, 0, frame, length);
-        }
+        boolean passToNode(Caller caller, long receivedNs, long timeoutNs, DirectBuffer frame, int length);
     }
 
     /** Creates the reader of the calling thread. */
@@ -66,15 +59,8 @@ public interface IoReader {
      * @param receivedNs as {@link ClientLink#receivedNs}
      * @param timeoutNs as {@link ClientLink#timeoutNs}
      */
-    default boolean offer(
-            Client client, Caller caller, long receivedNs, long timeoutNs, DirectBuffer frame, int offset, int length) {
-        return offer(client, caller, receivedNs, frame, offset, length);
-    }
-
-    /** Likewise without a timeout, as before 0.9.0. A reader implements one of the two. */
-    default boolean offer(Client client, Caller caller, long receivedNs, DirectBuffer frame, int offset, int length) {
-        return offer(client, caller, receivedNs, 0, frame, offset, length);
-    }
+    boolean offer(
+            Client client, Caller caller, long receivedNs, long timeoutNs, DirectBuffer frame, int offset, int length);
 
     /** Answers reads for a bounded time. If true, the thread reads its sockets and then calls it again. */
     boolean doWork();
