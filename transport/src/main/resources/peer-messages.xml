@@ -17,7 +17,6 @@
         | <====                                RaftAppendReply |    urgent stream, once the entries are durable
         | RaftHeartbeat{round}                           ====> |    urgent stream
         | <====                      RaftHeartbeatReply{round} |
-  A peer gets these messages once it reports diskLevel 5, and until then the same facts in a RaftMessage. A member reads both.
 
   FORWARDING. A follower sends a client's request to the leader unchanged, and the reply comes back
   unchanged, in as many frames as it has:
@@ -188,12 +187,12 @@
         <field name="term" id="2" type="int64" description="The term in which the sender believes the receiver to lead"/>
         <field name="bootId" id="4" type="int64" description="The sender's boot ID"/>
         <field name="hasPrincipal" id="5" type="uint8" sinceVersion="4" description="1: the frame ends with a principal, see PrincipalEntry"/>
-        <field name="expandsOutlines" id="6" type="uint8" sinceVersion="5" description="Always 1: the sender expands the outline of a long reply from its own history"/>
-        <field name="traceIdHigh" id="7" type="int64" sinceVersion="5" description="The sender's span. In release 0.9.0, the block ends here unless the request is sampled or has a timeout"/>
+        <field name="unused" id="6" type="uint8" sinceVersion="5" description="Ignored"/>
+        <field name="traceIdHigh" id="7" type="int64" sinceVersion="5" description="The sender's span; 0: the request is not sampled"/>
         <field name="traceIdLow" id="8" type="int64" sinceVersion="5"/>
         <field name="spanId" id="9" type="int64" sinceVersion="5"/>
         <field name="timeoutUs" id="10" type="int64" sinceVersion="8" description="How much longer the caller waits; 0: without a limit"/>
-        <field name="addressHash" id="11" type="int64" sinceVersion="8" description="Stands for the client's address, so that the leader lets clients take turns; 0 or absent: unknown"/>
+        <field name="addressHash" id="11" type="int64" sinceVersion="8" description="Stands for the client's address, so that the leader lets clients take turns; 0: unknown"/>
         <data name="frame" id="3" type="varBytes" description="The request, as the client has sent it"/>
     </sbe:message>
 
@@ -251,8 +250,8 @@
         <field name="mayLead" id="7" type="int8" description="1: it is a voter with an intact state"/>
         <field name="hasLeader" id="8" type="int8" description="1: it leads, or has recently heard a leader"/>
         <field name="unlistedId" id="9" type="int64" description="A member of its timeline that it has heard of, but does not list; 0: none"/>
-        <field name="mayRecover" id="10" type="int8" sinceVersion="8" description="1: a recovery can begin from its data; absent: as mayLead"/>
-        <field name="membersHash" id="11" type="int64" sinceVersion="8" description="Equal for equal memberships; absent or 0: not known"/>
+        <field name="mayRecover" id="10" type="int8" sinceVersion="8" description="1: a recovery can begin from its data"/>
+        <field name="membersHash" id="11" type="int64" sinceVersion="8" description="Equal for equal memberships; 0: not known"/>
     </sbe:message>
 
     <sbe:message name="StateRequest" id="15" description="The sender needs a snapshot; its log is intact">
@@ -278,7 +277,7 @@
         <field name="leads" id="16" type="int8" sinceVersion="6" description="1: the sender is the leader of its term"/>
         <field name="hasHistory" id="17" type="int8" sinceVersion="6" description="1: the sender has, or has lost, log entries other than entry 1 of term 1"/>
         <field name="lostTerm" id="18" type="int64" sinceVersion="7" description="The term of the sender's unbounded vote floor, until it knows of a later leader; else 0"/>
-        <field name="listsVoter" id="19" type="int8" sinceVersion="8" description="1: the sender counts the receiver as a voter; absent: 1"/>
+        <field name="listsVoter" id="19" type="int8" sinceVersion="8" description="1: the sender counts the receiver as a voter"/>
         <field name="vouchedBootId" id="20" type="int64" sinceVersion="8" description="The receiver's boot ID, if the sender is an intact voter that lists it as a read replica, and whose log has no later change of membership; else 0"/>
     </sbe:message>
 

@@ -117,7 +117,7 @@ final class PeerTraffic implements PeerHandler {
         raft = log.status();
         state = owners.state();
         peers = owners.peers();
-        oldPeers = new OldPeers(peers, log.level());
+        oldPeers = new OldPeers(peers);
         pipeline = owners.pipeline();
         time = owners.time();
         roundTrips = owners.diagnostics().counters().roundTrips();
@@ -166,7 +166,7 @@ final class PeerTraffic implements PeerHandler {
     @Override
     public void onFrame(long memberId, DirectBuffer buffer, int offset, int length) {
         int templateId = reader.templateId(buffer, offset, length);
-        if (oldPeers.refuses(memberId, templateId, buffer, offset, time.nanoTime())) {
+        if (oldPeers.refuses(memberId, templateId, buffer, offset, length, time.nanoTime())) {
             return;
         }
         if (!origins.isRefused(memberId)) {

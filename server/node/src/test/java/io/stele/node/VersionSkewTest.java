@@ -11,6 +11,7 @@ import io.stele.protocol.codec.AuthChange;
 import io.stele.protocol.codec.MemberOperation;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.peer.codec.IntroductionDecoder;
+import io.stele.transport.peer.codec.IntroductionEncoder;
 import io.stele.transport.peer.codec.LeaderDigestDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
@@ -24,6 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members of different releases in one cluster. */
@@ -78,8 +80,9 @@ final class VersionSkewTest {
         assertEquals(levelMax, late.machine().featureLevel());
     }
 
-    @Test
-    void shouldNotAdmitAPeerWithTheHandshakeOfAnOlderRelease() {
+    @ParameterizedTest
+    @CsvSource({"0.8.0, false", "0.9.0, false", "0.10.0, true"})
+    void shouldAdmitOnlyPeersOfTheLastReleaseOrLater(String release, boolean isAdmitted) {
         cluster = new SimCluster(3);
         Member leader = cluster.leader();
         Member upgraded = cluster.follower();
@@ -87,15 +90,21 @@ final class VersionSkewTest {
         assertEquals("ok", leader.putNow("key", "value"));
         cluster.garbler = frame -> {
             if (new MessageHeaderDecoder().wrap(frame, 0).templateId() == IntroductionDecoder.TEMPLATE_ID) {
-                new MessageHeaderEncoder().wrap(frame, 0).blockLength(IntroductionDecoder.listsVoterEncodingOffset());
+                new IntroductionEncoder().wrap(frame, BODY).release(release);
+                if (release.equals("0.8.0")) {
+                    new MessageHeaderEncoder()
+                            .wrap(frame, 0)
+                            .blockLength(IntroductionDecoder.listsVoterEncodingOffset());
+                }
             }
         };
 
         upgraded.start();
         cluster.rounds(3000);
 
-        assertEquals(0, upgraded.node.raft().leaderId());
-        assertTrue(upgraded.node.log().lastIndex() < leader.node.log().lastIndex());
+        assertEquals(isAdmitted, upgraded.node.raft().leaderId() != 0);
+        assertEquals(
+                isAdmitted, upgraded.node.log().lastIndex() == leader.node.log().lastIndex());
     }
 
     @Test

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * The upgrades that {@code system-tests/scripts/upgrade-check} runs. A release of feature level 6 or higher is upgraded
+ * The upgrades that {@code system-tests/scripts/upgrade-check} runs. A release of feature level 7 or higher is upgraded
  * member by member, with TLS and a read replica. An older one is killed under load, and upgraded as a whole.
  */
 public final class UpgradeCheck {
@@ -29,7 +29,7 @@ public final class UpgradeCheck {
     private static final int WAL_OVERFLOW_MIB = 340;
 
     private static final boolean FORCES_SNAPSHOTS = !"1".equals(System.getenv("NO_SNAPSHOTS"));
-    private static final int ROLLING_LEVEL_MIN = 6;
+    private static final int ROLLING_LEVEL_MIN = 7;
     private static final int VOTER_COUNT = 3;
 
     private static final List<String> FLAGS = List.of(

@@ -25,9 +25,6 @@ import org.agrona.MutableDirectBuffer;
  * 32   bytes sent before the ping        IP address, 4 or 16 bytes
  * 40   bytes received before it
  * </pre>
- *
- * <p>Release 0.9.0 pings only a receiver whose status messages have a {@linkplain #echoingReceiverId marked} receiver
- * ID.
  */
 final class LinkFrameDescriptor {
     static final int LENGTH = 48;
@@ -51,8 +48,6 @@ final class LinkFrameDescriptor {
     static final int IS_IPV6_OFFSET = 26;
     static final int ADDRESS_OFFSET = 32;
 
-    private static final long ECHOING_MARK = 0x6563686fL;
-
     private LinkFrameDescriptor() {}
 
     /** Writes the header, and clears the rest. */
@@ -67,10 +62,5 @@ final class LinkFrameDescriptor {
     /** Whether a whole frame of this type begins at {@code at}. */
     static boolean is(short type, DirectBuffer buffer, int at, int end) {
         return end - at >= LENGTH && buffer.getShort(at + TYPE_FIELD_OFFSET, LITTLE_ENDIAN) == type;
-    }
-
-    /** Aeron's receiver ID is random, and a sender only compares it. The mark replaces its upper half. */
-    static long echoingReceiverId(long receiverId) {
-        return (ECHOING_MARK << Integer.SIZE) | Integer.toUnsignedLong((int) receiverId);
     }
 }

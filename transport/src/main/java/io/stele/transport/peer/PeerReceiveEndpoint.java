@@ -11,7 +11,6 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.ErrorFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
-import io.aeron.protocol.StatusMessageFlyweight;
 import io.aeron.status.ChannelEndpointStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -59,8 +58,6 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
     private final DataHeaderFlyweight data = new DataHeaderFlyweight();
     private final SetupFlyweight setup = new SetupFlyweight();
     private final DatagramFilter.Sink sink = this::onPacket;
-    private final StatusMessageFlyweight status = new StatusMessageFlyweight();
-    private final ErrorFlyweight error = new ErrorFlyweight();
 
     /** By session ID, for the streams that have had a ping. */
     private final Int2ObjectHashMap<BulkReceiver> bulkReceivers = new Int2ObjectHashMap<>();
@@ -192,15 +189,8 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         reply.wrap(buffer, buffer.position(), length);
         int sessionId = reply.getInt(REPLY_SESSION_OFFSET, ByteOrder.LITTLE_ENDIAN);
         StreamKind streamKind = PeerDriver.streamKind(reply.getInt(REPLY_STREAM_OFFSET, ByteOrder.LITTLE_ENDIAN));
-        if (AeronFrames.type(reply, 0) == HeaderFlyweight.HDR_TYPE_ERR) {
-            error.wrap(reply);
-            error.receiverId(LinkFrameDescriptor.echoingReceiverId(error.receiverId()));
-        } else if (AeronFrames.type(reply, 0) == HeaderFlyweight.HDR_TYPE_SM) {
-            status.wrap(reply);
-            status.receiverId(LinkFrameDescriptor.echoingReceiverId(status.receiverId()));
-            if (streamKind == StreamKind.URGENT) {
-                requestHolePunches(sessionId, destination);
-            }
+        if (AeronFrames.type(reply, 0) == HeaderFlyweight.HDR_TYPE_SM && streamKind == StreamKind.URGENT) {
+            requestHolePunches(sessionId, destination);
         }
         SessionKeys established = layer.filter().establishedKeys(sessionId);
         if (established != null

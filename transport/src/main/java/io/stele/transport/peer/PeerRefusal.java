@@ -29,12 +29,10 @@ public enum PeerRefusal {
             true,
             "the datagram is not authentic, is a replay, or has an unknown key; if the sender is a member, check both"
                     + " members' logs for failed key exchanges"),
-    /** Release 0.9.0 begins each stream with such datagrams, until its next tick. */
     OLD_ENCRYPTION(
-            true,
-            "the peer uses the encryption of an older release. Run 0.9.0 on all members, reach feature level 6 and"
-                    + " restart them before a rolling upgrade, or stop all members and upgrade them together. A member"
-                    + " without data needs the new release");
+            false,
+            "the peer uses the encryption of a release before 0.10.0. Run 0.10.0 on all members before a rolling"
+                    + " upgrade, or stop all members and upgrade them together");
 
     private final boolean isTransient;
     private final String text;

@@ -15,7 +15,7 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * The bytes of a {@link LineageQuery}. The sender's listed peer URL follows the schema's fields within the block,
- * where release 0.9.0 expects it.
+ * where release 0.10.0 expects it.
  *
  * <pre>
  *   | header | the fields of LineageRequest | length, 2 | peer URL in UTF-8 |

@@ -63,7 +63,6 @@ final class ForwardedRequests {
 
     private static final int LENGTH_LENGTH = Integer.BYTES;
 
-    private static final int SHORT_BLOCK_LENGTH = ForwardedRequestDecoder.traceIdHighEncodingOffset();
     private static final int REQUEST_OVERHEAD_MAX = MessageHeaderEncoder.ENCODED_LENGTH
             + ForwardedRequestEncoder.BLOCK_LENGTH
             + LENGTH_LENGTH
@@ -190,8 +189,7 @@ final class ForwardedRequests {
                 .wrapAndApplyHeader(frame, 0, headerEncoder)
                 .requestId(requestId)
                 .term(raft.term())
-                .bootId(config.bootId())
-                .expandsOutlines((short) 1);
+                .bootId(config.bootId());
         encodeOptionalFields(envelope, nowNs);
         requestEncoder.putFrame(envelope.buffer(), envelope.offset(), envelope.length());
         boolean hasPrincipal = envelope.principal().kind() != Principal.Kind.ANONYMOUS;
@@ -358,7 +356,7 @@ final class ForwardedRequests {
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int frameAt = blockAt + header.blockLength() + LENGTH_LENGTH;
         int frameLength = frameLength(source, frameAt, offset + length);
-        requireBlock(SHORT_BLOCK_LENGTH);
+        requireBlock(ForwardedRequestDecoder.BLOCK_LENGTH);
         request.wrap(source, blockAt, header.blockLength(), header.version());
         if (!taken.computeIfAbsent(memberId, id -> new ForwardDeduplication())
                 .isFirst(request.bootId(), request.requestId())) {
@@ -379,16 +377,11 @@ final class ForwardedRequests {
         long connectionId = connections.open(memberId, request.bootId(), request.requestId());
         Envelope envelope = responder.open(Origin.FORWARDED, connectionId, source, frameAt, requestLength, nowNs);
         envelope.authenticated(principal);
-        boolean hasOptionalFields = header.blockLength() >= ForwardedRequestDecoder.addressHashEncodingOffset();
-        if (hasOptionalFields) {
-            envelope.parentSpan(TraceParent.of(request.traceIdHigh(), request.traceIdLow(), request.spanId(), true));
-        }
-        if (hasOptionalFields && request.timeoutUs() > 0) {
+        envelope.parentSpan(TraceParent.of(request.traceIdHigh(), request.traceIdLow(), request.spanId(), true));
+        if (request.timeoutUs() > 0) {
             envelope.callerWaits(TimeUnit.MICROSECONDS.toNanos(request.timeoutUs()), 0);
         }
-        if (header.blockLength() >= ForwardedRequestDecoder.BLOCK_LENGTH) {
-            envelope.addressHash(request.addressHash());
-        }
+        envelope.addressHash(request.addressHash());
         if (isForThisLeader) {
             submit.accept(envelope);
         } else {
