@@ -74,7 +74,6 @@ public final class Node implements AutoCloseable {
     private final CheckpointAgent checkpointAgent;
     private final SpaceAgent spaceAgent;
     private final WriterAgent writerAgent = new WriterAgent();
-    private final BackgroundBudget backgroundBudget;
     private final BackupFeed backupFeed;
     private final BackupAgent backupAgent;
 
@@ -94,8 +93,8 @@ public final class Node implements AutoCloseable {
         long nowNs = context.clock.nanoTime();
         fileGuard = new FileGuard(context.files, context.recreatesDirectory, context.clock, nowNs);
         syncAgent = new SyncAgent(wal, metadata, fileGuard, context.clock);
-        backgroundBudget = new BackgroundBudget(nowNs);
-        checkpointAgent = new CheckpointAgent(wal, fileGuard, context.clock, backgroundBudget);
+        BackgroundBudget backgroundBudget = new BackgroundBudget(nowNs);
+        checkpointAgent = new CheckpointAgent(wal, fileGuard, context.clock);
         spaceAgent = new SpaceAgent(metadata, storage.lineage(), wal, storage.space(), fileGuard);
 
         time = new CycleTime(context.clock, new CycleQuota(context.cycleQuotaNs));
@@ -209,10 +208,6 @@ public final class Node implements AutoCloseable {
     /** Null without continuous backup; for the thread that runs the node's agent. */
     public BackupFeed backupFeed() {
         return backupFeed;
-    }
-
-    BackgroundBudget backgroundBudget() {
-        return backgroundBudget;
     }
 
     public NodeIdentity identity() {

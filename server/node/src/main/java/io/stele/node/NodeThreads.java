@@ -94,7 +94,8 @@ public final class NodeThreads implements AutoCloseable {
         };
         ParkingIdleStrategy syncIdle = new ParkingIdleStrategy(YIELD_NS, SLEEP_NS_MAX);
         PacedIdleStrategy checkpointIdle = new PacedIdleStrategy(
-                new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX), node.backgroundBudget());
+                new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX),
+                node.checkpointAgent().pace());
         ParkingIdleStrategy spaceIdle = new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX);
         Wakeable syncWaker = dedicated ? Wakeable.NEVER_ASLEEP : syncIdle;
         node.wakers(nodeIdle, syncWaker, checkpointIdle, spaceIdle);

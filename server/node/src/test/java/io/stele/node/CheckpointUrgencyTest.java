@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.node.SimCluster.Member;
+import io.stele.node.agent.CheckpointPace.Speed;
 import io.stele.protocol.codec.MemberOperation;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -13,6 +14,19 @@ import org.junit.jupiter.api.Test;
 /** A checkpoint takes short steps and rests only while nothing waits for it. */
 @Tag("slow")
 final class CheckpointUrgencyTest {
+    @Test
+    void shouldSpeedUpOnlyWhileBehindItsSchedule() {
+        try (SimCluster cluster = new SimCluster(1)) {
+            Member member = cluster.leader();
+            beginSlowCheckpoint(cluster, member);
+            cluster.until("it is behind", () -> speed(member.node) == Speed.BEHIND);
+            assertTrue(member.node.checkpointAgent().progress() < 1);
+            member.checkpointStepNs = 0;
+            cluster.until("it has ended", () -> !member.node.checkpointAgent().isBusy());
+            assertEquals(Speed.GENTLE, speed(member.node));
+        }
+    }
+
     @Test
     void shouldHurryForAShutdown() {
         try (SimCluster cluster = new SimCluster(1)) {
@@ -63,6 +77,10 @@ final class CheckpointUrgencyTest {
     }
 
     private static boolean isUrgent(Node node) {
-        return node.backgroundBudget().isCheckpointUrgent();
+        return speed(node) == Speed.URGENT;
+    }
+
+    private static Speed speed(Node node) {
+        return node.checkpointAgent().pace().speed();
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * again. Steps are measured by the clock, so waiting for the disk counts like using the CPU, and a cold page cache
  * needs no rule of its own. No share is 0, so every task finishes under any load.
  *
- * <p>The checkpoint's thread calls {@link #restNs}. The other tasks run on the node's thread.
+ * <p>The tasks run on the node's thread. Checkpoints have a thread and a {@link CheckpointPace} of their own.
  */
 public final class BackgroundBudget {
     /** A node that had no foreground work for this long is idle; shorter gaps are waits for the disk or for clients. */
@@ -27,9 +27,7 @@ public final class BackgroundBudget {
         /** Verifies unused data. The shortest rest limits what it reads from the disk. */
         SCRUB(1, 1, 25, 10_000),
         /** Copies the state for a backup's snapshot. The log is backed up meanwhile, so it can take its time. */
-        BACKUP(3, 100, 0, 1_000),
-        /** Syncs the page file, on its own thread. It leaves half of the disk's time to the WAL. */
-        CHECKPOINT(50, 50, 0, 20);
+        BACKUP(3, 100, 0, 1_000);
 
         private final int busyPercent;
         private final int idlePercent;
@@ -47,7 +45,6 @@ public final class BackgroundBudget {
 
     private final Map<Task, Account> accounts = new EnumMap<>(Task.class);
     private long lastForegroundNs;
-    private volatile boolean isCheckpointUrgent;
 
     public BackgroundBudget(long nowNs) {
         lastForegroundNs = nowNs;
@@ -60,22 +57,8 @@ public final class BackgroundBudget {
         lastForegroundNs = nowNs;
     }
 
-    /** While something waits for the checkpoint, it takes long steps and no rests. */
-    public void checkpointUrgent(boolean isUrgent) {
-        if (isCheckpointUrgent != isUrgent) { // called in every duty cycle, and a volatile store is not free
-            isCheckpointUrgent = isUrgent;
-        }
-    }
-
-    public boolean isCheckpointUrgent() {
-        return isCheckpointUrgent;
-    }
-
     /** The share of the time that the task may take now. */
     public int percent(Task task, long nowNs) {
-        if (task == Task.CHECKPOINT) {
-            return isCheckpointUrgent ? 100 : task.busyPercent;
-        }
         return isBusy(nowNs) ? task.busyPercent : task.idlePercent;
     }
 
@@ -97,7 +80,7 @@ public final class BackgroundBudget {
 
     /** Accounts for a step, and returns how long the task has to rest after it. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // each account has one writer
-    public long restNs(Task task, long stepNs, long nowNs) {
+    private long restNs(Task task, long stepNs, long nowNs) {
         accounts.get(task).usedNs += stepNs;
         int percent = percent(task, nowNs);
         return Math.max(task.restNsMin, Math.min(task.restNsMax, stepNs * (100 - percent) / percent));

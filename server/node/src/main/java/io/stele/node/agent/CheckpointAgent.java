@@ -10,7 +10,7 @@ import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
 /**
  * Writes checkpoints in the background, one range at a time. Its idle strategy rests between them as the
- * {@link BackgroundBudget} requires.
+ * {@link CheckpointPace} requires.
  *
  * <p>One checkpoint is under way at a time. The node's agent hands it over with {@link #submit} and takes it back when
  * it is durable, with {@link #pollDone}.
@@ -20,7 +20,7 @@ public final class CheckpointAgent implements Agent {
     private final FileGuard files;
     private final NanoClock clock;
     private final IntSupplier step = this::step;
-    private final BackgroundBudget budget;
+    private final CheckpointPace pace = new CheckpointPace();
     private final Durations steps = Durations.ofDisk();
     private final OneToOneConcurrentArrayQueue<Runnable> retired = new OneToOneConcurrentArrayQueue<>(64);
     private Wakeable node = Wakeable.NEVER_ASLEEP;
@@ -34,9 +34,8 @@ public final class CheckpointAgent implements Agent {
 
     private StorageException incomingFailure;
 
-    public CheckpointAgent(Wal wal, FileGuard files, NanoClock clock, BackgroundBudget budget) {
+    public CheckpointAgent(Wal wal, FileGuard files, NanoClock clock) {
         this.files = files;
-        this.budget = budget;
         this.clock = clock;
         this.wal = wal;
     }
@@ -45,6 +44,10 @@ public final class CheckpointAgent implements Agent {
     public void wakers(Wakeable ofNode, Wakeable ofSelf) {
         node = ofNode;
         self = ofSelf;
+    }
+
+    public CheckpointPace pace() {
+        return pace;
     }
 
     /** Node thread: there is work for this agent. */
@@ -139,10 +142,11 @@ public final class CheckpointAgent implements Agent {
         }
         try {
             long beganNs = clock.nanoTime();
-            boolean hasMore = budget.isCheckpointUrgent() ? checkpoint.step() : checkpoint.shortStep();
+            boolean isUrgent = pace.speed() == CheckpointPace.Speed.URGENT;
+            boolean hasMore = isUrgent ? checkpoint.step() : checkpoint.shortStep();
             steps.record(clock.nanoTime() - beganNs);
             if (hasMore) {
-                if (budget.isCheckpointUrgent()) {
+                if (pace.speed() == CheckpointPace.Speed.URGENT) {
                     node.wake();
                 }
                 return workCount + 1;

@@ -4,26 +4,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.IdleStrategy;
 
-/** Rests after each step of a checkpoint as the budget requires; waits for work like a {@link ParkingIdleStrategy}. */
+/** Rests after each step of a checkpoint as its pace requires; waits for work like a {@link ParkingIdleStrategy}. */
 public final class PacedIdleStrategy implements IdleStrategy, Wakeable {
     /** A shorter sleep would cost more than it yields. */
     private static final long REST_NS_MIN = TimeUnit.MICROSECONDS.toNanos(100);
 
     private final ParkingIdleStrategy waiting;
-    private final BackgroundBudget budget;
+    private final CheckpointPace pace;
     private long resumedNs = System.nanoTime();
 
-    public PacedIdleStrategy(ParkingIdleStrategy waiting, BackgroundBudget budget) {
+    public PacedIdleStrategy(ParkingIdleStrategy waiting, CheckpointPace pace) {
         this.waiting = waiting;
-        this.budget = budget;
+        this.pace = pace;
     }
 
     @Override
     public void idle(int workCount) {
         waiting.idle(workCount);
         if (workCount > 0) {
-            long nowNs = System.nanoTime();
-            long restNs = budget.restNs(BackgroundBudget.Task.CHECKPOINT, nowNs - resumedNs, nowNs);
+            long restNs = pace.restNs(System.nanoTime() - resumedNs);
             if (restNs > REST_NS_MIN) {
                 LockSupport.parkNanos(restNs);
             }

@@ -49,10 +49,12 @@ final class StorageMetrics {
         for (BackgroundBudget.Task task : BackgroundBudget.Task.values()) {
             page.label("task", labelOf(task)).value(budget.percent(task, storage.nowNs()));
         }
+        page.label("task", "checkpoint").value(storage.checkpointPace().percent());
         page.family("stele_background_seconds_total", "Time that a task has taken.", MetricType.COUNTER);
         for (BackgroundBudget.Task task : BackgroundBudget.Task.values()) {
             page.label("task", labelOf(task)).seconds(budget.usedNs(task));
         }
+        page.label("task", "checkpoint").seconds(storage.checkpointPace().usedNs());
     }
 
     private static String labelOf(Enum<?> constant) {

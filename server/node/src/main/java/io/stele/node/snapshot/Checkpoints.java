@@ -2,6 +2,7 @@ package io.stele.node.snapshot;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.membership.Membership;
+import io.stele.node.agent.CheckpointPace.Speed;
 import io.stele.node.counters.NodeCounters;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.settings.NodeConfig;
@@ -11,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Schedules checkpoints: after a configured amount of WAL, or when changes or freed space have waited for a while, so
  * that a restart replays little and the file shrinks soon. The log that a checkpoint covers is released.
+ *
+ * <p>A checkpoint is gentle as long as its progress keeps up with its interval, by time and by WAL, whichever passes
+ * sooner. It should end within the first quarter, because a restart replays the WAL of that time too.
  *
  * <p>A checkpoint of a large store can take longer than the log takes to grow by that much. It then runs without rests,
  * and a leader admits writes in step with its progress, so that the log to replay stays within about three intervals.
@@ -27,6 +31,9 @@ import java.util.concurrent.TimeUnit;
 public final class Checkpoints {
     /** Changes are checkpointed at the latest after this time. */
     static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The part of its interval within which a checkpoint should end. Writes are paced from a half on. */
+    private static final double COMPLETION_TARGET = 0.25;
 
     /** The interval on a full disk, where checkpoints are the only source of free space. */
     private static final long DISK_FULL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -78,10 +85,21 @@ public final class Checkpoints {
         double progress = state.checkpointProgress();
         long unpacedBytes = appendedBytesUnderWay + config.checkpointBytes() / 2;
         boolean isPaced = progress < 1 && log.appendedBytes() > unpacedBytes;
-        state.hurryCheckpoint(isPaced || (progress < 1 && (state.isDiskFull() || haveMembersChanged())));
+        boolean isAwaited = isPaced || (progress < 1 && (state.isDiskFull() || haveMembersChanged()));
+        state.paceCheckpoint(isAwaited ? Speed.URGENT : isBehind(progress, nowNs) ? Speed.BEHIND : Speed.GENTLE);
         double intervals = progress + (double) (nowNs - lastBeginNs) / SLOWEST_PACE_NS;
         log.limitAppendedBytes(
                 isPaced ? unpacedBytes + (long) (intervals * (double) config.checkpointBytes()) : Long.MAX_VALUE);
+    }
+
+    /** Also true of a late truncation of the file, since the next checkpoint has to wait for its end. */
+    private boolean isBehind(double progress, long nowNs) {
+        if (!state.isCheckpointing()) {
+            return false;
+        }
+        double byTime = (double) (nowNs - lastBeginNs) / INTERVAL_NS;
+        double byWal = (double) (log.appendedBytes() - appendedBytesUnderWay) / (double) config.checkpointBytes();
+        return progress * COMPLETION_TARGET < Math.max(byTime, byWal);
     }
 
     private int pollOrBegin(long nowNs) {

@@ -7,6 +7,7 @@ import io.stele.machine.kv.HistoryHash;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.YieldHook;
 import io.stele.node.agent.CheckpointAgent;
+import io.stele.node.agent.CheckpointPace.Speed;
 import io.stele.node.agent.Durations;
 import io.stele.node.agent.FileGuard;
 import io.stele.node.agent.SpaceAgent;
@@ -181,6 +182,7 @@ public final class StateStore implements StateView, AutoCloseable {
         return new StorageFigures(
                 store.writes(),
                 background.budget(),
+                checkpointAgent.pace(),
                 machine.sweep().compactedBytes(),
                 store.spaceAwaiting(),
                 store.spaceFree(),
@@ -301,9 +303,9 @@ public final class StateStore implements StateView, AutoCloseable {
         return checkpointAgent.progress();
     }
 
-    /** Makes the running checkpoint urgent if the caller or an incoming snapshot waits for it. */
-    public void hurryCheckpoint(boolean isAwaited) {
-        background.budget().checkpointUrgent(isAwaited || isInstallExpected || checkpointAgent.isSavingIncoming());
+    /** Sets the speed of the running checkpoint. It is urgent regardless if an incoming snapshot waits for it. */
+    public void paceCheckpoint(Speed speed) {
+        checkpointAgent.pace().speed(isInstallExpected || checkpointAgent.isSavingIncoming() ? Speed.URGENT : speed);
     }
 
     /** False during another checkpoint, while a snapshot is about to be installed, and after a loss of files. */
@@ -387,7 +389,7 @@ public final class StateStore implements StateView, AutoCloseable {
 
     /** Writes a checkpoint on the calling thread, after the agents have stopped. */
     public void finalCheckpoint() {
-        hurryCheckpoint(true);
+        paceCheckpoint(Speed.URGENT);
         while (checkpointAgent.isBusy()) {
             checkpointAgent.doWork();
             pollCheckpoint();

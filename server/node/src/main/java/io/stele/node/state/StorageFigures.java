@@ -1,6 +1,7 @@
 package io.stele.node.state;
 
 import io.stele.node.agent.BackgroundBudget;
+import io.stele.node.agent.CheckpointPace;
 import io.stele.storage.file.DiskWrites;
 
 /**
@@ -20,6 +21,7 @@ import io.stele.storage.file.DiskWrites;
 public record StorageFigures(
         DiskWrites writes,
         BackgroundBudget budget,
+        CheckpointPace checkpointPace,
         long compactedBytes,
         long awaitingBytes,
         long freeBytes,

@@ -47,11 +47,4 @@ final class BackgroundBudgetTest {
         budget.onForegroundWork(61_000 * MS);
         assertTrue(budget.allows(Task.SWEEP, 61_000 * MS));
     }
-
-    @Test
-    void shouldNotPauseACheckpointThatWritesWaitFor() {
-        assertEquals(3 * MS, budget.restNs(Task.CHECKPOINT, 3 * MS, 0));
-        budget.checkpointUrgent(true);
-        assertEquals(0, budget.restNs(Task.CHECKPOINT, 3 * MS, 0));
-    }
 }
