@@ -11,36 +11,40 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Compacts history automatically, as etcd does: by age or by number of revisions.
+ * Compacts the history that is beyond the retention, by age or by number of revisions. It does so in small steps, so
+ * that the sweep has an even load.
  *
- * <pre>
- *   PERIODIC   the newest revision is noted every tenth of the retention (at most of an hour); compacts to the one that
- *              was noted a retention ago, first after a retention, then every retention (at most every hour)
- *   REVISION   compacts to the newest less the retention, every five minutes
- * </pre>
+ * <p>A busy cluster takes a step every second. A step of few revisions waits up to a minute, because each costs a log
+ * entry and changes the hashes that an operator may be comparing. Neither wait exceeds a tenth of a periodic retention.
  *
- * <p>Every member records revisions, because it may become the leader; only the leader proposes. A compaction is an
- * entry like any client's: readers lose the history at once, the space is freed in slices in the background.
+ * <p>Every member notes the age of revisions, because it may become the leader; only the leader proposes. The notes
+ * are in memory, so after a restart all revisions count as new. A compaction is an entry like any client's.
  */
 public final class AutoCompactor {
-    private static final long INTERVAL_NS_MAX = TimeUnit.HOURS.toNanos(1);
-    private static final int NOTES_PER_INTERVAL = 10;
-    private static final long REVISION_INTERVAL_NS = TimeUnit.MINUTES.toNanos(5);
+    private static final long STEP_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SMALL_STEP_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long SMALL_STEP_REVISIONS_MAX = 1000;
+    private static final int STEPS_PER_RETENTION_MIN = 10;
+
+    /** With a retention of over an hour, notes and steps are therefore more than a second apart. */
+    private static final int NOTES_MAX = 3600;
+
+    /** The newest revision at a time. */
+    private record Note(long timeNs, long revision) {}
 
     private final RaftStatus raft;
     private final StateView state;
     private final InternalRequests requests;
     private final AutoCompaction config;
-    private final long intervalNs;
     private final long stepNs;
-    private final ArrayDeque<Long> noted = new ArrayDeque<>();
+    private final long smallStepNs;
+    private final ArrayDeque<Note> notes = new ArrayDeque<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(64);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final CompactRequestEncoder compact = new CompactRequestEncoder();
     private long nextStepNs;
-    private long waitNs;
-    private long lastNs;
-    private long lastRevision;
+    private long proposedNs;
+    private long expiredRevision;
 
     public AutoCompactor(
             RaftStatus raft, StateView state, InternalRequests requests, AutoCompaction config, long nowNs) {
@@ -49,12 +53,11 @@ public final class AutoCompactor {
         this.requests = requests;
         this.config = config;
         boolean isPeriodic = config.mode() == AutoCompaction.Mode.PERIODIC;
-        intervalNs = isPeriodic ? Math.min(config.retention(), INTERVAL_NS_MAX) : REVISION_INTERVAL_NS;
-        stepNs = isPeriodic ? Math.max(1, intervalNs / NOTES_PER_INTERVAL) : REVISION_INTERVAL_NS;
-        waitNs = isPeriodic ? config.retention() : 0;
-        lastNs = nowNs;
-        nextStepNs = nowNs + stepNs;
-        note();
+        smallStepNs =
+                isPeriodic ? Math.min(SMALL_STEP_NS, config.retention() / STEPS_PER_RETENTION_MIN) : SMALL_STEP_NS;
+        stepNs = Math.max(Math.min(STEP_NS, smallStepNs), isPeriodic ? config.retention() / NOTES_MAX : 0);
+        nextStepNs = nowNs;
+        proposedNs = nowNs;
     }
 
     public int doWork(long nowNs) {
@@ -62,38 +65,31 @@ public final class AutoCompactor {
             return 0;
         }
         nextStepNs = nowNs + stepNs;
-        long revision = revision();
-        boolean isDue = nowNs - lastNs >= waitNs && revision > 0 && revision != lastRevision;
-        if (isDue && raft.isLeader() && propose(revision)) {
-            waitNs = config.mode() == AutoCompaction.Mode.PERIODIC ? intervalNs : 0;
-            lastNs = nowNs;
-            lastRevision = revision;
+        long revision = config.mode() == AutoCompaction.Mode.PERIODIC
+                ? expire(nowNs)
+                : state.machine().revision() - config.retention();
+        long count = revision - Math.max(0, state.machine().compactRevision());
+        boolean isDue = count > SMALL_STEP_REVISIONS_MAX || (count > 0 && nowNs - proposedNs >= smallStepNs);
+        if (!isDue || !raft.isLeader() || state.machine().followsEtcd() || !propose(revision)) {
+            return 0;
         }
-        note();
+        proposedNs = nowNs;
         return 1;
     }
 
-    /** The revision to compact at. */
-    private long revision() {
-        return config.mode() == AutoCompaction.Mode.PERIODIC
-                ? noted.peek()
-                : state.machine().revision() - config.retention();
-    }
-
-    private void note() {
-        if (config.isOn() && config.mode() == AutoCompaction.Mode.PERIODIC) {
-            noted.add(state.machine().revision());
-            if (noted.size() > config.retention() / stepNs + 1) {
-                noted.poll();
-            }
+    /** Notes the newest revision, and returns the one that was the newest at least a retention ago. */
+    private long expire(long nowNs) {
+        long newest = state.machine().revision();
+        if (notes.isEmpty() || notes.getLast().revision != newest) {
+            notes.add(new Note(nowNs, newest));
         }
+        while (!notes.isEmpty() && nowNs - notes.getFirst().timeNs >= config.retention()) {
+            expiredRevision = notes.removeFirst().revision;
+        }
+        return expiredRevision;
     }
 
-    /** True if the compaction was proposed or is already done. */
     private boolean propose(long revision) {
-        if (revision <= state.machine().compactRevision()) {
-            return true;
-        }
         compact.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(0)
                 .sessionId(0)
