@@ -24,5 +24,6 @@ peer-transport-security:
   # The same CA signs client certificates, which must not pass as members.
   allowed-cn: stele-member
 
-# All history is kept until it is compacted. kube-apiserver compacts by itself.
+# A new cluster keeps the history that fits a fifth of its disks. One that was upgraded or restored keeps
+# all of it, unless this is "auto" or a retention.
 # auto-compaction-retention: 1h

@@ -92,7 +92,8 @@ jobResources:
   limits:
     memory: 512Mi
 
-# More flags of docs/flags.md, such as --auto-compaction-retention=1h. Without compaction the history fills the disk.
+# More flags of docs/flags.md, such as --auto-compaction-retention=1h. Without that flag, a new cluster keeps the
+# history that fits a fifth of its volumes, and an upgraded or restored one keeps all of it.
 extraArgs: []
 # More variables of the members, such as {name: STELE_JAVA_OPTS, value: -Xmx2g}.
 extraEnv: []

@@ -561,6 +561,11 @@
         <field name="requestId" id="3" type="int64" description="Differs for each of its requests to stop"/>
         <field name="joins" id="4" type="uint8" description="1: appends the entry; 0: removes it"/>
     </sbe:message>
+    <sbe:message name="DiskSizeRequest" id="48" semanticType="INTERNAL" sinceVersion="6" description="From feature level 8: records the disk space of a member, from which the budget of the history follows">
+        <field name="correlationId" id="1" type="int64" description="0"/>
+        <field name="memberId" id="2" type="int64" description="Member"/>
+        <field name="diskBytes" id="3" type="int64" description="Its page file and the free space beside it"/>
+    </sbe:message>
     <sbe:message name="RevisionJumpRequest" id="45" semanticType="INTERNAL" sinceVersion="4" description="From feature level 5: writes may have been lost here. Raises the revision, compacts at it, and ends all simple tokens">
         <field name="correlationId" id="1" type="int64" description="0"/>
         <field name="amount" id="2" type="int64" description="Added to the revision; positive"/>

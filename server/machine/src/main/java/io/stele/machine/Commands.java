@@ -29,6 +29,7 @@ import io.stele.protocol.ApiError;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.CloseSessionRequestDecoder;
 import io.stele.protocol.codec.CompactRequestDecoder;
+import io.stele.protocol.codec.DiskSizeRequestDecoder;
 import io.stele.protocol.codec.FeatureLevelRequestDecoder;
 import io.stele.protocol.codec.LeaseExpireRequestDecoder;
 import io.stele.protocol.codec.OpenSessionRequestDecoder;
@@ -248,6 +249,7 @@ final class Commands {
             case INDEX_PURGE -> indexes.operations().purge(sequence);
             case FEATURE_LEVEL -> raiseFeatureLevel();
             case STOP_QUEUE -> changeStopQueue(reply);
+            case DISK_SIZE -> recordDiskSize(reply);
             case REVISION_JUMP -> jumpRevision();
             case FOLLOW -> follow.execute(sequence, logIndex, yieldHook, reply);
             case OPEN_SESSION -> executeOpenSession(principal, logIndex, reply);
@@ -287,6 +289,9 @@ final class Commands {
 
     private void raiseFeatureLevel() {
         FeatureLevelRequestDecoder raise = sequence.decode(new FeatureLevelRequestDecoder());
+        if (raise.level() >= FeatureLevel.HISTORY_BUDGET && metadata.isUnused()) {
+            members.markNewCluster();
+        }
         metadata.featureLevel(Math.max(metadata.featureLevel(), raise.level()));
         if (metadata.featureLevel() >= FeatureLevel.VALUE_EXTENTS) {
             space.useExtents();
@@ -306,6 +311,14 @@ final class Commands {
         members.changeStopQueue(new StopQueue.Entry(change.memberId(), change.requestId()), change.joins() != 0);
         if (reply != null) {
             reply.closeSession(change.correlationId(), space.revision()); // an empty reply, which ends the forwarding
+        }
+    }
+
+    private void recordDiskSize(ReplyEncoder reply) {
+        DiskSizeRequestDecoder report = sequence.decode(new DiskSizeRequestDecoder());
+        members.recordDiskBytes(report.memberId(), report.diskBytes());
+        if (reply != null) {
+            reply.closeSession(report.correlationId(), space.revision()); // an empty reply, which ends the forwarding
         }
     }
 

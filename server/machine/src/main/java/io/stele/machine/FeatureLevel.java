@@ -43,6 +43,9 @@ public final class FeatureLevel {
     /** Versions may lack a link that the check of a data directory demanded before. */
     public static final int SPARSE_ANCHORS = MachineMetadata.SPARSE_ANCHORS_LEVEL;
 
+    /** The state records whether the cluster began as a new one, and the sizes of its members' disks. */
+    public static final int HISTORY_BUDGET = 8;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

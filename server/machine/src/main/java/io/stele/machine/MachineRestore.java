@@ -24,8 +24,9 @@ public final class MachineRestore {
     }
 
     /**
-     * Replaces the members and drops their alarms and downgrade target. The new cluster starts at the same log index
-     * with an empty log. The feature level, users and roles are kept; simple tokens are revoked.
+     * Replaces the members, and drops their alarms, the downgrade target and the mark of a new cluster. The cluster
+     * starts at the same log index with an empty log. The feature level, users and roles are kept; simple tokens are
+     * revoked.
      *
      * @param revisionBump the amount to add to the newest revision
      * @param marksCompacted whether to mark all earlier revisions as compacted

@@ -9,6 +9,7 @@ import io.stele.machine.follow.FollowState;
 import io.stele.machine.index.IndexesView;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.kv.CountsView;
+import io.stele.machine.kv.HistoryScan;
 import io.stele.machine.kv.IndexedReads;
 import io.stele.machine.kv.RecentCompactions;
 import io.stele.machine.legacy.DowngradeView;
@@ -56,6 +57,8 @@ public interface MachineView {
     boolean hasSwept(long revision);
 
     RecentCompactions recentCompactions();
+
+    HistoryScan historyScan();
 
     long keyCount();
 

@@ -10,6 +10,7 @@ import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.follow.FollowState;
 import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.ChangeListener;
+import io.stele.machine.kv.HistoryScan;
 import io.stele.machine.kv.IndexedReads;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.LeaseTable;
@@ -52,6 +53,7 @@ public final class StateMachine implements MachineView {
     private final AdmissionQueries checks;
     private final LeasesView leases;
     private final Sweep sweep;
+    private final HistoryScan historyScan;
     private final ApplyBatch batch;
     private final Crc32c crc = new Crc32c();
 
@@ -64,6 +66,7 @@ public final class StateMachine implements MachineView {
         checks = new AdmissionQueries(state);
         leases = new LeasesView(state);
         sweep = new Sweep(state, reads);
+        historyScan = new HistoryScan(state.space);
         batch = new ApplyBatch(state);
     }
 
@@ -163,6 +166,11 @@ public final class StateMachine implements MachineView {
     @Override
     public boolean hasSwept(long revision) {
         return state.compactor.isBeyond(revision);
+    }
+
+    @Override
+    public HistoryScan historyScan() {
+        return historyScan;
     }
 
     @Override

@@ -21,6 +21,8 @@ import io.stele.node.log.LogListener;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.maintenance.AlarmKeeper;
 import io.stele.node.maintenance.AutoCompactor;
+import io.stele.node.maintenance.BudgetCompactor;
+import io.stele.node.maintenance.DiskReporter;
 import io.stele.node.maintenance.FeatureLevelUpgrade;
 import io.stele.node.maintenance.IndexBuilder;
 import io.stele.node.maintenance.SessionExpiry;
@@ -100,6 +102,8 @@ public final class NodeAgent implements Agent {
     private final LeadershipTransfer transfer;
     private final WarmUpPolicy warmUp;
     private final AutoCompactor compactor;
+    private final BudgetCompactor budgetCompactor;
+    private final DiskReporter diskReporter;
     private final AlarmKeeper alarms;
     private final IndexBuilder indexBuilder;
     private final SessionExpiry sessionExpiry;
@@ -164,6 +168,8 @@ public final class NodeAgent implements Agent {
                 new LeadershipTransfer(log.leadership(), state, peers, health, diagnostics.leadership(), config, nowNs);
         warmUp = new WarmUpPolicy(raft, peers, health, diagnostics.counters().snapshots(), nowNs);
         compactor = new AutoCompactor(raft, state, pipeline, config.server().autoCompaction(), nowNs);
+        budgetCompactor = new BudgetCompactor(raft, state, pipeline, config.server(), nowNs);
+        diskReporter = new DiskReporter(raft, state, pipeline, config.server(), nowNs);
         alarms = new AlarmKeeper(raft, state, state.integrity(), pipeline.quota(), pipeline);
         indexBuilder = new IndexBuilder(raft, state, pipeline, nowNs);
         sessionExpiry = new SessionExpiry(raft, state, pipeline, config.electionTimeoutNs(), nowNs);
@@ -278,6 +284,7 @@ public final class NodeAgent implements Agent {
         return alarms.doWork(nowNs)
                 + upgrade.doWork()
                 + indexBuilder.doWork(nowNs)
+                + budgetCompactor.doWork(nowNs)
                 + peers.doWork(nowNs)
                 + corruptionCheck.doWork(nowNs)
                 + recovery.doWork(nowNs)
@@ -335,6 +342,7 @@ public final class NodeAgent implements Agent {
         diagnostics.onTick(disk.stall(), disk.isHung(), disk.slowness(), disk.fsyncWaitNs(), nowNs);
         lineage.onTick(nowNs);
         stopQueue.onTick(nowNs);
+        diskReporter.onTick(nowNs);
         warmUp.onTick(nowNs);
         warmUp.onApplied(state.machine().revision(), status.ready() && status.appliedIndex() >= traffic.leaderCommit());
         return pipeline.expire(nowNs)

@@ -130,10 +130,11 @@ public final class ServerOptions {
 
     @Option(
             names = "--auto-compaction-retention",
-            defaultValue = "0",
+            defaultValue = "",
             paramLabel = "AMOUNT",
             description = "MVCC history to keep: hours or a duration (periodic), or a number of revisions"
-                    + " (revision). 0 turns auto compaction off (default: ${DEFAULT-VALUE}).")
+                    + " (revision). auto keeps what fits a budget that follows from the disks, and 0 keeps everything"
+                    + " (default: auto in a new cluster, 0 in one that was upgraded or restored).")
     private String autoCompactionRetention;
 
     @Option(

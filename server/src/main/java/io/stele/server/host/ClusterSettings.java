@@ -53,6 +53,9 @@ public final class ClusterSettings {
     /** Release 0.10.0 expects these flags in every report. */
     private static final List<String> MARKS = List.of("has-budgets", "has-safe-defaults");
 
+    /** How release 0.10.0 reports its default too. An operator's zero is reported as "0". */
+    private static final String UNSET_RETENTION = "0s";
+
     private static final int SHOWN_DIGEST_LENGTH = 16;
 
     private ClusterSettings() {}
@@ -77,7 +80,7 @@ public final class ClusterSettings {
     private static Map<String, String> of(Host host, String names) {
         ServerConfig config = host.config();
         AutoCompaction compaction = config.autoCompaction();
-        boolean isPeriodic = !compaction.isOn() || compaction.mode() == AutoCompaction.Mode.PERIODIC;
+        boolean isPeriodic = !compaction.hasRetention() || compaction.mode() == AutoCompaction.Mode.PERIODIC;
         Map<String, String> values = new TreeMap<>();
         for (String flag : FlagClass.CLUSTER.flags()) {
             String value = host.flag(flag);
@@ -95,14 +98,7 @@ public final class ClusterSettings {
         values.put("max-request-bytes", Integer.toString(config.maxRequestBytes()));
         values.put("max-txn-ops", Integer.toString(config.maxTxnOps()));
         values.put(MODE, isPeriodic ? "periodic" : "revision");
-        values.put(
-                RETENTION,
-                isPeriodic
-                        ? Duration.ofNanos(compaction.retention())
-                                .toString()
-                                .substring("PT".length())
-                                .toLowerCase(Locale.ROOT)
-                        : Long.toString(compaction.retention()));
+        values.put(RETENTION, retention(compaction));
         values.put(
                 NAMES,
                 Host.items(names).stream()
@@ -111,6 +107,21 @@ public final class ClusterSettings {
                         .sorted()
                         .collect(Collectors.joining(",")));
         return values;
+    }
+
+    private static String retention(AutoCompaction compaction) {
+        return switch (compaction.mode()) {
+            case UNSET -> "";
+            case BUDGET -> AutoCompaction.BUDGET_VALUE;
+            case REVISION -> Long.toString(compaction.retention());
+            case PERIODIC ->
+                compaction.hasRetention()
+                        ? Duration.ofNanos(compaction.retention())
+                                .toString()
+                                .substring("PT".length())
+                                .toLowerCase(Locale.ROOT)
+                        : "0";
+        };
     }
 
     /** A command adds a name to the certificate at once, so the file's names count before a restart. */
@@ -135,6 +146,7 @@ public final class ClusterSettings {
 
     static Fields addTo(Fields reply, Host host, JoinRole receiver) {
         Map<String, String> values = inEffect(host);
+        values.replace(RETENTION, "", UNSET_RETENTION);
         List<String> flags = FlagClass.CLUSTER.flags().stream()
                 .filter(flag -> mayKnow(receiver, flag, values.get(flag)))
                 .toList();
@@ -173,7 +185,8 @@ public final class ClusterSettings {
     }
 
     static String valueIn(Fields report, String flag) {
-        return report.text(PREFIX + flag);
+        String value = report.text(PREFIX + flag);
+        return flag.equals(RETENTION) && value.equals(UNSET_RETENTION) ? "" : value;
     }
 
     static String digestIn(Fields report, SettingFile file) {

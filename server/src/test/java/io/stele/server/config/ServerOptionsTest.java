@@ -352,7 +352,16 @@ final class ServerOptionsTest {
 
     @Test
     void shouldParseAutoCompactionAsEtcdDoes() {
-        assertEquals(AutoCompaction.OFF, parse().autoCompaction());
+        assertEquals(AutoCompaction.UNSET, parse().autoCompaction());
+        assertEquals(
+                AutoCompaction.UNSET,
+                parse(Map.of(), "--auto-compaction-retention=").autoCompaction());
+        assertEquals(
+                AutoCompaction.OFF,
+                parse(Map.of(), "--auto-compaction-retention=0").autoCompaction());
+        assertEquals(
+                AutoCompaction.BUDGET,
+                parse(Map.of(), "--auto-compaction-retention=auto").autoCompaction());
         assertEquals(TimeUnit.HOURS.toNanos(5), retention("periodic", "5"));
         assertEquals(TimeUnit.MINUTES.toNanos(90), retention("periodic", "1.5h"));
         assertEquals(TimeUnit.SECONDS.toNanos(5430), retention("periodic", "1h30m30s"));

@@ -20,6 +20,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class InheritanceTest {
@@ -100,6 +102,21 @@ class InheritanceTest {
                 1,
                 ClusterSettings.differences(report, other.with("setting.backup-dir", ""), "m1")
                         .size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "auto"})
+    void shouldTellARetentionFromTheDefault(String retention) throws IOException {
+        ServerOptions options =
+                CommandLine.populateCommand(new ServerOptions(), "--auto-compaction-retention=" + retention);
+        Host member = new Host(options.fromFlags(), host.directory(), Duration.ofDays(1), Map.of());
+        Fields other = ClusterSettings.addTo(new Fields(), member);
+        assertEquals(1, ClusterSettings.differences(report, other, "m1").size());
+
+        inherit(report, Owner.CALLER);
+        assertEquals("", settings.value(ClusterSettings.RETENTION));
+        inherit(other, Owner.CALLER);
+        assertEquals(retention, settings.value(ClusterSettings.RETENTION));
     }
 
     private void inherit(Fields cluster, Owner service) throws IOException {

@@ -13,12 +13,14 @@ import io.stele.storage.page.PageStore;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -27,15 +29,22 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <pre>
  *   'c'                      the configuration: {@link Membership}
+ *   'k' member id (8, BE)    the bytes of its disk (8, BE); feature level 8
  *   'm' member id (8, BE)    {@link MemberRecord}
+ *   'n' 0 (8)                empty: the cluster began as a new one; feature level 8
  *   'r' member id (8, BE)    empty: a removed member, whose ID is never reused
  *   's'                      {@link StopQueue}
  * </pre>
  */
 public final class MemberTable {
+    /** The disk size of a member that has reported none. */
+    public static final long UNKNOWN_DISK = -1;
+
     private static final byte CONFIGURATION = 'c';
     private static final byte MEMBER = 'm';
     private static final byte REMOVED = 'r';
+    private static final byte DISK = 'k';
+    private static final byte NEW_CLUSTER = 'n';
 
     /** These two are only in the digest: the marks themselves are part of the member's record. */
     private static final byte AUTO_PROMOTED = 'p';
@@ -56,8 +65,11 @@ public final class MemberTable {
 
     private final LongHashSet removedIds = new LongHashSet();
     private final LongHashSet replicaIds = new LongHashSet();
+    private final Long2LongHashMap diskBytes = new Long2LongHashMap(UNKNOWN_DISK);
+    private boolean isNewCluster;
     private Membership membership = Membership.EMPTY;
     private List<MemberRecord> autoPromoted = List.of();
+    private long smallestVoterDiskBytes;
     private long changeCount;
     private long digestLow;
     private long digestHigh;
@@ -74,6 +86,10 @@ public final class MemberTable {
                 (found, memberId) ->
                         records.put(memberId, MemberRecord.decode(found.buffer(), found.offset(), found.length())));
         forEach(REMOVED, (none, memberId) -> removedIds.add(memberId));
+        forEach(
+                DISK,
+                (found, memberId) -> diskBytes.put(memberId, found.buffer().getLong(found.offset(), BIG_ENDIAN)));
+        isNewCluster = tree.get(key(NEW_CLUSTER, 0), 0, KEY_LENGTH, slice);
         refresh();
     }
 
@@ -114,6 +130,41 @@ public final class MemberTable {
             stopQueue.removeIf(entry::equals);
         }
         digest();
+    }
+
+    /**
+     * Whether the cluster began without data at feature level 8 or later, so that it bounds its history by default. A
+     * restore empties this table, and so drops the mark.
+     */
+    public boolean isNewCluster() {
+        return isNewCluster;
+    }
+
+    /** Applies the first feature level of such a cluster. */
+    public void markNewCluster() {
+        isNewCluster = true;
+        tree.put(key(NEW_CLUSTER, 0), 0, KEY_LENGTH, value, 0, 0, false);
+        digest();
+    }
+
+    /** The disk space that a member has last reported, or {@link #UNKNOWN_DISK}. */
+    public long diskBytes(long memberId) {
+        return diskBytes.get(memberId);
+    }
+
+    /** The least disk space that a voter has reported, or {@link #UNKNOWN_DISK}. */
+    public long smallestVoterDiskBytes() {
+        return smallestVoterDiskBytes;
+    }
+
+    /** Applies a committed report. */
+    public void recordDiskBytes(long memberId, long bytes) {
+        if (membership.contains(memberId) && bytes >= 0) {
+            diskBytes.put(memberId, bytes);
+            value.putLong(0, bytes, BIG_ENDIAN);
+            tree.put(key(DISK, memberId), 0, KEY_LENGTH, value, 0, Long.BYTES, false);
+            refresh();
+        }
     }
 
     /** The record that an encoded change carries; null if it has none. */
@@ -198,6 +249,11 @@ public final class MemberTable {
 
     private void refresh() {
         autoPromoted = members().stream().filter(MemberRecord::autoPromotes).toList();
+        smallestVoterDiskBytes = Arrays.stream(membership.voters())
+                .map(diskBytes::get)
+                .filter(bytes -> bytes != UNKNOWN_DISK)
+                .min()
+                .orElse(UNKNOWN_DISK);
         replicaIds.clear();
         members().stream().filter(MemberRecord::isReplica).forEach(replica -> replicaIds.add(replica.memberId()));
         digest();
@@ -227,6 +283,14 @@ public final class MemberTable {
             List<String> urls = member.peerUrls().stream().sorted().toList();
             digest(Long.BYTES + value.putStringWithoutLengthUtf8(Long.BYTES, String.join(",", urls)));
         }
+        if (isNewCluster) {
+            digest(NEW_CLUSTER, 0);
+        }
+        diskBytes.forEachLong((memberId, bytes) -> {
+            value.putBytes(0, key(DISK, memberId), 0, KEY_LENGTH);
+            value.putLong(KEY_LENGTH, bytes, BIG_ENDIAN);
+            digest(KEY_LENGTH + Long.BYTES);
+        });
         removedIds.forEachLong(memberId -> digest(REMOVED, memberId));
         replicaIds.forEachLong(memberId -> digest(REPLICA, memberId));
     }
@@ -273,6 +337,9 @@ public final class MemberTable {
         records.remove(memberId);
         removedIds.add(memberId);
         stopQueue.removeIf(entry -> entry.memberId() == memberId);
+        if (diskBytes.remove(memberId) != UNKNOWN_DISK) {
+            tree.remove(key(DISK, memberId), 0, KEY_LENGTH);
+        }
         tree.remove(key(MEMBER, memberId), 0, KEY_LENGTH);
         tree.put(key(REMOVED, memberId), 0, KEY_LENGTH, value, 0, 0, false);
     }

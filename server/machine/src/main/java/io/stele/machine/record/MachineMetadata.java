@@ -43,7 +43,7 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class MachineMetadata {
     /** The highest feature level whose state this build can read. */
-    public static final int FEATURE_LEVEL_MAX = 7;
+    public static final int FEATURE_LEVEL_MAX = 8;
 
     /** The feature level from which a full table of sessions or tokens refuses new entries, and evicts none. */
     public static final int NO_EVICTION_LEVEL = 6;
@@ -104,6 +104,11 @@ public final class MachineMetadata {
 
     public void featureLevel(int level) {
         put(FORMAT_AT, ((level + 1L) << MAGIC_BITS) | MAGIC);
+    }
+
+    /** Whether the state has the first feature level, and has never had a key or a compaction. */
+    public boolean isUnused() {
+        return featureLevel() == 1 && revision() == FIRST_REVISION && compactRevision() == NEVER_COMPACTED;
     }
 
     /** Whether a compacted version may wait in {@link TreeIds#COMPACTED} for a purge. */

@@ -12,6 +12,7 @@ import io.stele.protocol.codec.CompactRequestDecoder;
 import io.stele.protocol.codec.DefragmentRequestDecoder;
 import io.stele.protocol.codec.DeleteRangeRequestDecoder;
 import io.stele.protocol.codec.DiagnosticsRequestDecoder;
+import io.stele.protocol.codec.DiskSizeRequestDecoder;
 import io.stele.protocol.codec.DowngradeRequestDecoder;
 import io.stele.protocol.codec.FeatureLevelRequestDecoder;
 import io.stele.protocol.codec.FollowRequestDecoder;
@@ -377,6 +378,15 @@ public enum RequestType {
     STOP_QUEUE(
             StopQueueRequestDecoder.TEMPLATE_ID,
             4,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL_REPAIR,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.BOOKKEEPING,
+            QuotaCost.NONE),
+    DISK_SIZE(
+            DiskSizeRequestDecoder.TEMPLATE_ID,
+            8,
             RouteRule.PROPOSE,
             Availability.INTERNAL_REPAIR,
             Validator.NONE,

@@ -10,6 +10,7 @@ import io.stele.node.counters.RoundTrips;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.member.Peers;
 import io.stele.node.settings.NodeConfig;
+import io.stele.node.state.HistoryBudget;
 import io.stele.node.state.StateView;
 import io.stele.node.watch.WatchHub;
 import io.stele.transport.metrics.MetricType;
@@ -127,6 +128,10 @@ final class NodeMetricsWriter {
                 "etcd_debugging_mvcc_compact_revision",
                 "Revision compacted last.",
                 state.machine().compactRevision());
+        page.gauge(
+                "stele_history_budget_bytes",
+                "Bytes in use beyond which the oldest history is compacted; 0 without a budget.",
+                HistoryBudget.bytes(config.server(), state.machine()));
         page.gauge(
                 "etcd_disk_wal_write_bytes_total", "Bytes appended to the log since the start.", log.appendedBytes());
         histogram("etcd_disk_wal_fsync_duration_seconds", "WAL fsyncs.", log.fsyncDurations());

@@ -39,9 +39,6 @@ public final class AutoCompactor {
     private final long stepNs;
     private final long smallStepNs;
     private final ArrayDeque<Note> notes = new ArrayDeque<>();
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(64);
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final CompactRequestEncoder compact = new CompactRequestEncoder();
     private long nextStepNs;
     private long proposedNs;
     private long expiredRevision;
@@ -61,7 +58,7 @@ public final class AutoCompactor {
     }
 
     public int doWork(long nowNs) {
-        if (!config.isOn() || nowNs - nextStepNs < 0) {
+        if (!config.hasRetention() || nowNs - nextStepNs < 0) {
             return 0;
         }
         nextStepNs = nowNs + stepNs;
@@ -70,7 +67,7 @@ public final class AutoCompactor {
                 : state.machine().revision() - config.retention();
         long count = revision - Math.max(0, state.machine().compactRevision());
         boolean isDue = count > SMALL_STEP_REVISIONS_MAX || (count > 0 && nowNs - proposedNs >= smallStepNs);
-        if (!isDue || !raft.isLeader() || state.machine().followsEtcd() || !propose(revision)) {
+        if (!isDue || !raft.isLeader() || state.machine().followsEtcd() || !propose(requests, revision)) {
             return 0;
         }
         proposedNs = nowNs;
@@ -89,14 +86,16 @@ public final class AutoCompactor {
         return expiredRevision;
     }
 
-    private boolean propose(long revision) {
-        compact.wrapAndApplyHeader(buffer, 0, header)
+    /** Returns whether the compaction is in the log. */
+    static boolean propose(InternalRequests requests, long revision) {
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        CompactRequestEncoder request = new CompactRequestEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .correlationId(0)
                 .sessionId(0)
                 .sequence(0)
-                .revision(revision)
-                .flags()
-                .clear();
-        return requests.tryPropose(buffer, compact.limit());
+                .revision(revision);
+        request.flags().clear();
+        return requests.tryPropose(buffer, request.limit());
     }
 }

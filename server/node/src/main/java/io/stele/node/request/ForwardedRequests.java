@@ -394,6 +394,7 @@ final class ForwardedRequests {
         return RequestFrame.isValid(source, offset, length)
                 || (MessageSequence.measure(source, offset, offset + length) == length
                         && (RequestType.of(source, offset) == RequestType.TOKEN
+                                || RequestType.of(source, offset) == RequestType.DISK_SIZE
                                 || RequestType.of(source, offset) == RequestType.STOP_QUEUE));
     }
 

@@ -108,6 +108,7 @@ final class Handlers {
                     TOKEN,
                     FEATURE_LEVEL,
                     STOP_QUEUE,
+                    DISK_SIZE,
                     REVISION_JUMP,
                     INDEX_CREATE,
                     INDEX_DROP,

@@ -49,7 +49,7 @@ public final class SnapshotDescriptor {
     public static final int END = 3;
 
     /** The newest format that this build reads. */
-    public static final int FORMAT_MAX = 7;
+    public static final int FORMAT_MAX = 8;
 
     static final long MAGIC = 0x504E5345_4C455453L;
 
