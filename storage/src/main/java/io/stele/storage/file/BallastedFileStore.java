@@ -171,6 +171,11 @@ public final class BallastedFileStore implements FileStore {
         }
 
         @Override
+        public void startWriteBack(long position, int length) {
+            file.startWriteBack(position, length);
+        }
+
+        @Override
         public void truncate(long newLength) {
             file.truncate(newLength);
         }

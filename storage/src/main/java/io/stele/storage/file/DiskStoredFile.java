@@ -315,6 +315,17 @@ final class DiskStoredFile implements StoredFile {
     }
 
     @Override
+    public void startWriteBack(long position, int count) {
+        try {
+            if (isReadAheadOff) {
+                cache.startWriteBack(channel, position, count);
+            }
+        } catch (IOException e) {
+            throw DiskFailures.io("cannot write back " + path, e);
+        }
+    }
+
+    @Override
     public void evict(MappedRegion region) {
         if (isReadAheadOff) {
             cache.evict(channel, region.position(), region.buffer().addressOffset(), region.length());

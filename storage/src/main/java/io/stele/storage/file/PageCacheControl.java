@@ -1,5 +1,6 @@
 package io.stele.storage.file;
 
+import java.io.IOException;
 import java.nio.channels.FileChannel;
 
 /**
@@ -22,6 +23,9 @@ public interface PageCacheControl {
 
     /** Starts reading a range without waiting for it. */
     default void prefetch(FileChannel channel, long position, int length) {}
+
+    /** Starts writing a range back without waiting for it. Must leave any earlier error for the next fsync. */
+    default void startWriteBack(FileChannel channel, long position, int length) throws IOException {}
 
     /** Drops the clean pages of a mapped range from the page cache. */
     default void evict(FileChannel channel, long position, long address, int length) {}

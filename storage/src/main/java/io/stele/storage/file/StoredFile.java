@@ -65,6 +65,12 @@ public interface StoredFile extends AutoCloseable {
     /** A hint that this range will be read soon. Does not wait, and may do nothing. */
     default void prefetch(long position, int length) {}
 
+    /**
+     * Starts to send a range to the disk, and does not wait for the end. It makes nothing durable, and may do nothing.
+     * An exception is as final as that of a {@link #sync}, and the next sync reports a failure that comes later.
+     */
+    default void startWriteBack(long position, int length) {}
+
     /** A hint that the content of this mapping is no longer needed in memory. */
     default void evict(MappedRegion region) {}
 

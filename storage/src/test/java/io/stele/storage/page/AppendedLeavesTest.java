@@ -173,6 +173,29 @@ final class AppendedLeavesTest {
         assertEquals(0, tree.entryCount());
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldPublishNoRootAfterAFailedWriteBack(int seed) {
+        random = new Random(seed);
+        appendLeaves(3);
+        store.checkpoint();
+        ModelTree durable = model.copy();
+        appendLeaves(store.leaves().queue().addedCount() + 5 + seed % 4 * 5L);
+        Checkpoint checkpoint = store.begin();
+        DiskFault fault = seed % 2 == 0 ? DiskFault.EIO : DiskFault.NO_SPACE;
+        disk.plan((call, operation, name) -> operation == DiskOperation.WRITE_BACK ? fault : DiskFault.NONE);
+        store.writeValues();
+        disk.plan(FaultPlan.NONE);
+
+        assertEquals(
+                StorageException.Kind.IO,
+                assertThrows(StorageException.class, store::checkWrites).kind());
+        assertThrows(StorageException.class, checkpoint::run);
+        disk.crash(seed);
+        open();
+        durable.assertSame(tree.cursor());
+    }
+
     @Test
     void shouldFindDamageInTheFileAfterACheckpoint() {
         appendLeaves(3);
@@ -189,7 +212,7 @@ final class AppendedLeavesTest {
                         .kind());
     }
 
-    private void appendLeaves(int count) {
+    private void appendLeaves(long count) {
         while (store.leaves().queue().addedCount() < count) {
             append();
         }

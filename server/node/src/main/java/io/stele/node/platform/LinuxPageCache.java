@@ -9,14 +9,15 @@ import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code fallocate}, {@code madvise}, {@code posix_fadvise} and {@code getrusage} on 64-bit Linux, bound by JNA. Where
- * that fails, as on another system, without JNA, or without a temporary directory that allows execution, the kernel's
- * defaults stay. The results of hints are ignored: a refused hint changes nothing.
+ * {@code fallocate}, {@code madvise}, {@code posix_fadvise}, {@code sync_file_range} and {@code getrusage} on 64-bit
+ * Linux, bound by JNA. Where that fails, as on another system, without JNA, or without a temporary directory that
+ * allows execution, the kernel's defaults stay. The results of hints are ignored: a refused hint changes nothing.
  */
 public final class LinuxPageCache implements PageCacheControl {
     public static final LinuxPageCache INSTANCE = new LinuxPageCache();
@@ -29,6 +30,12 @@ public final class LinuxPageCache implements PageCacheControl {
 
     /** The kernel cuts one request short at the device's read-ahead or I/O size, usually no less than this. */
     private static final int PREFETCH_LENGTH_MAX = 128 * 1024;
+
+    /** Alone: the flags that wait would also consume a write-back error, which the next fsync has to report. */
+    private static final int SYNC_FILE_RANGE_WRITE = 2;
+
+    /** EPERM, EACCES, EINVAL, ENOSYS and EOPNOTSUPP: a filter or the system has refused the call, and done nothing. */
+    private static final Set<Integer> REFUSALS = Set.of(1, 13, 22, 38, 95);
 
     private static final int RUSAGE_THREAD = 1;
     private static final int RUSAGE_LONGS = 18;
@@ -63,6 +70,26 @@ public final class LinuxPageCache implements PageCacheControl {
         for (int done = 0; done < length; done += PREFETCH_LENGTH_MAX) {
             int count = Math.min(PREFETCH_LENGTH_MAX, length - done);
             Libc.posix_fadvise(descriptor, position + done, count, ADVICE_WILL_NEED);
+        }
+    }
+
+    @Override
+    public void startWriteBack(FileChannel channel, long position, int length) throws IOException {
+        if (Libc.sync_file_range(descriptor(channel), position, length, SYNC_FILE_RANGE_WRITE) != 0) {
+            int error = lastError();
+            if (!REFUSALS.contains(error)) {
+                throw new IOException("sync_file_range failed with errno " + error);
+            }
+        }
+    }
+
+    private static int lastError() throws IOException {
+        try {
+            return (Integer) Class.forName("com.sun.jna.Native")
+                    .getMethod("getLastError")
+                    .invoke(null);
+        } catch (ReflectiveOperationException e) {
+            throw new IOException("a system call failed, and its errno is unknown", e);
         }
     }
 
@@ -156,6 +183,8 @@ public final class LinuxPageCache implements PageCacheControl {
         static native int madvise(long address, long length, int advice);
 
         static native int posix_fadvise(int descriptor, long position, long length, int advice);
+
+        static native int sync_file_range(int descriptor, long position, long length, int flags);
 
         static native int getrusage(int who, long[] usage);
     }

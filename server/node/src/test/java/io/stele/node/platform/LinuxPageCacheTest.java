@@ -2,6 +2,7 @@ package io.stele.node.platform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -64,6 +65,22 @@ final class LinuxPageCacheTest {
             assertEquals(0, file.reserve(1 << 20));
             assertEquals(1 << 20, file.length());
         }
+    }
+
+    @Test
+    @EnabledOnOs(
+            value = OS.LINUX,
+            architectures = {"amd64", "aarch64"})
+    void shouldReportAWriteBackThatFailsButNotOneThatIsRefused() throws IOException {
+        assertTrue(LinuxPageCache.INSTANCE.load(true));
+        FileChannel channel = FileChannel.open(Files.write(directory.resolve("pages"), new byte[8192]));
+        try (channel) {
+            LinuxPageCache.INSTANCE.startWriteBack(channel, 0, 8192);
+            LinuxPageCache.INSTANCE.startWriteBack(channel, -1, 8192); // EINVAL
+        }
+        IOException failure =
+                assertThrows(IOException.class, () -> LinuxPageCache.INSTANCE.startWriteBack(channel, 0, 8192));
+        assertEquals("sync_file_range failed with errno 9", failure.getMessage());
     }
 
     @Test

@@ -60,6 +60,12 @@ public final class PageFile implements AutoCloseable {
     private volatile int stepCount;
     private volatile boolean isCold;
 
+    /** Held while a write-back starts, so that no root is written before its failure is known. Guards these two. */
+    private final Object writeBackLock = new Object();
+
+    private StorageException writeBackFailure;
+    private boolean isClosed;
+
     private PageFile(StoredFile file, MetaPage meta, boolean toWrite) {
         this.file = file;
         this.meta = meta;
@@ -368,7 +374,27 @@ public final class PageFile implements AutoCloseable {
         file.write(position, source);
     }
 
+    /** See {@link StoredFile#startWriteBack}. Does nothing once the file is closed. */
+    void startWriteBack(long position, long length) {
+        synchronized (writeBackLock) {
+            try {
+                if (!isClosed) {
+                    file.startWriteBack(position, Math.toIntExact(length));
+                }
+            } catch (StorageException e) {
+                writeBackFailure = new StorageException(StorageException.Kind.IO, e.getMessage(), e);
+                throw writeBackFailure;
+            }
+        }
+    }
+
+    /** Throws after a failed write-back, which may have lost pages that a later sync takes for clean. */
     public void write(MetaPage root) {
+        synchronized (writeBackLock) {
+            if (writeBackFailure != null) {
+                throw new StorageException(writeBackFailure.kind(), writeBackFailure.getMessage(), writeBackFailure);
+            }
+        }
         root.write(file);
     }
 
@@ -403,7 +429,14 @@ public final class PageFile implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
+    public void close() {
+        synchronized (writeBackLock) {
+            isClosed = true;
+        }
+        unmapAndClose();
+    }
+
+    private synchronized void unmapAndClose() {
         RuntimeException first = null;
         for (MappedRegion region : regions) {
             try {

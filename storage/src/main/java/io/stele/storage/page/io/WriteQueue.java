@@ -16,6 +16,7 @@ public final class WriteQueue {
     static final int WRITES_MAX = 512;
 
     private final PageFile file;
+    private final WriteBack writeBack;
     private final int blockBytes;
     private final long[] positions = new long[WRITES_MAX];
     private final int[] offsets = new int[WRITES_MAX];
@@ -39,6 +40,7 @@ public final class WriteQueue {
     public WriteQueue(PageFile file) {
         this.file = file;
         blockBytes = file.meta().blockBytes;
+        writeBack = new WriteBack(blockBytes, file.meta().regionBytes, file::startWriteBack);
     }
 
     /** Call before the first {@link #add}. */
@@ -122,11 +124,16 @@ public final class WriteQueue {
         }
     }
 
-    /** Performs the writes queued so far; whether there were any. A failure is kept for {@link #throwIfFailed}. */
+    /**
+     * Writer thread: performs the writes queued so far, and starts their {@link WriteBack}; whether there were any. A
+     * failure is kept for {@link #throwIfFailed}.
+     */
     public boolean writeQueued() {
         long count = addedCount;
         boolean hasWorked = false;
         while (writtenCount < count) {
+            long position;
+            int length;
             lock.lock();
             try {
                 if (isClosed || failure != null || writtenCount >= count) {
@@ -134,14 +141,29 @@ public final class WriteQueue {
                 }
                 hasWorked = true;
                 prefetchSharedBlocks();
+                position = positions[slot(writtenCount)];
+                length = lengths[slot(writtenCount)];
                 writeNext();
             } catch (StorageException e) {
                 failure = e;
+                break;
             } finally {
                 lock.unlock();
             }
+            noteWritten(position, length);
         }
         return hasWorked;
+    }
+
+    /** Without the lock, which the node thread may need: starting a write-back waits while the disk's queue is full. */
+    private void noteWritten(long position, int length) {
+        try {
+            if (length > 0) {
+                writeBack.onWritten(position, length);
+            }
+        } catch (StorageException e) {
+            failure = e;
+        }
     }
 
     boolean hasFailed() {

@@ -14,5 +14,6 @@ public enum DiskOperation {
     MAP,
     SYNC,
     READ,
-    WRITE
+    WRITE,
+    WRITE_BACK
 }

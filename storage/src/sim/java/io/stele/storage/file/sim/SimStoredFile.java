@@ -174,6 +174,26 @@ final class SimStoredFile implements StoredFile {
         });
     }
 
+    /** Success has no effect, since a crash keeps any part of the dirty sectors anyway. A failure loses some. */
+    @Override
+    public void startWriteBack(long position, int length) {
+        checkOpen();
+        store.call(DiskOperation.WRITE_BACK, name, new SimFileStore.Effect<>() {
+            @Override
+            public SimImage whole() {
+                return image;
+            }
+
+            @Override
+            public void failed() {
+                int end = (int) Math.min(position + length, image.length()); // the file may have been cut since
+                if (position < end) {
+                    image.syncPartly((int) position, end, store.disk().faultRandom(), true);
+                }
+            }
+        });
+    }
+
     @Override
     public int read(long position, MutableDirectBuffer buffer, int offset, int length) {
         buffer.boundsCheck(offset, length);
