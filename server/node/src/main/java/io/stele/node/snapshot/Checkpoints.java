@@ -7,6 +7,7 @@ import io.stele.node.counters.NodeCounters;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateStore;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -29,8 +30,14 @@ import java.util.concurrent.TimeUnit;
  * follower's checkpoint. No periodic checkpoint starts during the replay.
  */
 public final class Checkpoints {
-    /** Changes are checkpointed at the latest after this time. */
+    /** Changes are checkpointed after about this time. */
     static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /**
+     * Each interval is longer or shorter by up to this part, at random. Members apply the same log, and would otherwise
+     * all copy their pages and sync them in the same moment, so that no quorum is without that delay.
+     */
+    private static final double JITTER = 0.125;
 
     /** The part of its interval within which a checkpoint should end. Writes are paced from a half on. */
     private static final double COMPLETION_TARGET = 0.25;
@@ -49,6 +56,8 @@ public final class Checkpoints {
     private final SnapshotSenders snapshots;
     private final WalHold backup;
     private final long lastIndexAtStart;
+    private final SplittableRandom random;
+    private double intervalScale;
     private long appendedBytesCovered;
     private long appliedIndexCovered;
     private long appliedIndexUnderWay;
@@ -71,6 +80,8 @@ public final class Checkpoints {
         this.snapshots = snapshots;
         appliedIndexCovered = state.machine().appliedIndex();
         lastIndexAtStart = log.appendedIndex();
+        random = new SplittableRandom(config.bootId() ^ raft.memberId());
+        drawInterval();
     }
 
     public int doWork(long nowNs) {
@@ -163,8 +174,8 @@ public final class Checkpoints {
         if (nowNs - lastBeginNs < DISK_FULL_INTERVAL_NS && state.isDiskFull()) {
             return false;
         }
-        boolean isTime = nowNs - lastBeginNs >= INTERVAL_NS && !isReplaying();
-        return log.appendedBytes() - appendedBytesCovered >= config.checkpointBytes()
+        boolean isTime = nowNs - lastBeginNs >= (long) (intervalScale * INTERVAL_NS) && !isReplaying();
+        return log.appendedBytes() - appendedBytesCovered >= (long) (intervalScale * (double) config.checkpointBytes())
                 || haveMembersChanged()
                 || ((isTime || state.isDiskFull()) && state.isCheckpointUseful());
     }
@@ -183,6 +194,11 @@ public final class Checkpoints {
         if (state.beginCheckpoint()) {
             appliedIndexUnderWay = state.machine().appliedIndex();
             appendedBytesUnderWay = log.appendedBytes();
+            drawInterval();
         }
+    }
+
+    private void drawInterval() {
+        intervalScale = random.nextDouble(1 - JITTER, 1 + JITTER);
     }
 }
