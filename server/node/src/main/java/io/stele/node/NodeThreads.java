@@ -96,7 +96,9 @@ public final class NodeThreads implements AutoCloseable {
         PacedIdleStrategy checkpointIdle = new PacedIdleStrategy(
                 new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX),
                 node.checkpointAgent().pace());
-        ParkingIdleStrategy spaceIdle = new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX);
+        PacedIdleStrategy spaceIdle = new PacedIdleStrategy(
+                new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX),
+                node.spaceAgent().pace());
         Wakeable syncWaker = dedicated ? Wakeable.NEVER_ASLEEP : syncIdle;
         node.wakers(nodeIdle, syncWaker, checkpointIdle, spaceIdle);
         ParkingIdleStrategy writerIdle = new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX);

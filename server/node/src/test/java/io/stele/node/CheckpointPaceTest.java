@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log that a restart replays stays short although checkpoints are much slower than writes. */
-final class CheckpointPaceTest {
+final class DiskPaceTest {
     private static final int CLIENTS = 8;
     private static final String VALUE = "v".repeat(2000);
 

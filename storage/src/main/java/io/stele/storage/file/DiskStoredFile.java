@@ -21,6 +21,9 @@ final class DiskStoredFile implements StoredFile {
     /** Length of a write of zeros, and so of the page cache's folios: a store through a mapping dirties all of one. */
     static final int ZEROS_LENGTH = 16 * 1024;
 
+    private static final ByteBuffer ZEROS =
+            ByteBuffer.allocateDirect(ZEROS_LENGTH).asReadOnlyBuffer();
+
     /** Reserved space may take pages of one block, so its folios are no longer than that. */
     private static final int RESERVING_ZEROS_LENGTH = 4 * 1024;
 
@@ -126,7 +129,7 @@ final class DiskStoredFile implements StoredFile {
         }
         boolean isSyncing = false;
         try {
-            ByteBuffer zeros = ByteBuffer.allocateDirect(writeLength);
+            ByteBuffer zeros = ZEROS.duplicate();
             long position = oldLength;
             long synced = oldLength;
             while (position < newLength) {

@@ -8,11 +8,15 @@ import io.stele.storage.file.StoredFile;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.agrona.BitUtil;
+import org.agrona.CloseHelper;
 
 /**
  * Preallocates the next segment, so that the node thread never waits for zeros to reach the disk, and recycles released
  * segments. A released file is reused because its blocks are already allocated; surplus files are deleted. After
  * several releases in a row that free nothing, the pool keeps one spare file, and on a nearly full disk none.
+ *
+ * <p>A new segment is filled a step at a time, so that the caller can leave the disk to the log's syncs in between.
+ * Where space is short it is filled at once, before anything else takes that space.
  *
  * <p>{@link #doWork()} runs on any one background thread. The node thread takes ready segments without waiting; only
  * {@link #acquire} falls back to making one itself. Released segments are handled oldest first: at any instant the
@@ -45,6 +49,9 @@ final class SegmentPool implements AutoCloseable {
 
     private long nextGeneration;
 
+    /** The spare file while it is being filled with zeros; otherwise null. */
+    private StoredFile filling;
+
     SegmentPool(FileStore store, WalContext context, long salt, long nextGeneration) {
         this.store = store;
         this.context = context;
@@ -61,6 +68,11 @@ final class SegmentPool implements AutoCloseable {
     /** Whether no segment is ready, and waiting for {@link #doWork()} should bring one. */
     boolean isPreparing() {
         return ready.isEmpty() && !isOutOfSpace;
+    }
+
+    /** The length of the new segment that is being filled; 0 if there is none. */
+    synchronized long filledBytes() {
+        return filling == null ? 0 : filling.length();
     }
 
     boolean isRefused() {
@@ -80,8 +92,12 @@ final class SegmentPool implements AutoCloseable {
     synchronized WalSegment acquireFirst() {
         int length = context.segmentLength();
         int shortLength = Math.max(FIRST_LENGTH, BitUtil.align(length / 4, WalDescriptor.SEGMENT_LENGTH_MIN));
-        boolean isShort = shortLength < length && store.freeBytes() >= (long) AMPLE_SEGMENTS * length;
+        boolean isShort = shortLength < length && isSpaceAmple();
         return isShort && found.isEmpty() ? make(shortLength) : acquire(0);
+    }
+
+    private boolean isSpaceAmple() {
+        return store.freeBytes() >= (long) AMPLE_SEGMENTS * context.segmentLength();
     }
 
     private synchronized WalSegment acquireSlowly(int frameLength) {
@@ -127,11 +143,15 @@ final class SegmentPool implements AutoCloseable {
         if (retired.isEmpty() || retired.size() <= spareCountMax()) {
             return 0;
         }
-        WalSegment surplus = retired.peek();
-        surplus.close();
-        store.delete(surplus.name());
-        retired.remove();
+        deleteOldestRetired();
         return 1;
+    }
+
+    private void deleteOldestRetired() {
+        WalSegment oldest = retired.peek();
+        oldest.close();
+        store.delete(oldest.name());
+        retired.remove();
     }
 
     private int spareCountMax() {
@@ -142,11 +162,18 @@ final class SegmentPool implements AutoCloseable {
     }
 
     private int prepareNext() {
+        boolean isInSteps = context.segmentLength() > context.fillStepBytes() && isSpaceAmple();
+        if (filling != null && !isInSteps) {
+            discardFilling();
+        }
         // Preallocation must not consume the ballast, which is reserved for writes that cannot wait.
         if (retired.isEmpty() && store.freeBytes() < context.segmentLength()) {
             return 0;
         }
         try {
+            if (isInSteps && fillStep()) {
+                return 1;
+            }
             ready.add(make(context.segmentLength()));
             isRefused = false;
             return 1;
@@ -159,17 +186,72 @@ final class SegmentPool implements AutoCloseable {
         }
     }
 
+    /** False if what remains is short: the last step, or the recycling of a released segment. */
+    private boolean fillStep() {
+        int length = context.segmentLength();
+        if (filling != null) {
+            long next = filling.length() + context.fillStepBytes();
+            if (next < length) {
+                fillTo(next);
+            }
+            return next < length;
+        }
+        if (retired.isEmpty()) {
+            filling = createSpare(context.fillStepBytes());
+            return true;
+        }
+        boolean isUnfit = retired.peek().capacity() != length;
+        if (isUnfit) {
+            deleteOldestRetired();
+        }
+        return isUnfit;
+    }
+
+    private void fillTo(long length) {
+        long added = length - filling.length();
+        try {
+            filling.extend(length);
+        } catch (StorageException e) {
+            if (e.kind() == StorageException.Kind.NO_SPACE) {
+                discardFilling();
+            } else {
+                takeFilling().close(); // the sync that has failed must not be tried again
+            }
+            throw e;
+        }
+        context.writes().add(DiskWrites.Cause.PREALLOCATION, added);
+    }
+
+    private StoredFile takeFilling() {
+        StoredFile taken = filling;
+        filling = null;
+        return taken;
+    }
+
+    private void discardFilling() {
+        takeFilling().close();
+        store.delete(WalDescriptor.SPARE_NAME);
+    }
+
+    private StoredFile createSpare(int length) {
+        if (store.exists(WalDescriptor.SPARE_NAME)) {
+            store.delete(WalDescriptor.SPARE_NAME);
+        }
+        StoredFile spare = store.create(WalDescriptor.SPARE_NAME, length);
+        context.writes().add(DiskWrites.Cause.PREALLOCATION, length);
+        return spare;
+    }
+
     private WalSegment make(int length) {
-        StoredFile spare = null;
+        if (filling != null) {
+            fillTo(length);
+        }
+        StoredFile spare = takeFilling();
         while (spare == null && !retired.isEmpty()) {
             spare = recycle(retired.peek(), length);
         }
         if (spare == null) {
-            if (store.exists(WalDescriptor.SPARE_NAME)) {
-                store.delete(WalDescriptor.SPARE_NAME);
-            }
-            spare = store.create(WalDescriptor.SPARE_NAME, length);
-            context.writes().add(DiskWrites.Cause.PREALLOCATION, length);
+            spare = createSpare(length);
         }
         WalSegment segment = WalSegment.prepare(store, spare, nextGeneration, salt, checksum);
         nextGeneration++;
@@ -192,6 +274,7 @@ final class SegmentPool implements AutoCloseable {
 
     @Override
     public void close() {
+        CloseHelper.close(takeFilling());
         closeAll(found);
         closeAll(ready);
         closeAll(retired);

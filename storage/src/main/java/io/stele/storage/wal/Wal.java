@@ -75,7 +75,7 @@ public final class Wal implements AutoCloseable {
     private int tail;
 
     /** The last segment that had no space for an entry while the next was being prepared. */
-    private long refusingGeneration = -1;
+    private volatile long refusingGeneration = -1;
 
     private long digest;
 
@@ -472,6 +472,19 @@ public final class Wal implements AutoCloseable {
             workCount++;
         }
         return workCount;
+    }
+
+    /**
+     * Pool thread: whether {@link #doWork} is filling a new segment, and may rest. That is so while no entry waits for
+     * it, and it is on course to be ready when the active segment is half full.
+     */
+    public boolean isFillingAhead() {
+        long filledBytes = pool.filledBytes();
+        long position = appendedPosition.get();
+        return filledBytes > 0
+                && refusingGeneration != WalDescriptor.generation(position)
+                && filledBytes * syncSegment.capacity()
+                        >= 2L * WalDescriptor.offset(position) * context.segmentLength();
     }
 
     /** Flushes, syncs and closes the files. No other thread may still be using the log. */

@@ -11,6 +11,7 @@ public final class WalContext {
     private int headerCount = 64 * 1024;
     private int spareSegmentMax = 1;
     private int freshBytes = 8 * 1024 * 1024;
+    private int fillStepBytes = 1024 * 1024;
     private long salt;
     private DiskWrites writes = new DiskWrites();
 
@@ -62,6 +63,16 @@ public final class WalContext {
 
     public int freshBytes() {
         return freshBytes;
+    }
+
+    /** The zeros that one call of {@link Wal#doWork} writes into a new segment. */
+    WalContext fillStepBytes(int bytes) {
+        fillStepBytes = bytes;
+        return this;
+    }
+
+    int fillStepBytes() {
+        return fillStepBytes;
     }
 
     /** A random number for a log that is created; an existing log keeps its own. */

@@ -25,6 +25,7 @@ class WalCrashTest {
             .segmentLength(4096)
             .headerCount(16)
             .spareSegmentMax(1)
+            .fillStepBytes(1536)
             .salt(99);
 
     private static final List<DiskFault> CRASHES =

@@ -126,7 +126,9 @@ class WalTest {
         assertEquals(1, wal.firstIndex());
         assertEntries(18, 30, 1);
         wal.releaseTo(20);
-        wal.doWork();
+        while (wal.wantsWork()) {
+            assertEquals(1, wal.doWork());
+        }
         assertEquals(List.of(20, 20), segmentMebibytes(disk));
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * again. Steps are measured by the clock, so waiting for the disk counts like using the CPU, and a cold page cache
  * needs no rule of its own. No share is 0, so every task finishes under any load.
  *
- * <p>The tasks run on the node's thread. Checkpoints have a thread and a {@link CheckpointPace} of their own.
+ * <p>The tasks run on the node's thread. Checkpoints have a thread and a {@link DiskPace} of their own.
  */
 public final class BackgroundBudget {
     /** A node that had no foreground work for this long is idle; shorter gaps are waits for the disk or for clients. */

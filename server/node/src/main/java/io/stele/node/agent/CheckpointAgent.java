@@ -10,7 +10,7 @@ import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
 /**
  * Writes checkpoints in the background, one range at a time. Its idle strategy rests between them as the
- * {@link CheckpointPace} requires.
+ * {@link DiskPace} requires.
  *
  * <p>One checkpoint is under way at a time. The node's agent hands it over with {@link #submit} and takes it back when
  * it is durable, with {@link #pollDone}.
@@ -20,7 +20,7 @@ public final class CheckpointAgent implements Agent {
     private final FileGuard files;
     private final NanoClock clock;
     private final IntSupplier step = this::step;
-    private final CheckpointPace pace = new CheckpointPace();
+    private final DiskPace pace = new DiskPace();
     private final Durations steps = Durations.ofDisk();
     private final OneToOneConcurrentArrayQueue<Runnable> retired = new OneToOneConcurrentArrayQueue<>(64);
     private Wakeable node = Wakeable.NEVER_ASLEEP;
@@ -46,7 +46,7 @@ public final class CheckpointAgent implements Agent {
         self = ofSelf;
     }
 
-    public CheckpointPace pace() {
+    public DiskPace pace() {
         return pace;
     }
 
@@ -142,11 +142,11 @@ public final class CheckpointAgent implements Agent {
         }
         try {
             long beganNs = clock.nanoTime();
-            boolean isUrgent = pace.speed() == CheckpointPace.Speed.URGENT;
+            boolean isUrgent = pace.speed() == DiskPace.Speed.URGENT;
             boolean hasMore = isUrgent ? checkpoint.step() : checkpoint.shortStep();
             steps.record(clock.nanoTime() - beganNs);
             if (hasMore) {
-                if (pace.speed() == CheckpointPace.Speed.URGENT) {
+                if (pace.speed() == DiskPace.Speed.URGENT) {
                     node.wake();
                 }
                 return workCount + 1;

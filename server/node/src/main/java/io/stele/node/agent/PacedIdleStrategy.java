@@ -4,16 +4,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.IdleStrategy;
 
-/** Rests after each step of a checkpoint as its pace requires; waits for work like a {@link ParkingIdleStrategy}. */
+/** Rests after each step as a {@link DiskPace} requires; waits for work like a {@link ParkingIdleStrategy}. */
 public final class PacedIdleStrategy implements IdleStrategy, Wakeable {
     /** A shorter sleep would cost more than it yields. */
     private static final long REST_NS_MIN = TimeUnit.MICROSECONDS.toNanos(100);
 
     private final ParkingIdleStrategy waiting;
-    private final CheckpointPace pace;
+    private final DiskPace pace;
     private long resumedNs = System.nanoTime();
 
-    public PacedIdleStrategy(ParkingIdleStrategy waiting, CheckpointPace pace) {
+    public PacedIdleStrategy(ParkingIdleStrategy waiting, DiskPace pace) {
         this.waiting = waiting;
         this.pace = pace;
     }

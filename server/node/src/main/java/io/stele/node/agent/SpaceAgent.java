@@ -23,6 +23,7 @@ public final class SpaceAgent implements Agent {
     private final SpaceGuard space;
     private final FileGuard files;
     private final IntSupplier step = this::step;
+    private final DiskPace pace = new DiskPace();
     private Wakeable node = Wakeable.NEVER_ASLEEP;
     private Wakeable self = Wakeable.NEVER_ASLEEP;
 
@@ -38,6 +39,11 @@ public final class SpaceAgent implements Agent {
     public void wakers(Wakeable ofNode, Wakeable ofSelf) {
         node = ofNode;
         self = ofSelf;
+    }
+
+    /** The agent rests only between the steps of filling a segment that is not needed soon. */
+    public DiskPace pace() {
+        return pace;
     }
 
     /** Node thread: there is work for this agent. */
@@ -72,6 +78,7 @@ public final class SpaceAgent implements Agent {
             node.wake();
         }
         workCount += wal.doWork();
+        pace.speed(wal.isFillingAhead() ? DiskPace.Speed.GENTLE : DiskPace.Speed.URGENT);
         space.segmentRefused(wal.isSegmentRefused());
         if (space.measure() || workCount > 0) {
             node.wake();

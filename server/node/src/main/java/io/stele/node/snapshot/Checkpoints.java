@@ -2,7 +2,7 @@ package io.stele.node.snapshot;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.membership.Membership;
-import io.stele.node.agent.CheckpointPace.Speed;
+import io.stele.node.agent.DiskPace.Speed;
 import io.stele.node.counters.NodeCounters;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.settings.NodeConfig;

@@ -7,7 +7,7 @@ import io.stele.machine.kv.HistoryHash;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.YieldHook;
 import io.stele.node.agent.CheckpointAgent;
-import io.stele.node.agent.CheckpointPace.Speed;
+import io.stele.node.agent.DiskPace.Speed;
 import io.stele.node.agent.Durations;
 import io.stele.node.agent.FileGuard;
 import io.stele.node.agent.SpaceAgent;

@@ -1,7 +1,7 @@
 package io.stele.node.state;
 
 import io.stele.node.agent.BackgroundBudget;
-import io.stele.node.agent.CheckpointPace;
+import io.stele.node.agent.DiskPace;
 import io.stele.storage.file.DiskWrites;
 
 /**
@@ -21,7 +21,7 @@ import io.stele.storage.file.DiskWrites;
 public record StorageFigures(
         DiskWrites writes,
         BackgroundBudget budget,
-        CheckpointPace checkpointPace,
+        DiskPace checkpointPace,
         long compactedBytes,
         long awaitingBytes,
         long freeBytes,

@@ -3,11 +3,11 @@ package io.stele.node.agent;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much of the disk's time a checkpoint may take. The node thread sets that, and the checkpoint's thread rests after
- * each step until its share holds again.
+ * How much of the disk's time a checkpoint, or the filling of a WAL segment, may take. One thread sets that, and the
+ * working thread rests after each step until its share holds again.
  */
-public final class CheckpointPace {
-    /** A process pause during a step must not suspend the checkpoint for long. */
+public final class DiskPace {
+    /** A process pause during a step must not suspend the work for long. */
     private static final long REST_NS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** The speeds, with their shares of the time. */
@@ -29,9 +29,8 @@ public final class CheckpointPace {
     private volatile Speed speed = Speed.GENTLE;
     private volatile long usedNs;
 
-    /** Node thread. */
     public void speed(Speed value) {
-        if (speed != value) { // called in every duty cycle, and a volatile store is not free
+        if (speed != value) { // called often, and a volatile store is not free
             speed = value;
         }
     }
@@ -40,17 +39,17 @@ public final class CheckpointPace {
         return speed;
     }
 
-    /** The share of the time that a checkpoint may take now. */
+    /** The share of the time that the work may take now. */
     public int percent() {
         return speed.percent;
     }
 
-    /** The time that checkpoints have taken since the start, without their rests. */
+    /** The time that the work has taken since the start, without its rests. */
     public long usedNs() {
         return usedNs;
     }
 
-    /** Checkpoint thread: accounts for a step, and returns how long to rest after it. */
+    /** Working thread: accounts for a step, and returns how long to rest after it. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
     long restNs(long stepNs) {
         usedNs += stepNs;
