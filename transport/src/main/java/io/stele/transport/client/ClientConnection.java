@@ -595,7 +595,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         deadline.onSweep(isPaused);
         switch (state) {
             case SNIFFING, HANDSHAKE -> {
-                if (sniffer.refusal() != null && nowNs - startedNs > LINGER_NS) {
+                if (sniffer.refusal() != null && nowNs - startedNs > context.refusalWaitNs) {
                     goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, sniffer.refusal());
                 } else if (nowNs - startedNs > context.handshakeTimeoutNs) {
                     goodbye(GoodbyeReason.HANDSHAKE_TIMEOUT, "timed out waiting for the first request");

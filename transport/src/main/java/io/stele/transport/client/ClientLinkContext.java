@@ -70,6 +70,9 @@ public final class ClientLinkContext {
     long writeStallTimeoutNs = ReaderTimeouts.BLOCKING_NS;
     long readerPauseNs = ReaderTimeouts.STALLED_NS;
 
+    /** How long a connection beyond a limit has to show its protocol, so that it is refused in that protocol. */
+    long refusalWaitNs = TimeUnit.SECONDS.toNanos(1);
+
     /** Listens on this address for all protocols. Port 0 picks a free one: see {@link NettyClientLink#ports}. */
     public ClientLinkContext address(InetSocketAddress value) {
         listenPoints.add(new ListenPoint(value, PortUse.CLIENTS, protocols, PortSecurity.PLAINTEXT));

@@ -378,7 +378,7 @@ final class NetworkLoop implements Runnable {
         locals.remove(connection);
     }
 
-    private void sweepAll() {
+    void sweepAll() {
         long nowNs = System.nanoTime();
         long writeCount = link.answeredWriteCount();
         for (int i = connections.size() - 1; i >= 0; i--) {

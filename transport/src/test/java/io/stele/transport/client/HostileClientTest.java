@@ -383,8 +383,7 @@ class HostileClientTest {
         peers.forEach(SocketPeer::cut);
     }
 
-    @Test
-    void shouldRefuseAConnectionInTheProtocolThatItsClientSpeaks() throws IOException {
+    private void openForOneConnectionAndTwoProtocols() {
         context.connectionsMax(1).protocol(new PortProtocol() {
             @Override
             public Match sniff(DirectBuffer bytes, int length) {
@@ -397,11 +396,26 @@ class HostileClientTest {
             }
         });
         open();
+    }
+
+    @Test
+    void shouldRefuseASilentConnectionWithoutAReply() throws IOException {
+        openForOneConnectionAndTwoProtocols();
+        SocketPeer admitted = greetedPeer();
+
+        assertEquals("", replyTo(""));
+        assertEquals(List.of(GoodbyeReason.TOO_MANY_CONNECTIONS), goodbyes);
+        admitted.cut();
+    }
+
+    @Test
+    void shouldRefuseAConnectionInTheProtocolThatItsClientSpeaks() throws IOException {
+        context.refusalWaitNs = TimeUnit.MINUTES.toNanos(10);
+        openForOneConnectionAndTwoProtocols();
         SocketPeer admitted = greetedPeer();
         String text = "the limit of 1 connections is reached";
 
         assertEquals("", replyTo("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
-        assertEquals("", replyTo(""));
         String unavailable = "HTTP/1.0 503 Service Unavailable\r\n\r\n" + text + "\n";
         assertEquals(unavailable, replyTo("GET /health HTTP/1.1\r\n\r\n"));
         assertEquals(unavailable, replyTo("OPTIONS /v3/kv/put HTTP/1.1\r\n\r\n"));
@@ -409,7 +423,7 @@ class HostileClientTest {
         refused.write(SocketPeer.hello(1));
         assertGoodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refused);
         assertEquals(text, refused.reasonText());
-        assertEquals(5, Collections.frequency(goodbyes, GoodbyeReason.TOO_MANY_CONNECTIONS));
+        assertEquals(4, Collections.frequency(goodbyes, GoodbyeReason.TOO_MANY_CONNECTIONS));
         admitted.cut();
     }
 
