@@ -13,12 +13,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class LeaseRunTest {
-    /** Generous, because a busy machine delays expiries. */
+    /** A busy machine delays expiries, so {@code LeaseClusterTest} checks their lateness, on a simulated clock. */
     private static final long ANY_MS = 60_000;
 
     @ParameterizedTest
     @ValueSource(strings = {"stele", "etcd"})
-    void shouldExpireLeasesOnTime(String protocol, @TempDir Path directory) {
+    void shouldSeeEveryLeaseEndAndNoneEarly(String protocol, @TempDir Path directory) {
         try (EmbeddedStele server = SmallNode.start(directory)) {
             BenchOutput output = BenchOutput.of(
                     "lease --leases=200 --ttl=10 --connections=2 --in-flight=64 --duration=1s --context=none"

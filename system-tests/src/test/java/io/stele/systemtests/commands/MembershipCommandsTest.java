@@ -71,9 +71,11 @@ final class MembershipCommandsTest {
         awaitOutput(client("c"), () -> ctl(client("a"), "endpoint", "status", "--cluster", "-w", "table"));
         String next = status("a").contains("\"Leader\" : " + decimal(id("a"))) ? "b" : "a";
         String nextId = id(next);
-        assertPrints("Leadership transferred", ctl(all, "move-leader", nextId));
-        awaitOutput("\"Leader\" : " + decimal(nextId), () -> status(next));
-        assertPrints("not found|no such|bad", ctl(all, "move-leader", "1234"));
+        // An election can interrupt or undo the move.
+        awaitOutput(
+                "(?s)Leadership transferred.*\"Leader\" : " + decimal(nextId),
+                () -> ctl(all, "move-leader", nextId) + status(next));
+        awaitOutput("not found|no such|bad", () -> ctl(all, "move-leader", "1234"));
     }
 
     @Test

@@ -41,8 +41,8 @@ import java.util.stream.Stream;
 /** Makes any call of etcd's API to one member, over gRPC or JSON. Requests and responses are JSON either way. */
 final class RpcClient implements AutoCloseable {
     static final Map<String, MethodDescriptor<Message, Message>> METHODS = methods();
-    /** Well above the servers' own timeout of 7 s. */
-    private static final int TIMEOUT_MS = 15_000;
+    /** Well above the servers' own timeout of 15 s, and the 30 s after which etcd ends a stream without a leader. */
+    private static final int TIMEOUT_MS = 40_000;
 
     private static final String SILENT = "no response";
 

@@ -30,8 +30,9 @@ import java.util.stream.Collectors;
  * sends them all again, with and without requiring a leader.
  */
 final class RpcSurvey {
+    /** An election changes the responses, so a short stall must not cause one. */
     private static final List<String> FLAGS =
-            List.of("--heartbeat-interval=100", "--election-timeout=1000", "--bcrypt-cost=4");
+            List.of("--heartbeat-interval=100", "--election-timeout=5000", "--bcrypt-cost=4");
     /** Fields whose values are each server's own. Only their presence is compared. */
     private static final Set<String> OWN = Set.of(
             "cluster_id",
