@@ -1,5 +1,6 @@
 package io.stele.testkit;
 
+import java.time.Duration;
 import io.stele.client.ClientContext;
 import io.stele.client.ConnectionState;
 import io.stele.client.StatusResult;
@@ -69,7 +70,7 @@ public final class EmbeddedStele implements AutoCloseable {
     }
 
     public SteleClient connect() {
-        return SteleClient.connect(endpoints());
+        return SteleClient.connect(new ClientContext().endpoints(endpoints()).connectTimeout(Duration.ofMinutes(1)));
     }
 
     public int leader() throws InterruptedException {

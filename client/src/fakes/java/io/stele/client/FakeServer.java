@@ -39,6 +39,7 @@ import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.NettyClientLink;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,6 +157,11 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
 
     int port() {
         return link.ports()[0];
+    }
+
+    /** For a client of this server, which a stall of the host does not keep from connecting. */
+    public ClientContext context() {
+        return new ClientContext().endpoints(endpoint()).connectTimeout(Duration.ofMinutes(1));
     }
 
     public String endpoint() {

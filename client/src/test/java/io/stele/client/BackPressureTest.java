@@ -33,8 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class BackPressureTest {
     private final FakeServer server = new FakeServer();
-    private final SteleClient client = SteleClient.connect(
-            new ClientContext().endpoints(server.endpoint()).inFlightMax(1).requestTimeout(Duration.ofMinutes(5)));
+    private final SteleClient client =
+            SteleClient.connect(server.context().inFlightMax(1).requestTimeout(Duration.ofMinutes(5)));
 
     /** The first write waits for its deduplication session without blocking its caller. */
     @BeforeEach
@@ -92,10 +92,8 @@ class BackPressureTest {
 
     @Test
     void shouldCountBytesAndTellAnEventLoopWhenThereIsCapacity() {
-        try (SteleClient loop = SteleClient.connect(new ClientContext()
-                .endpoints(server.endpoint())
-                .inFlightBytesMax(1000)
-                .failFast(true))) {
+        try (SteleClient loop =
+                SteleClient.connect(server.context().inFlightBytesMax(1000).failFast(true))) {
             server.readSlowly();
             CompletableFuture<GetResult> slow = loop.kv().get("k".repeat(2000));
             CompletableFuture<Void> capacity = loop.awaitCapacity();
@@ -118,8 +116,7 @@ class BackPressureTest {
 
     @Test
     void shouldSendAKeepAliveAheadOfAdmittedWritesThatWaitForTheSocket() {
-        try (SteleClient loader = SteleClient.connect(new ClientContext()
-                .endpoints(server.endpoint())
+        try (SteleClient loader = SteleClient.connect(server.context()
                 .requestTimeout(Duration.ofMinutes(5))
                 .inFlightBytesMax(32 << 20)
                 .directCallbacks(true)
@@ -150,8 +147,7 @@ class BackPressureTest {
     /** With its encoder, each request would take more than 1,700 bytes. */
     @Test
     void shouldQueueAsManyShortRequestsOfACallbackAsTheirBytesAllow() {
-        try (SteleClient small = SteleClient.connect(new ClientContext()
-                .endpoints(server.endpoint())
+        try (SteleClient small = SteleClient.connect(server.context()
                 .requestTimeout(Duration.ofMinutes(5))
                 .inFlightMax(1)
                 .memoryMax(1 << 20))) {
@@ -232,8 +228,8 @@ class BackPressureTest {
     @ValueSource(booleans = {false, true})
     void shouldAdmitOneRequestForEachWaitForCapacity(boolean isOnEventLoop) {
         ExecutorService thread = Executors.newSingleThreadExecutor();
-        try (SteleClient loop = SteleClient.connect(
-                new ClientContext().endpoints(server.endpoint()).inFlightMax(2).failFast(true))) {
+        try (SteleClient loop =
+                SteleClient.connect(server.context().inFlightMax(2).failFast(true))) {
             server.readSlowly();
             Function<Void, CompletableFuture<GetResult>> get = free -> loop.kv().get("a");
             List<CompletableFuture<GetResult>> gets = CompletableFuture.supplyAsync(

@@ -27,10 +27,8 @@ final class BreakdownTest {
 
     private final FakeServer server = new FakeServer();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    private final SteleClient client = SteleClient.connect(new ClientContext()
-            .endpoints(server.endpoint())
-            .requestTimeout(Duration.ofHours(1))
-            .connectionListener(state -> {
+    private final SteleClient client = SteleClient.connect(
+            server.context().requestTimeout(Duration.ofHours(1)).connectionListener(state -> {
                 if (state == ConnectionState.CLOSED) {
                     closed.complete(null);
                 }

@@ -21,8 +21,7 @@ final class CallTimeoutTest {
     private static final Duration SHORT = Duration.ofMillis(20);
 
     private final FakeServer server = new FakeServer();
-    private final ClientContext context =
-            new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofHours(1));
+    private final ClientContext context = server.context().requestTimeout(Duration.ofHours(1));
 
     @AfterEach
     void close() {

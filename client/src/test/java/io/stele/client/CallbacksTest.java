@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class CallbacksTest {
     private final FakeServer server = new FakeServer();
-    private final ClientContext context = new ClientContext().endpoints(server.endpoint());
+    private final ClientContext context = server.context();
     private final CompletableFuture<Void> gate = new CompletableFuture<>();
 
     @AfterEach
@@ -304,7 +304,7 @@ final class CallbacksTest {
         for (int i = 0; i < 3 * FakeServer.RANGE_CHUNK; i++) {
             server.store().put(key(i), Bytes.EMPTY);
         }
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             AtomicInteger calls = new AtomicInteger();
             failure(client.kv().stream(Bytes.EMPTY, GetOptions.DEFAULT.withPrefix(), pair -> {
                 calls.incrementAndGet();
@@ -318,7 +318,7 @@ final class CallbacksTest {
     @Test
     void shouldFailARequestWhoseHandlerThrowsAnError() {
         server.store().put(key(1), Bytes.EMPTY);
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             SteleException e = failure(client.kv().stream(Bytes.EMPTY, GetOptions.DEFAULT.withPrefix(), pair -> {
                 throw new AssertionError("not what I expected");
             }));

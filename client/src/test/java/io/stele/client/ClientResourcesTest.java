@@ -25,8 +25,7 @@ final class ClientResourcesTest {
     }
 
     private SteleClient connect() {
-        return SteleClient.connect(
-                new ClientContext().endpoints(server.endpoint()).resources(resources));
+        return SteleClient.connect(server.context().resources(resources));
     }
 
     private static Thread networkThread(SteleClient client) {

@@ -25,7 +25,7 @@ class ClosingTest {
 
     @Test
     void shouldBeClosedByACallback() throws Exception {
-        SteleClient client = SteleClient.connect(server.endpoint());
+        SteleClient client = SteleClient.connect(server.context());
         server.swallows.set(1);
         CompletableFuture<GetResult> pending = client.kv().get("a");
         CompletableFuture<?> closing = client.kv().put("a", "1").whenComplete((result, e) -> client.close());
@@ -35,7 +35,7 @@ class ClosingTest {
 
     @Test
     void shouldBeClosedByTheListenerOfAWatch() throws Exception {
-        SteleClient client = SteleClient.connect(server.endpoint());
+        SteleClient client = SteleClient.connect(server.context());
         server.swallows.set(1);
         CompletableFuture<GetResult> pending = client.kv().get("a");
         CompletableFuture<WatchEnd> other = new CompletableFuture<>();
@@ -47,7 +47,7 @@ class ClosingTest {
 
     @Test
     void shouldBeClosedWhileAListenerWaitsForARequestThatCannotBeSent() throws Exception {
-        SteleClient client = SteleClient.connect(server.endpoint());
+        SteleClient client = SteleClient.connect(server.context());
         server.close();
         CountDownLatch waits = new CountDownLatch(1);
         client.watch()
@@ -63,8 +63,7 @@ class ClosingTest {
 
     @Test
     void shouldFailAnyNumberOfNumberedWritesWhenClosed() {
-        SteleClient client = SteleClient.connect(
-                new ClientContext().endpoints(server.endpoint()).exactlyOnce(true));
+        SteleClient client = SteleClient.connect(server.context().exactlyOnce(true));
         client.kv().put("a", "1").join();
         server.readSlowly(); // or this thread might run the callback, and block
         CompletableFuture<List<CompletableFuture<?>>> puts = client.kv()
@@ -85,7 +84,7 @@ class ClosingTest {
 
     @Test
     void shouldBeClosedThoughTheListenerOfALeaseFails() {
-        SteleClient client = SteleClient.connect(server.endpoint());
+        SteleClient client = SteleClient.connect(server.context());
         server.isMute = true;
         CompletableFuture<GetResult> pending = client.kv().get("a");
         client.lease().keepAlive(1, why -> client.lease().keepAlive(2, again -> {}));
@@ -95,7 +94,7 @@ class ClosingTest {
 
     @Test
     void shouldLetAWatchBeClosedAfterItsClient() {
-        SteleClient client = SteleClient.connect(server.endpoint());
+        SteleClient client = SteleClient.connect(server.context());
         Watch watch = client.watch().watch("a", onEnd(end -> {}));
         client.close();
         watch.close();
@@ -107,7 +106,7 @@ class ClosingTest {
     void shouldFailPendingRequestsWhenClosed() {
         server.isMute = true;
         List<CompletableFuture<?>> futures = new ArrayList<>();
-        SteleClient client = SteleClient.connect(server.endpoint());
+        SteleClient client = SteleClient.connect(server.context());
         for (int i = 0; i < 100; i++) {
             futures.add(client.kv().put(key(i), Bytes.EMPTY));
             futures.add(client.kv().get(key(i)));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 final class ObservationsTest {
     private final FakeServer server = new FakeServer();
     private final Recorder recorder = new Recorder();
-    private final ClientContext context = recorder.bind(new ClientContext().endpoints(server.endpoint()));
+    private final ClientContext context = recorder.bind(server.context());
 
     /** Numbers the spans from 1, and propagates them as Micrometer Tracing does. */
     static final class Recorder implements ObservationHandler<SenderContext<Object>> {

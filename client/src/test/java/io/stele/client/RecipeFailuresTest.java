@@ -31,7 +31,7 @@ class RecipeFailuresTest {
     @Test
     @Tag("slow")
     void shouldReportAnUnrenewedLeaseLostAtItsDeadline() throws Exception {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             server.swallows.set(Integer.MAX_VALUE);
             BlockingQueue<String> lost = new LinkedBlockingQueue<>();
             LeaseSession unknown = LeaseSession.on(client, 1);
@@ -45,7 +45,7 @@ class RecipeFailuresTest {
     @Test
     void shouldFollowAnElectionAgainWhenItCouldNotBeRead() {
         server.store().put(Bytes.of("e/1"), Bytes.of("a"));
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             server.refuseOnce(ApiError.CORRUPT);
             CompletableFuture<Bytes> leader = new CompletableFuture<>();
             var observation = new Election(client, "e").observe(pair -> leader.complete(pair.value()));
@@ -56,7 +56,7 @@ class RecipeFailuresTest {
 
     @Test
     void shouldNotFollowAnElectionWithAClosedClient() {
-        SteleClient client = SteleClient.connect(server.endpoint());
+        SteleClient client = SteleClient.connect(server.context());
         client.close();
         AtomicInteger reads = new AtomicInteger();
         new Election(counting(client, reads), "e").observe(leader -> {}).close();
@@ -86,7 +86,7 @@ class RecipeFailuresTest {
     @Test
     void shouldWritePrioritiesInTheSameDigitsEverywhere() {
         Locale before = Locale.getDefault();
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             Locale.setDefault(Locale.forLanguageTag("ar-EG-u-nu-arab"));
             new WorkQueue(client, "q").put(Bytes.of("x"), 7).join();
             assertEquals("q/00007/", server.store().firstKey().utf8().substring(0, 8));
@@ -98,8 +98,7 @@ class RecipeFailuresTest {
     /** Requests chained in callbacks keep every slot occupied. */
     @Test
     void shouldKeepALeaseAliveBesideRequestsThatNeverEnd() throws Exception {
-        try (SteleClient client = SteleClient.connect(
-                new ClientContext().endpoints(server.endpoint()).inFlightMax(4))) {
+        try (SteleClient client = SteleClient.connect(server.context().inFlightMax(4))) {
             for (int i = 0; i < 8; i++) {
                 putAgainAndAgain(client);
             }
@@ -131,7 +130,7 @@ class RecipeFailuresTest {
     @Test
     @Tag("slow")
     void shouldReportAShortLeaseLostBeforeALongOne() throws Exception {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             BlockingQueue<Long> renewed = new LinkedBlockingQueue<>();
             BlockingQueue<Long> lost = new LinkedBlockingQueue<>();
             for (long leaseId : new long[] {5, 1}) { // the IDs are also the TTLs
@@ -156,10 +155,8 @@ class RecipeFailuresTest {
     @Test
     @Tag("slow")
     void shouldReportALostLeaseWhileTheConnectionIsFull() throws Exception {
-        try (SteleClient client = SteleClient.connect(new ClientContext()
-                .endpoints(server.endpoint())
-                .inFlightMax(4)
-                .requestTimeout(Duration.ofSeconds(30)))) {
+        try (SteleClient client =
+                SteleClient.connect(server.context().inFlightMax(4).requestTimeout(Duration.ofSeconds(30)))) {
             CountDownLatch renewed = new CountDownLatch(1);
             CompletableFuture<String> lost = new CompletableFuture<>();
             client.lease().keepAlive(1, new LeaseListener() {

@@ -42,8 +42,7 @@ final class SlowConsumersTest {
     private static final Executor NEW_THREAD = task -> new Thread(task).start();
 
     private final FakeServer server = new FakeServer();
-    private final ClientContext context = new ClientContext()
-            .endpoints(server.endpoint())
+    private final ClientContext context = server.context()
             .requestTimeout(Duration.ofHours(1))
             .memoryMax(MEMORY_MAX);
     private final CountDownLatch gate = new CountDownLatch(1);

@@ -57,7 +57,7 @@ class SteleClientTest {
 
     @Test
     void shouldPutGetAndDelete() {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             PutResult first = client.kv().put("a", "1").join();
             assertEquals(new Header(77, 5, 2, 2), first.header());
             assertNull(first.previous());
@@ -78,7 +78,7 @@ class SteleClientTest {
 
     @Test
     void shouldReadLongRangesInChunksWholeAndStreamed() {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             int count = 10 * FakeServer.RANGE_CHUNK + 7;
             for (int i = 0; i < count; i++) {
                 server.store().put(key(i), Bytes.of(new byte[2000]));
@@ -97,7 +97,7 @@ class SteleClientTest {
 
     @Test
     void shouldAssembleLongRepliesOtherThanRanges() {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             for (int i = 0; i < 500; i++) {
                 server.store().put(key(i), Bytes.of(new byte[1000 + i]));
             }
@@ -114,7 +114,7 @@ class SteleClientTest {
 
     @Test
     void shouldSendNestedTransactions() {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             Bytes a = Bytes.of("a");
             TxnResult result = client.kv()
                     .txn()
@@ -145,7 +145,7 @@ class SteleClientTest {
 
     @Test
     void shouldReportAWriteAsAppliedWhenItsReplyIsTooLong() {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             client.kv().put("a", "0").join(); // opens the deduplication session
             server.overflows.set(1);
             SteleException e = failure(client.kv().put("a", "1"));
@@ -157,7 +157,7 @@ class SteleClientTest {
 
     @Test
     void shouldReturnTheStatus() {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             StatusResult status = client.maintenance().status().join();
             assertEquals(5, status.leaderId());
             assertEquals("0.0.1", status.version());
@@ -168,10 +168,8 @@ class SteleClientTest {
     @Test
     @Tag("slow")
     void shouldPipelineFromManyThreads() throws Exception {
-        try (SteleClient client = SteleClient.connect(new ClientContext()
-                .endpoints(server.endpoint())
-                .connectionCount(2)
-                .inFlightMax(64))) {
+        try (SteleClient client =
+                SteleClient.connect(server.context().connectionCount(2).inFlightMax(64))) {
             Thread[] threads = new Thread[4];
             CompletableFuture<?>[] futures = new CompletableFuture<?>[threads.length * 2000];
             for (int t = 0; t < threads.length; t++) {
@@ -202,8 +200,7 @@ class SteleClientTest {
 
     @Test
     void shouldQueueRequestsFromNetworkThreads() {
-        try (SteleClient client = SteleClient.connect(
-                new ClientContext().endpoints(server.endpoint()).inFlightMax(4))) {
+        try (SteleClient client = SteleClient.connect(server.context().inFlightMax(4))) {
             Bytes value = Bytes.of(new byte[10_000]);
             CompletableFuture<?>[] chains = new CompletableFuture<?>[40];
             for (int chain = 0; chain < chains.length; chain++) {
@@ -222,10 +219,8 @@ class SteleClientTest {
     @Test
     @Tag("slow")
     void shouldBlockCallersWhileDisconnected() {
-        try (SteleClient client = SteleClient.connect(new ClientContext()
-                .endpoints(server.endpoint())
-                .inFlightMax(4)
-                .requestTimeout(Duration.ofMillis(100)))) {
+        try (SteleClient client =
+                SteleClient.connect(server.context().inFlightMax(4).requestTimeout(Duration.ofMillis(100)))) {
             server.close();
             AtomicInteger unfinished = new AtomicInteger();
             int most = 0;
@@ -240,8 +235,8 @@ class SteleClientTest {
 
     @Test
     void shouldFailFastAtTheInFlightLimit() {
-        try (SteleClient client = SteleClient.connect(
-                new ClientContext().endpoints(server.endpoint()).inFlightMax(2).failFast(true))) {
+        try (SteleClient client =
+                SteleClient.connect(server.context().inFlightMax(2).failFast(true))) {
             server.isMute = true;
             List<CompletableFuture<PutResult>> puts = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
@@ -256,7 +251,7 @@ class SteleClientTest {
 
     @Test
     void shouldSendARawRequestFromOffHeapMemory() {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             OperationWriter writer = client.requests.take().body.writer();
             writer.op(Op.put(key(1), key(2)), 1);
             byte[] request = Arrays.copyOf(writer.buffer().byteArray(), writer.length());
@@ -269,7 +264,7 @@ class SteleClientTest {
 
     @Test
     void shouldSendRawRequests() throws Exception {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             UnsafeBuffer text = new UnsafeBuffer("key-value".getBytes(UTF_8));
             List<Long> tokens = new ArrayList<>();
             CountDownLatch latch = new CountDownLatch(100);
@@ -344,8 +339,7 @@ class SteleClientTest {
         TreeMap<Bytes, Bytes> store = new TreeMap<>();
         FakeServer server = new FakeServer(0, store);
         int port = server.port();
-        try (SteleClient client = SteleClient.connect(
-                new ClientContext().endpoints(server.endpoint()).exactlyOnce(false))) {
+        try (SteleClient client = SteleClient.connect(server.context().exactlyOnce(false))) {
             client.kv().put("a", "1").join();
             server.hangUps.set(1);
             SteleException e = failure(client.kv().put("a", "2"));
@@ -381,7 +375,7 @@ class SteleClientTest {
         TreeMap<Bytes, Bytes> store = new TreeMap<>();
         FakeServer server = new FakeServer(0, store);
         int port = server.port();
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             client.kv().put("a", "1").join();
             stop(server, client);
             for (ClientView writer : List.of(client, client.namespace(Bytes.of("in/")))) {
@@ -398,7 +392,7 @@ class SteleClientTest {
 
     @Test
     void shouldRetryAWriteThatTheServerRefused() {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             server.refusals.set(3);
             client.kv().put("a", "1").join();
             assertEquals(1, server.puts.get());
@@ -408,10 +402,8 @@ class SteleClientTest {
     @Test
     @Tag("slow")
     void shouldFailAtTheRequestTimeout() {
-        try (SteleClient client = SteleClient.connect(new ClientContext()
-                .endpoints(server.endpoint())
-                .exactlyOnce(false)
-                .requestTimeout(Duration.ofSeconds(1)))) {
+        try (SteleClient client =
+                SteleClient.connect(server.context().exactlyOnce(false).requestTimeout(Duration.ofSeconds(1)))) {
             server.isMute = true;
             SteleException put = failure(client.kv().put("a", "1"));
             assertEquals(ErrorCode.DEADLINE_EXCEEDED, put.code());
@@ -429,7 +421,7 @@ class SteleClientTest {
 
     @Test
     void shouldRefuseRequestsBeyondTheServersLimit() {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             SteleException e = failure(client.kv().put(Bytes.of("a"), Bytes.of(new byte[3 << 20])));
             assertEquals(ErrorCode.INVALID_ARGUMENT, e.code());
             assertEquals("etcdserver: request is too large", e.getMessage());
@@ -441,8 +433,7 @@ class SteleClientTest {
     @Test
     @Tag("slow")
     void shouldTimeOutRequestsBehindAFullSocket() throws Exception {
-        try (SteleClient client = SteleClient.connect(
-                new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(1)))) {
+        try (SteleClient client = SteleClient.connect(server.context().requestTimeout(Duration.ofSeconds(1)))) {
             server.isFrozen = true;
             Bytes value = Bytes.of(new byte[1 << 20]);
             List<CompletableFuture<?>> puts = new ArrayList<>();
@@ -459,8 +450,7 @@ class SteleClientTest {
     @Test
     @Tag("slow")
     void shouldOpenASessionWhenThereIsCapacityAgain() {
-        try (SteleClient client = SteleClient.connect(new ClientContext()
-                .endpoints(server.endpoint())
+        try (SteleClient client = SteleClient.connect(server.context()
                 .exactlyOnce(true)
                 .failFast(true)
                 .inFlightMax(1)
@@ -481,8 +471,7 @@ class SteleClientTest {
             value = ApiError.class,
             names = {"NOT_FOR_LEARNER", "TOO_MANY_OPERATIONS", "REQUEST_TOO_LARGE"})
     void shouldKeepAnEarlierAttemptUnknownAfterAMemberSpecificError(ApiError refusal) {
-        try (SteleClient client = SteleClient.connect(
-                new ClientContext().endpoints(server.endpoint()).exactlyOnce(true))) {
+        try (SteleClient client = SteleClient.connect(server.context().exactlyOnce(true))) {
             client.kv().put("a", "1").join();
             server.isDemoted = true;
             server.refusalOnReturn = refusal;
@@ -498,8 +487,7 @@ class SteleClientTest {
     @Test
     @Tag("slow")
     void shouldLeaveAConnectionOnWhichARequestWasLost() {
-        try (SteleClient client = SteleClient.connect(
-                new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(2)))) {
+        try (SteleClient client = SteleClient.connect(server.context().requestTimeout(Duration.ofSeconds(2)))) {
             client.kv().get("a").join(); // now the server has registered the connection too
             server.loseConnections();
             assertEquals(
@@ -510,7 +498,7 @@ class SteleClientTest {
 
     @Test
     void shouldFailARawRequestWithAWrongLengthAlone() throws Exception {
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.context())) {
             UnsafeBuffer five = new UnsafeBuffer(new byte[5]);
             ReplyHandler ignoring = SteleClient.IGNORE_REPLY;
             assertThrows(IndexOutOfBoundsException.class, () -> client.raw().put(five, 0, 10, five, 0, 5, ignoring, 0));

@@ -37,10 +37,8 @@ final class TokenRefreshTest {
     @Test
     void shouldKeepTheOutcomeOpenWhenARetryIsDenied() {
         try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(new ClientContext()
-                        .endpoints(server.endpoint())
-                        .exactlyOnce(true)
-                        .token(() -> "t"))) {
+                SteleClient client =
+                        SteleClient.connect(server.context().exactlyOnce(true).token(() -> "t"))) {
             client.blocking().put("a", "1");
             server.isDemoted = true;
             server.refusalOnReturn = ApiError.AUTH_OLD_REVISION;
@@ -55,10 +53,8 @@ final class TokenRefreshTest {
     void shouldKeepConnectionAndSessionAcrossARefresh() {
         AtomicInteger tokens = new AtomicInteger();
         try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(new ClientContext()
-                        .endpoints(server.endpoint())
-                        .exactlyOnce(true)
-                        .token(() -> "t" + tokens.incrementAndGet()))) {
+                SteleClient client = SteleClient.connect(
+                        server.context().exactlyOnce(true).token(() -> "t" + tokens.incrementAndGet()))) {
             client.blocking().put("a", "1");
             server.refuseOnce(ApiError.INVALID_AUTH_TOKEN);
             client.blocking().put("a", "2");

@@ -46,8 +46,10 @@ public final class Ctl implements AfterEachCallback, AfterAllCallback {
     public EmbeddedStele server() {
         if (stele == null) {
             stele = EmbeddedStele.start(1, flags);
-            client = SteleClient.connect(
-                    new ClientContext().endpoints(stele.endpoints()).requestTimeout(Duration.ofNanos(TIMEOUT_NS)));
+            client = SteleClient.connect(new ClientContext()
+                    .endpoints(stele.endpoints())
+                    .connectTimeout(Duration.ofMinutes(1))
+                    .requestTimeout(Duration.ofNanos(TIMEOUT_NS)));
         }
         return stele;
     }

@@ -12,6 +12,7 @@ import io.stele.client.Permission;
 import io.stele.client.SteleClient;
 import io.stele.testkit.EmbeddedStele;
 import io.stele.testkit.SteleExtension;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -227,8 +228,10 @@ final class DiscoveryTest {
                                     stock.prefixEnd().toArray()))
                     .join();
             root.auth().enable().join();
-            try (SteleClient shop = SteleClient.connect(
-                            new ClientContext().endpoints(stele.endpoints()).credentials("shop", "test"));
+            try (SteleClient shop = SteleClient.connect(new ClientContext()
+                            .endpoints(stele.endpoints())
+                            .connectTimeout(Duration.ofMinutes(1))
+                            .credentials("shop", "test"));
                     ServiceDirectory directory = new ServiceDirectory(shop, "services/", event -> {})) {
                 assertEquals(List.of(), directory.services());
                 assertEquals(1, directory.instances("stock").size());

@@ -1,5 +1,6 @@
 package io.stele.testkit;
 
+import io.stele.client.ClientContext;
 import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
 import io.stele.client.SteleClient;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -94,9 +96,12 @@ public final class EmbeddedStele implements AutoCloseable {
         return configs.get(member).listenClientUrls().get(0).toString();
     }
 
-    /** Connects a new client with default settings. The caller closes it. */
+    /**
+     * Connects a new client with default settings, except for a connect timeout of a minute, which a busy machine does
+     * not reach. The caller closes it.
+     */
     public SteleClient connect() {
-        return SteleClient.connect(endpoints());
+        return SteleClient.connect(new ClientContext().endpoints(endpoints()).connectTimeout(Duration.ofMinutes(1)));
     }
 
     /** Waits for a leader and returns its number. */

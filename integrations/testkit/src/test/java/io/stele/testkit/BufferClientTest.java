@@ -343,7 +343,8 @@ final class BufferClientTest {
 
         proxy.cut();
         pollUntil(watch::isDisconnected, poll);
-        try (SteleClient other = SteleClient.connect(stele.endpoints())) {
+        try (SteleClient other = SteleClient.connect(
+                new ClientContext().endpoints(stele.endpoints()).connectTimeout(Duration.ofMinutes(1)))) {
             other.blocking().put("p3", "");
             other.blocking().put("p4", "");
         }

@@ -145,8 +145,10 @@ final class ClosingRecipesTest {
         try (SteleClient admin = stele.connect()) {
             new WorkQueue(admin, "queue").put(VALUE).join();
             // Closing a deduplication session would take a log entry too.
-            SteleClient client = SteleClient.connect(
-                    new ClientContext().endpoints(stele.endpoints()).exactlyOnce(false));
+            SteleClient client = SteleClient.connect(new ClientContext()
+                    .endpoints(stele.endpoints())
+                    .connectTimeout(Duration.ofMinutes(1))
+                    .exactlyOnce(false));
             LeaseSession session = LeaseSession.open(client, TTL.toSeconds()).join();
             int level = admin.maintenance().version().join().memberFeatureLevel(); // raising it takes a log entry
             await(() -> admin.maintenance().version().join().clusterFeatureLevel() == level);
@@ -180,6 +182,7 @@ final class ClosingRecipesTest {
         boolean isClientOnly = random.nextBoolean() && recipe.endsWithClient(isContended);
         SteleClient client = SteleClient.connect(new ClientContext()
                 .endpoints(stele.endpoints())
+                .connectTimeout(Duration.ofMinutes(1))
                 .exactlyOnce(random.nextBoolean())
                 .useEpoll(random.nextBoolean()));
         AutoCloseable started = recipe.start.apply(client.namespace(Bytes.of(isContended ? "contended/" : "free/")));

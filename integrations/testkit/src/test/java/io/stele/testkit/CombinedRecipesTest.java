@@ -195,8 +195,10 @@ final class CombinedRecipesTest {
     @Test
     void shouldFollowASettingWithAPermissionForOnlyItsKey() throws InterruptedException {
         try (EmbeddedStele stele = EmbeddedStele.start(1, "--bcrypt-cost=4");
-                SteleClient root = SteleClient.connect(
-                        new ClientContext().endpoints(stele.endpoints()).credentials("root", "secret"))) {
+                SteleClient root = SteleClient.connect(new ClientContext()
+                        .endpoints(stele.endpoints())
+                        .connectTimeout(Duration.ofMinutes(1))
+                        .credentials("root", "secret"))) {
             for (String name : List.of("root", "app")) {
                 await(root.auth().addUser(name, "secret"));
                 await(root.auth().addRole(name));
@@ -206,8 +208,10 @@ final class CombinedRecipesTest {
             await(root.auth().enable());
             root.blocking().put("limit", "8");
 
-            try (SteleClient app = SteleClient.connect(
-                            new ClientContext().endpoints(stele.endpoints()).credentials("app", "secret"));
+            try (SteleClient app = SteleClient.connect(new ClientContext()
+                            .endpoints(stele.endpoints())
+                            .connectTimeout(Duration.ofMinutes(1))
+                            .credentials("app", "secret"));
                     Setting<Long> limit = await(Setting.open(app, "limit", Codec.LONG, 7L))) {
                 assertEquals(8, limit.get());
                 root.blocking().put("limit", "9");

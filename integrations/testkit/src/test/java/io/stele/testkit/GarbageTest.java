@@ -20,6 +20,7 @@ import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +51,7 @@ final class GarbageTest implements BufferClient.Handler {
                         EmbeddedStele.start(1, "--cert-file=" + server.certFile(), "--key-file=" + server.keyFile());
                 SteleClient client = SteleClient.connect(new ClientContext()
                         .endpoints(stele.endpoints())
+                        .connectTimeout(Duration.ofMinutes(1))
                         .tls(ClientTls.DEFAULT.withTrustedCa(ca.certFile()).withNativeProvider()))) {
             BufferClient buffers = client.namespace(Bytes.of("app/")).newBufferClient();
             BufferWatch watch = buffers.watch(Bytes.of(new byte[8]), WatchOptions.DEFAULT);

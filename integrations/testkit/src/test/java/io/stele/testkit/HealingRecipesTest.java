@@ -194,8 +194,10 @@ final class HealingRecipesTest {
     @Test
     void shouldStartWithoutTheCluster(EmbeddedStele stele) throws Exception {
         stele.stop(0);
-        try (SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(stele.endpoints()).connectLazily(true));
+        try (SteleClient client = SteleClient.connect(new ClientContext()
+                        .endpoints(stele.endpoints())
+                        .connectTimeout(Duration.ofMinutes(1))
+                        .connectLazily(true));
                 Registration registration = Registration.start(client, "late", "a", Bytes.EMPTY, LONG);
                 Discovery discovery = Discovery.start(client, "late")) {
             assertEquals(ClusterState.DISCONNECTED, client.clusterState());
@@ -209,8 +211,10 @@ final class HealingRecipesTest {
     void shouldReportAMemberWithoutALeader() throws Exception {
         BlockingQueue<ClusterState> states = new LinkedBlockingQueue<>();
         try (EmbeddedStele stele = EmbeddedStele.start(2);
-                SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(stele.endpoint(0)).clusterListener(states::add))) {
+                SteleClient client = SteleClient.connect(new ClientContext()
+                        .endpoints(stele.endpoint(0))
+                        .connectTimeout(Duration.ofMinutes(1))
+                        .clusterListener(states::add))) {
             await(() -> states.poll() == ClusterState.CONNECTED);
             stele.stop(1);
             await(() -> states.poll() == ClusterState.NO_LEADER);
@@ -226,6 +230,7 @@ final class HealingRecipesTest {
         try (EmbeddedStele stele = EmbeddedStele.start(1, "--bcrypt-cost=4");
                 SteleClient client = SteleClient.connect(new ClientContext()
                         .endpoints(stele.endpoints())
+                        .connectTimeout(Duration.ofMinutes(1))
                         .credentials(() -> new Credentials("root", password.get())))) {
             client.auth().addUser("root", "first").join();
             client.auth().addRole("root").join();

@@ -88,6 +88,7 @@ final class OtherSystemsTest {
                 for (int member = 0; member < count; member++) {
                     try (SteleClient direct = SteleClient.connect(new ClientContext()
                             .endpoints(stele.endpoint(member))
+                            .connectTimeout(Duration.ofMinutes(1))
                             .requestTimeout(Duration.ofMinutes(1)))) {
                         assertEquals(Optional.of("yes"), direct.blocking().value("kept"));
                     }

@@ -205,8 +205,10 @@ final class OwnWritesTest {
     @Test
     void shouldBeStaleWhileItCannotGetAWrite(EmbeddedStele stele) throws Exception {
         CompletableFuture<Void> listener = new CompletableFuture<>();
-        try (SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(stele.endpoints()).requestTimeout(Duration.ofSeconds(2)));
+        try (SteleClient client = SteleClient.connect(new ClientContext()
+                        .endpoints(stele.endpoints())
+                        .connectTimeout(Duration.ofMinutes(1))
+                        .requestTimeout(Duration.ofSeconds(2)));
                 PrefixCache cache =
                         PrefixCache.open(client, "o/", event -> listener.join()).join()) {
             BlockingClient kv = client.blocking().withTimeout(Duration.ofMinutes(1));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.BlockingClient;
 import io.stele.client.Bytes;
+import io.stele.client.ClientContext;
 import io.stele.client.ClientView;
 import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
@@ -137,7 +138,8 @@ final class RecipesOnClusterTest {
             kv.delete("c/deleted");
             kv.compact(kv.put("c/added", "1").header().revision(), true);
             for (int member = 0; member < 3; member++) { // wait until each has applied the compaction
-                try (SteleClient direct = SteleClient.connect(stele.endpoint(member))) {
+                try (SteleClient direct = SteleClient.connect(
+                        new ClientContext().endpoints(stele.endpoint(member)).connectTimeout(Duration.ofMinutes(1)))) {
                     direct.blocking().get("c/");
                 }
             }

@@ -20,6 +20,7 @@ import io.stele.protocol.codec.ErrorCode;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -84,7 +85,11 @@ final class SecureClientTest {
     }
 
     private static ClientContext context(ClientTls settings) {
-        return new ClientContext().endpoints(stele.endpoints()).cluster(true).tls(settings);
+        return new ClientContext()
+                .endpoints(stele.endpoints())
+                .connectTimeout(Duration.ofMinutes(1))
+                .cluster(true)
+                .tls(settings);
     }
 
     private static void assertRefused(String cause, ClientContext context) {

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -268,8 +269,10 @@ final class BackupStorageTest {
         try (EmbeddedStele server = launch(
                         name, Stream.concat(flags.stream(), Stream.of(more)).toList());
                 // Closing a session would add a last entry, and the backup would then end without an idle mark.
-                SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(server.endpoints()).exactlyOnce(false))) {
+                SteleClient client = SteleClient.connect(new ClientContext()
+                        .endpoints(server.endpoints())
+                        .connectTimeout(Duration.ofMinutes(1))
+                        .exactlyOnce(false))) {
             for (int i = 0; i < 5; i++) {
                 client.blocking().put(Bytes.of(KEY + i), value(i));
             }

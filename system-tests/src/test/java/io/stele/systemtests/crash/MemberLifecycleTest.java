@@ -14,6 +14,7 @@ import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -44,8 +45,10 @@ final class MemberLifecycleTest {
         cluster = ProcessCluster.start(directory, 3, FLAGS);
         for (String endpoint : cluster.endpoints()) {
             // A put that was forwarded to a killed leader has an unknown outcome, so only a session may retry it.
-            clients.add(
-                    SteleClient.connect(new ClientContext().endpoints(endpoint).exactlyOnce(true)));
+            clients.add(SteleClient.connect(new ClientContext()
+                    .endpoints(endpoint)
+                    .connectTimeout(Duration.ofMinutes(1))
+                    .exactlyOnce(true)));
         }
     }
 
@@ -77,8 +80,10 @@ final class MemberLifecycleTest {
         clients.get(killed).close();
         clients.set(
                 killed,
-                SteleClient.connect(
-                        new ClientContext().endpoints(cluster.endpoint(killed)).exactlyOnce(true)));
+                SteleClient.connect(new ClientContext()
+                        .endpoints(cluster.endpoint(killed))
+                        .connectTimeout(Duration.ofMinutes(1))
+                        .exactlyOnce(true)));
         assertEquals("2", get(killed, GetOptions.DEFAULT));
         assertEquals("2", get(killed, GetOptions.DEFAULT.withSerializable()));
         put(killed, "3");

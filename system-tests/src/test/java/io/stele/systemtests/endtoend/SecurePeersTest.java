@@ -19,6 +19,7 @@ import java.net.InetAddress;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.FutureTask;
@@ -112,12 +113,18 @@ class SecurePeersTest {
             }
             anonymous.auth().enable().join();
         }
-        return SteleClient.connect(
-                new ClientContext().endpoints(endpoint).cluster(false).credentials("root", "secret"));
+        return SteleClient.connect(new ClientContext()
+                .endpoints(endpoint)
+                .connectTimeout(Duration.ofMinutes(1))
+                .cluster(false)
+                .credentials("root", "secret"));
     }
 
     private static SteleClient connect(String endpoint) {
-        return SteleClient.connect(new ClientContext().endpoints(endpoint).cluster(false));
+        return SteleClient.connect(new ClientContext()
+                .endpoints(endpoint)
+                .connectTimeout(Duration.ofMinutes(1))
+                .cluster(false));
     }
 
     /** Relays between a member's port and its one peer until the tap is closed; returns what passed. */

@@ -16,6 +16,7 @@ import io.stele.client.recipes.Stm;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -77,7 +78,8 @@ class UsersAndRolesTest {
                             "writer", new Permission(Permission.Type.WRITE, "k".getBytes(UTF_8), "l".getBytes(UTF_8)))
                     .join();
             auth.enable().join();
-            ClientContext context = new ClientContext().endpoints(server.endpoints());
+            ClientContext context =
+                    new ClientContext().endpoints(server.endpoints()).connectTimeout(Duration.ofMinutes(1));
             try (SteleClient writer = SteleClient.connect(context.credentials("writer", "secret"))) {
                 for (Stm.Isolation isolation : Stm.Isolation.values()) {
                     assertEquals("done", Stm.run(writer, isolation, 1, stm -> {

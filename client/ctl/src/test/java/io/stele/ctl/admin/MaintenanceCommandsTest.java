@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -179,7 +180,9 @@ final class MaintenanceCommandsTest {
     }
 
     private static SteleClient login(String user, String password) {
-        return SteleClient.connect(
-                new ClientContext().endpoints(CTL.server().endpoints()).credentials(user, password));
+        return SteleClient.connect(new ClientContext()
+                .endpoints(CTL.server().endpoints())
+                .connectTimeout(Duration.ofMinutes(1))
+                .credentials(user, password));
     }
 }

@@ -22,6 +22,7 @@ import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -47,8 +48,10 @@ final class SecurityTest {
                         "--client-cert-auth");
                 Proxy proxy = new Proxy(server.endpoints());
                 SteleClient client = SteleClient.connect(proxy.context().tls(tls));
-                SteleClient direct = SteleClient.connect(
-                        new ClientContext().endpoints(server.endpoints()).tls(tls))) {
+                SteleClient direct = SteleClient.connect(new ClientContext()
+                        .endpoints(server.endpoints())
+                        .connectTimeout(Duration.ofMinutes(1))
+                        .tls(tls))) {
             enableAuth(client);
             Recorder watch = Recorder.watch(client, "k", WatchOptions.DEFAULT);
             direct.blocking().put("k", "v");
