@@ -23,8 +23,6 @@ class RareSituationsTest {
         "SESSION_WRITE_OVERTAKEN, SESSIONS"
     })
     void shouldReachTheSituationWithoutAViolation(Sometimes situation, Profile profile) {
-        assertTrue(profile.seeds()
-                .limit(SEEDS_MAX)
-                .anyMatch(seed -> Seeds.run(seed).coverage().count(situation) > 0));
+        assertTrue(Seeds.reaches(situation, profile, SEEDS_MAX));
     }
 }

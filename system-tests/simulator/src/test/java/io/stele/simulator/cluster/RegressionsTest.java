@@ -3,9 +3,6 @@ package io.stele.simulator.cluster;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.simulator.Sometimes;
-import io.stele.simulator.Verdict;
-import java.util.HashMap;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,9 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class RegressionsTest {
     private static final int SEEDS_MAX = 600;
-
-    /** Cases with the same profile share their runs. */
-    private static final Map<Long, Verdict> VERDICTS = new HashMap<>();
 
     @ParameterizedTest(name = "{2}")
     @CsvSource(
@@ -78,10 +72,8 @@ class RegressionsTest {
                         + " | check: another restart made it forget what a lost disk had held"
             })
     void shouldReachTheSituationWithoutAViolation(Sometimes situation, Profile profile, String bug) {
-        boolean isReached = profile.seeds()
-                .limit(SEEDS_MAX)
-                .mapToObj(seed -> VERDICTS.computeIfAbsent(seed, Seeds::run))
-                .anyMatch(verdict -> verdict.coverage().count(situation) > 0);
-        assertTrue(isReached, SEEDS_MAX + " seeds did not reach the situation of: " + bug);
+        assertTrue(
+                Seeds.reaches(situation, profile, SEEDS_MAX),
+                SEEDS_MAX + " seeds did not reach the situation of: " + bug);
     }
 }

@@ -2,9 +2,13 @@ package io.stele.simulator.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.simulator.KnownSeeds;
 import io.stele.simulator.NodeLogs;
 import io.stele.simulator.Prng;
+import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /** Runs seeds that must pass. */
@@ -12,10 +16,21 @@ final class Seeds {
     /** With a shorter timeout, the simulated disks alone would cause elections. */
     private static final int ELECTION_MS_MIN = 400;
 
+    /** Searches in the same profile share their runs. */
+    private static final Map<Long, Verdict> VERDICTS = new HashMap<>();
+
     private Seeds() {}
 
     static Verdict run(long seed) {
         return passed(ClusterSimulation.run(seed));
+    }
+
+    /** Runs the profile's seeds until one reaches the situation. */
+    static boolean reaches(Sometimes situation, Profile profile, int seedsMax) {
+        return KnownSeeds.anyMatch(
+                situation + " " + profile,
+                profile.seeds().limit(seedsMax),
+                seed -> VERDICTS.computeIfAbsent(seed, Seeds::run).coverage().count(situation) > 0);
     }
 
     static Verdict passed(Verdict verdict) {

@@ -23,8 +23,6 @@ class UnfitSeedsTest {
         "LEVEL_RAISED_FROM_PREVIOUS, UPGRADES_FROM_PREVIOUS"
     })
     void shouldReachTheSituationWithoutAViolation(Sometimes situation, Profile profile) {
-        assertTrue(profile.seeds()
-                .limit(SEEDS_MAX)
-                .anyMatch(seed -> Seeds.run(seed).coverage().count(situation) > 0));
+        assertTrue(Seeds.reaches(situation, profile, SEEDS_MAX));
     }
 }

@@ -5,7 +5,6 @@ import static io.stele.simulator.planted.Search.inNode;
 import io.stele.simulator.sweep.Scripts;
 import io.stele.simulator.sweep.Sweep;
 import io.stele.storage.file.sim.DiskFault;
-import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,11 +67,8 @@ class PlantedBugsTest {
     @Test
     void shouldFindARootThatIsSyncedTogetherWithItsPagesInASweep() {
         Sweep sweep = new Sweep(Scripts.named("overwrite-checkpoint"), PlantedDiskBugs.rootBeforePages(), null);
-        Search.assertFound(
-                List.of("pages"),
-                LongStream.range(TEARS, (sweep.countCalls() + 1) * TEARS)
-                        .mapToObj(
-                                i -> sweep.run(new Sweep.Point(i / TEARS, DiskFault.CRASH_INSIDE, (int) (i % TEARS)))));
+        Search.in("sweep", LongStream.range(TEARS, (sweep.countCalls() + 1) * TEARS), "pages")
+                .assertFound(i -> sweep.run(new Sweep.Point(i / TEARS, DiskFault.CRASH_INSIDE, (int) (i % TEARS))));
     }
 
     private static boolean isLog(String name) {

@@ -7,7 +7,6 @@ import io.stele.simulator.cluster.PausedReaderScript;
 import io.stele.simulator.cluster.Profile;
 import java.lang.reflect.Field;
 import java.util.Collection;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -20,13 +19,13 @@ class PlantedExtentBugsTest {
     @ParameterizedTest
     @EnumSource
     void shouldFindThatAReaderUsesAFreedExtent(PausedReaderScript.Read read) {
-        Search.assertFound(
-                List.of("trust"), Profile.SCRIPTED.seeds().limit(SEEDS_MAX).mapToObj(seed -> {
+        Search.in(read.name(), Profile.SCRIPTED.seeds().limit(SEEDS_MAX), "trust")
+                .assertFound(seed -> {
                     assertNull(
                             PausedReaderScript.run(seed, read, node -> {}).violation(),
                             "seed " + seed + " without the bug");
                     return PausedReaderScript.run(seed, read, PlantedExtentBugsTest::forgetReaders);
-                }));
+                });
     }
 
     private static void forgetReaders(Node node) {

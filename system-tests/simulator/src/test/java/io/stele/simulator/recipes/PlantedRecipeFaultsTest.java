@@ -3,8 +3,8 @@ package io.stele.simulator.recipes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
+import io.stele.simulator.KnownSeeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -262,16 +263,19 @@ final class PlantedRecipeFaultsTest {
                 .loadClass(RecipeSimulation.class.getName())
                 .getConstructor(String.class)
                 .newInstance(contract);
-        for (long seed = fault.firstSeed; seed < fault.firstSeed + 10L * SEEDS_MAX; seed += 10) {
+        LongStream seeds =
+                LongStream.iterate(fault.firstSeed, seed -> seed + 10).limit(SEEDS_MAX);
+        boolean isFound = KnownSeeds.anyMatch(contract + " " + fault.name, seeds, seed -> {
             try {
                 var unused = simulation.applyAsLong(seed);
+                return false;
             } catch (AssertionError found) {
                 var unusedHash = new RecipeSimulation(contract).applyAsLong(seed); // the fault is the cause
                 System.err.append(fault.name + ": seed " + seed + ": " + found.getMessage() + "\n");
-                return;
+                return true;
             }
-        }
-        fail("no seed found it");
+        });
+        assertTrue(isFound, "no seed found it");
     }
 
     /** The text may be wrapped in any way. */
