@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.testkit.EmbeddedStele;
 import io.stele.testkit.SteleExtension;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -12,6 +13,7 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.web.client.RestClient;
 
 /** Runs with Spring Cloud Gateway on the class path, which would configure itself in the other tests too. */
+@Tag("slow")
 @Timeout(240)
 @ExtendWith(SteleExtension.class)
 final class GatewayIT {
