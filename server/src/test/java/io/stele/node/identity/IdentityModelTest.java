@@ -22,6 +22,15 @@ final class IdentityModelTest {
 
     @Tag("slow")
     @ParameterizedTest
+    @EnumSource(
+            names = {"BOOTSTRAPS_FROM_A_BACKUP", "LOST_DISKS", "RECOVERIES", "GROWTH", "REPLACEMENT", "KEPT_REPLICA"})
+    void shouldKeepAllPropertiesInSmallScenarios(Scenario scenario) {
+        assertTrue(new Search(scenario, null).exhaust(scenario.faultCount));
+    }
+
+    @Tag("slow")
+    @Tag("long")
+    @ParameterizedTest
     @EnumSource
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void shouldKeepAllProperties(Scenario scenario) {

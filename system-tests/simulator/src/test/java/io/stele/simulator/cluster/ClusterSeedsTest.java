@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Unfiltered cluster seeds. They also fail if they check too little, or if a repeated seed gives another trace. */
 class ClusterSeedsTest {
+    private static final int SHORT_RUN_SEEDS = 30;
     private static final int TWICE_ONE_IN = 10;
     private static final int ENTRIES_MIN = 50_000;
     private static final int ANSWERS_MIN = 100_000;
@@ -50,6 +51,15 @@ class ClusterSeedsTest {
 
     @Test
     @Tag("slow")
+    void shouldViolateNothingInTheFirstSeeds() {
+        Coverage total = new Coverage();
+        Profile.firstSeeds().limit(SHORT_RUN_SEEDS).forEach(seed -> total.add(run(seed)));
+        assertTrue(total.count(Total.ANSWERS) > 0 && total.count(Total.EVENTS) > 0 && total.count(Total.CRASHES) > 0);
+    }
+
+    @Test
+    @Tag("slow")
+    @Tag("long")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void shouldReachEveryFaultInTheFirst200SeedsAndThenEverySituation() {
         Coverage total = new Coverage();
