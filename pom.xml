@@ -79,6 +79,9 @@
     <test.compilerInUse>1</test.compilerInUse>
     <!-- Test classes at a time: more than one where they mostly wait, or each use a single thread. -->
     <test.forks>1</test.forks>
+    <!-- The same in the profile "slow", where more tests wait for processes and real timeouts. -->
+    <test.slowForks>${test.forks}</test.slowForks>
+    <test.forksInUse>${test.forks}</test.forksInUse>
     <!-- The JUnit tag of the second tier, which the profile "slow" adds. -->
     <test.excludedTags>slow</test.excludedTags>
     <junit.version>5.14.5</junit.version>
@@ -499,7 +502,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.6</version>
         <configuration>
-          <forkCount>${test.forks}</forkCount>
+          <forkCount>${test.forksInUse}</forkCount>
           <excludedGroups>${test.excludedTags}</excludedGroups>
           <!-- JUnit's timeout only interrupts a test. This one ends a test that ignores interrupts. -->
           <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
@@ -614,6 +617,7 @@
         <compiler.analysis>${errorprone.plugin}</compiler.analysis>
         <test.excludedTags/>
         <test.compilerInUse>${test.compiler}</test.compilerInUse>
+        <test.forksInUse>${test.slowForks}</test.forksInUse>
       </properties>
     </profile>
     <!-- A test that is named with -Dtest runs even if it is slow. -->

@@ -11,6 +11,10 @@
   <artifactId>stele-client</artifactId>
   <description>The Java client library</description>
 
+  <properties>
+    <test.slowForks>2</test.slowForks>
+  </properties>
+
   <dependencies>
     <!-- Its enums are part of the API. -->
     <dependency>

@@ -17,6 +17,7 @@
     <!-- There is no artifact. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <test.slowForks>3</test.slowForks>
   </properties>
 
   <dependencies>

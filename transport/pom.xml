@@ -11,6 +11,10 @@
   <artifactId>stele-transport</artifactId>
   <description>Connections to clients and peers, and TLS</description>
 
+  <properties>
+    <test.slowForks>3</test.slowForks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stele</groupId>

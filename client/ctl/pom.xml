@@ -14,6 +14,7 @@
 
   <properties>
     <test.compiler>1</test.compiler>
+    <test.slowForks>2</test.slowForks>
   </properties>
 
   <dependencies>

@@ -19,6 +19,7 @@
     <spring-boot-4.version>4.0.10</spring-boot-4.version>
     <spring-cloud.version>4.3.3</spring-cloud.version>
     <spring-cloud-5.version>5.0.0</spring-cloud-5.version>
+    <test.slowForks>2</test.slowForks>
   </properties>
 
   <dependencyManagement>

@@ -15,6 +15,7 @@
   <properties>
     <test.compiler>1</test.compiler>
     <bundle>${project.build.outputDirectory}/io/stele/testkit/process/server</bundle>
+    <test.slowForks>2</test.slowForks>
   </properties>
 
   <dependencies>

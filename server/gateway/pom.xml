@@ -15,6 +15,7 @@
   <properties>
     <test.forks>2</test.forks>
     <test.compiler>1</test.compiler>
+    <test.slowForks>3</test.slowForks>
   </properties>
 
   <dependencies>

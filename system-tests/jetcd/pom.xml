@@ -20,6 +20,7 @@
     <!-- There is no artifact. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <test.slowForks>2</test.slowForks>
   </properties>
 
   <dependencies>
