@@ -49,6 +49,7 @@ public final class BTree {
     private final LeafAppender appender;
     private final PlacedEntry placed;
     private final TreeShrinker shrinker;
+    private final LeafPruner pruner;
     private final Cursor cursor;
     private final int usableBytes;
     private final int inlineMax;
@@ -90,6 +91,7 @@ public final class BTree {
         this.appender = new LeafAppender(parts, root, path, writer);
         this.placed = new PlacedEntry(parts, root, path, writer);
         this.shrinker = new TreeShrinker(parts, root, path, writer);
+        this.pruner = new LeafPruner(this, parts);
         this.cursor = new Cursor(pages, root, null);
         this.usableBytes = pageBytes - PageDescriptor.PAGE_HEADER_BYTES;
         this.inlineMax = TreeWriter.entryBytesMax(0, pageBytes);
@@ -233,7 +235,7 @@ public final class BTree {
         supply.requireSpaceForRemove();
         writer.makePathWritable();
         int leaf = path.leaf();
-        if (release(leaf, path.indexes[leaf]) != 0) {
+        if (release(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]) != 0) {
             writer.addWeight(-1);
         }
         writer.removeFromLeaf();
@@ -290,7 +292,7 @@ public final class BTree {
             pages.beginRewrite(path.blocks[leaf]);
             int weight = 0;
             for (int i = first + count - 1; i >= first; i--) {
-                weight += release(leaf, i);
+                weight += release(path.buffers[leaf], path.offsets[leaf], i);
                 Page.remove(path.buffers[leaf], path.offsets[leaf], i);
             }
             writer.addWeight(-weight);
@@ -301,9 +303,7 @@ public final class BTree {
     }
 
     /** Accounts for an entry that is about to leave its leaf, and returns its weight. */
-    private int release(int leaf, int index) {
-        UnsafeBuffer b = path.buffers[leaf];
-        int p = path.offsets[leaf];
+    int release(UnsafeBuffer b, int p, int index) {
         extents.freeValue(b, p, index);
         if (summary == null) { // else the leaves shrink by themselves
             onRemoved.accept(Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index)));
@@ -421,6 +421,10 @@ public final class BTree {
     /** A new cursor on the current state; keep it and seek again after mutations. */
     public Cursor cursor() {
         return new Cursor(pages, root, null);
+    }
+
+    public LeafPruner pruner() {
+        return pruner;
     }
 
     /** A new lookahead on the current state; keep it. */

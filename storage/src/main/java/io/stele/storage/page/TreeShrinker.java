@@ -63,17 +63,23 @@ final class TreeShrinker {
         }
     }
 
+    /** The length of a new leaf for entries of this many bytes, of which the longest has {@code longestEntry}. */
+    int leafBytesFor(int used, int longestEntry) {
+        int unit = trimsLeaves ? pages.blockBytes() : writer.pageBytes();
+        int bytes = Math.max(PAGE_HEADER_BYTES + used, TreeWriter.bytesFor(0, longestEntry, 1));
+        return (bytes + unit - 1) / unit * unit;
+    }
+
     private void trim(int leaf) {
         int block = path.blocks[leaf];
-        int blocksMax = writer.bytesOf(leaf) / pages.blockBytes() * 3 / 4;
-        int blocks = pages.blocksFor(PAGE_HEADER_BYTES + used(block, 0));
-        if (blocks > blocksMax) {
+        int bytesMax = writer.bytesOf(leaf) * 3 / 4;
+        if (leafBytesFor(used(block, 0), 0) > bytesMax) {
             return;
         }
         pages.beginRewrite(block);
-        blocks = Math.max(blocks, pages.blocksFor(TreeWriter.bytesFor(0, longestEntry(block, 0), 1)));
-        if (blocks <= blocksMax && supply.canAllocate(blocks)) {
-            writer.resize(leaf, blocks * pages.blockBytes());
+        int bytes = leafBytesFor(used(block, 0), longestEntry(block, 0));
+        if (bytes <= bytesMax && supply.canAllocate(bytes / pages.blockBytes())) {
+            writer.resize(leaf, bytes);
         }
     }
 

@@ -129,6 +129,13 @@ public final class PageGuard {
         return sums != null && sums.getInt(sumOffset(p)) != 0;
     }
 
+    /** Verifies the whole page, so that this visit needs no further checks. The page must not change during it. */
+    public void checkWhole() {
+        release();
+        pages.checkWhole(block);
+        sums = null;
+    }
+
     void checkAll() {
         check(p, PAGE_HEADER_BYTES);
         checkSlots(0, Page.count(b, p));

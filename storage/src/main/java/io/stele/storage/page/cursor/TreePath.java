@@ -158,6 +158,24 @@ public final class TreePath {
         return found;
     }
 
+    /** After a descent: the index of another key in the same leaf, which is verified, or a negative number. */
+    public int searchInLeaf(SearchKey key) {
+        int leaf = leaf();
+        int index;
+        try {
+            index = searchLeaf(buffers[leaf], offsets[leaf], key, guard(leaf));
+        } catch (IndexOutOfBoundsException e) {
+            checkWhole();
+            throw e;
+        }
+        if (index >= 0) {
+            guard(leaf).checkEntry(index);
+        } else {
+            checkNeighbours(leaf, ~index);
+        }
+        return index;
+    }
+
     /** Begins and descends. A run of ascending keys, such as revisions, needs no search and no check of neighbours. */
     public boolean descendForPut(SearchKey key) {
         if (tryFollow(key)) {
