@@ -81,7 +81,7 @@ final class StateParts {
         txnSortBudget = new SortBudget(limits.sortedRowsMax());
         txnScan = new RangeScan(space, limits, txnSortBudget, null);
         txn = new Txn(space, leases, operations, txnScan, null);
-        compactor = new Compactor(space, metadata);
+        compactor = new Compactor(store, space, metadata);
         follow = new FollowOperations(
                 store,
                 metadata,

@@ -1,6 +1,7 @@
 package io.stele.machine;
 
 import io.stele.machine.kv.Compactor;
+import io.stele.machine.kv.Compactor.Urgency;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.storage.page.io.Fetch;
@@ -19,20 +20,19 @@ public final class Sweep {
         space = state.space;
     }
 
-    /** Removes some compacted versions. Returns the work done, 0 when there is none. */
-    public int doBackgroundWork(int budget) {
-        return doBackgroundWork(budget, false);
+    /** Takes a step of about {@code budget} versions. Returns how many it dealt with, which is 0 only without work. */
+    public int doBackgroundWork(int budget, Urgency urgency) {
+        return compactor.sweep(budget, reads.oldestScanRevision(), urgency);
     }
 
-    /** Likewise; while space is short, no compacted version is left for later. */
-    public int doBackgroundWork(int budget, boolean isSpaceShort) {
-        return compactor.sweep(budget, reads.oldestScanRevision(), isSpaceShort);
+    /** Likewise, without waiting for further compactions. */
+    public int doBackgroundWork(int budget) {
+        return doBackgroundWork(budget, Urgency.PROMPT);
     }
 
     /** Whether that can run without waiting for the disk. If not, ask again when {@code fetch} has ended. */
-    public boolean fetch(int budget, boolean isSpaceShort, Fetch fetch) {
-        return !space.prefetcher.dryRun.isCold()
-                || compactor.fetch(budget, reads.oldestScanRevision(), isSpaceShort, fetch);
+    public boolean fetch(int budget, Urgency urgency, Fetch fetch) {
+        return !space.prefetcher.dryRun.isCold() || compactor.fetch(budget, reads.oldestScanRevision(), urgency, fetch);
     }
 
     /** Has the background work remove all compacted versions from this member, as a physical compaction does. */
@@ -50,8 +50,23 @@ public final class Sweep {
         return space.appendedBytes();
     }
 
+    /** The versions that were added since this state was opened. */
+    public long appendedCount() {
+        return space.appendedCount();
+    }
+
+    /** The stretches that the sweep has finished since this state was opened. */
+    public long stretchCount() {
+        return compactor.stretchCount();
+    }
+
+    /** Whether {@link #doBackgroundWork(int, Urgency)} has work. */
+    public boolean hasWork(Urgency urgency) {
+        return compactor.hasWork(Long.MAX_VALUE, urgency) && compactor.hasWork(reads.oldestScanRevision(), urgency);
+    }
+
     /** Whether compacted versions are waiting for removal and may be removed now. */
     public boolean isCompacting() {
-        return compactor.hasWork(Long.MAX_VALUE) && compactor.hasWork(reads.oldestScanRevision());
+        return hasWork(Urgency.PROMPT);
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.index.IndexRequests;
+import io.stele.machine.kv.Compactor.Urgency;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
@@ -149,9 +150,9 @@ final class ColdStoreTest {
         cold.ask(new Request.Compact(cold.machine().revision(), true));
         evictAll();
         Sweep sweep = cold.machine().sweep();
-        assertFalse(sweep.fetch(8, false, new Fetch()));
+        assertFalse(sweep.fetch(8, Urgency.PROMPT, new Fetch()));
         while (sweep.isCompacting()) {
-            await(fetch -> sweep.fetch(8, false, fetch));
+            await(fetch -> sweep.fetch(8, Urgency.PROMPT, fetch));
             sweep.doBackgroundWork(8);
         }
         assertNoBlockingRead("the sweep");
@@ -173,7 +174,7 @@ final class ColdStoreTest {
                 cold.fetch(generator.next(warm.machine().revision()), new Fetch()); // an entry that is never committed
                 await(fetch -> cold.fetch(request, fetch));
                 assertEquals(warm.ask(request), cold.ask(request), "seed " + seed + " request " + i);
-                await(fetch -> cold.machine().sweep().fetch(4, false, fetch));
+                await(fetch -> cold.machine().sweep().fetch(4, Urgency.PROMPT, fetch));
                 assertEquals(
                         warm.machine().sweep().doBackgroundWork(4),
                         cold.machine().sweep().doBackgroundWork(4));

@@ -38,6 +38,7 @@ import io.stele.node.settings.NodeConfig;
 import io.stele.node.snapshot.Checkpoints;
 import io.stele.node.snapshot.SnapshotReceiver;
 import io.stele.node.snapshot.SnapshotSenders;
+import io.stele.node.state.BackgroundWork.Need;
 import io.stele.node.state.StateStore;
 import io.stele.storage.file.StorageException;
 import java.util.List;
@@ -232,7 +233,12 @@ public final class NodeAgent implements Agent {
         lastAwakeNs = time.awakeNs();
         state.updateSpacePolicy();
         state.pollDiskReads(nowNs, time.activeNs());
-        return tick(nowNs) + traffic.doWork(nowNs) + pipeline.poll(nowNs) + advanceDurableIndex(nowNs);
+        int workCount = tick(nowNs) + traffic.doWork(nowNs);
+        int requestCount = pipeline.poll(nowNs);
+        if (requestCount > 0) {
+            state.onRequest(nowNs);
+        }
+        return workCount + requestCount + advanceDurableIndex(nowNs);
     }
 
     private int replicate(long nowNs) {
@@ -317,7 +323,9 @@ public final class NodeAgent implements Agent {
 
     private int maintain(boolean isBusy, long nowNs) {
         int workCount = checkpoints.doWork(nowNs);
-        workCount += state.doBackgroundWork(isBusy || workCount > 0, nowNs);
+        boolean needsSpace = pipeline.needsSpace() || budgetCompactor.isExceeded();
+        Need need = checkpoints.isReplaying() ? Need.REPLAY : needsSpace ? Need.SPACE : Need.USUAL;
+        workCount += state.doBackgroundWork(isBusy || workCount > 0, need, nowNs);
         return workCount + backup.doBackgroundWork(nowNs);
     }
 

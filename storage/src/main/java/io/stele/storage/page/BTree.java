@@ -357,28 +357,6 @@ public final class BTree {
         return ValueReference.readSummary(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], into);
     }
 
-    /** Describes the leaf of the entry that {@link #get} has just found. */
-    public FoundLeaf foundLeaf(FoundLeaf into) {
-        int leaf = path.leaf();
-        UnsafeBuffer b = path.buffers[leaf];
-        int p = path.offsets[leaf];
-        int index = path.indexes[leaf];
-        into.isWritable = Page.epoch(b, p) == epochs.current();
-        into.usedBytes = writer.bytesOf(leaf) - PageDescriptor.PAGE_HEADER_BYTES - Page.free(b, p, LEAF_SLOT_BYTES);
-        into.entryBytes = LEAF_SLOT_BYTES + Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index));
-        into.outsideBytes = Page.isOverflow(b, p, index) ? ValueReference.length(b, p, index) : 0;
-        keyAt(0, into.firstKey);
-        keyAt(path.count(leaf) - 1, into.lastKey);
-        return into;
-    }
-
-    private void keyAt(int index, Slice into) {
-        int leaf = path.leaf();
-        path.guard(leaf).checkKey(index);
-        int entry = Page.entry(path.buffers[leaf], path.offsets[leaf], LEAF_SLOT_BYTES, index);
-        into.wrap(path.buffers[leaf], entry + PageDescriptor.ENTRY_KEY, Page.keyLength(path.buffers[leaf], entry));
-    }
-
     /**
      * In a {@code DryRun}: requests the value of the entry that {@link #get} has just found, unless it is cached.
      * Returns its length.

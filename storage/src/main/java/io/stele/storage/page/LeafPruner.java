@@ -122,6 +122,17 @@ public final class LeafPruner {
         return Page.epoch(buffer(), offset()) == epochs.current();
     }
 
+    /** Whether all values of the current leaf lie in it. */
+    public boolean isAllInline() {
+        path.guard(path.leaf()).checkSlots(0, entryCount());
+        for (int i = 0; i < entryCount(); i++) {
+            if (Page.isOverflow(buffer(), offset(), i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Like the value and the summary, a key is valid until the next {@link #seek} or {@link #flush}. */
     public Slice key(int index, Slice into) {
         path.guard(path.leaf()).checkKey(index);

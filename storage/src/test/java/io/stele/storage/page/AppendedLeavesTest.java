@@ -149,8 +149,8 @@ final class AppendedLeavesTest {
         appendLeaves(5);
         byte[] closed = key(last / 2);
         long free = store.spaceFree();
-        assertTrue(tree.get(new UnsafeBuffer(closed), 0, Integer.BYTES, null));
-        assertTrue(tree.foundLeaf(new FoundLeaf()).isWritable());
+        assertTrue(tree.pruner().seek(new UnsafeBuffer(closed), 0, Integer.BYTES) >= 0);
+        assertTrue(tree.pruner().isUnfrozen());
         model.remove(tree, closed);
         assertEquals(free, store.spaceFree());
         assertIntact();

@@ -100,6 +100,11 @@ final class IndexWriter implements KeyObserver {
     }
 
     @Override
+    public boolean needsSweep() {
+        return catalog.hasMarkers();
+    }
+
+    @Override
     public void onSwept(long revision, DirectBuffer key, int offset, int length) {
         boolean mayHaveMarker = catalog.hasMarkers()
                 && (revision <= metadata.indexDropRevision() || catalog.containing(key, offset, length) != null);

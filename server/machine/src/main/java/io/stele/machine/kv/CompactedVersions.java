@@ -8,31 +8,26 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
-import io.stele.storage.page.FoundLeaf;
+import io.stele.storage.page.LeafPruner;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Compacted versions that are still in the tree of revisions. Removing one would copy its whole leaf, so it is only
- * listed here until the listed versions of that leaf are worth the copy: they take half of the leaf, or their extents
- * four times its length.
+ * Compacted versions that are still in the tree of revisions. Removing one would copy its whole leaf, so
+ * {@link VersionRemoval} only lists it here until the compacted versions of that leaf are worth the copy.
  *
  * <p>A listed version counts as removed. An entry has the version's key, and as its value the bytes that the version
  * takes, in 4 bytes, little endian. Every entry is counted.
  */
 public final class CompactedVersions {
-    /** A leaf's extents are far larger than the leaf. So this factor wastes little space, and saves most copies. */
-    private static final int EXTENT_DISCOUNT = 8;
-
-    private final PageStore store;
-    private final BTree revisions;
     private final BTree listed;
     private final Cursor cursor;
     private final MachineMetadata metadata;
-    private final Slice summary = new Slice();
-    private final FoundLeaf leaf = new FoundLeaf();
+    private final Slice leafKey = new Slice();
     private final UnsafeBuffer key = KeySpace.scratch(KEY_LENGTH);
     private final UnsafeBuffer from = KeySpace.scratch(KEY_LENGTH);
     /** A key and a zero: the first key after it. */
@@ -41,9 +36,7 @@ public final class CompactedVersions {
     private final UnsafeBuffer value = KeySpace.scratch(Integer.BYTES);
 
     CompactedVersions(PageStore store, MachineMetadata metadata) {
-        this.store = store;
         this.metadata = metadata;
-        revisions = store.tree(TreeIds.REVISIONS);
         listed = store.tree(TreeIds.COMPACTED);
         cursor = listed.cursor();
     }
@@ -62,87 +55,75 @@ public final class CompactedVersions {
         return entryValue.buffer().getInt(entryValue.offset(), LITTLE_ENDIAN);
     }
 
-    /**
-     * Removes or lists the version that the tree of revisions has just found, and that is not listed. Returns how many
-     * other versions were removed with it.
-     */
-    int discardFound(long main, int sub, boolean mayList) {
-        if (!mayList || revisions.foundLeaf(leaf).isWritable()) {
-            revisions.removeFound();
-            return 0;
-        }
-        from.putBytes(0, leaf.firstKey().buffer(), leaf.firstKey().offset(), KEY_LENGTH);
-        to.putBytes(0, leaf.lastKey().buffer(), leaf.lastKey().offset(), KEY_LENGTH);
-        // Assumes that the leaf's other listed versions are as long as this one. A longer one is weighed when it is
-        // discarded.
-        long listedCount = listed.countRange(from, 0, KEY_LENGTH, to, 0, KEY_LENGTH + 1);
-        if (2 * (listedCount + 1) * (leaf.entryBytes() + leaf.outsideBytes() / EXTENT_DISCOUNT) >= leaf.usedBytes()) {
-            revisions.removeFound();
-            return remove(Integer.MAX_VALUE);
-        }
-        RevisionDescriptor.encodeKey(key, 0, main, sub);
-        int bytes = leaf.entryBytes() + leaf.outsideBytes();
+    /** Lists a version. False if it was listed before. */
+    boolean add(DirectBuffer version, int bytes) {
         value.putInt(0, bytes, LITTLE_ENDIAN);
-        listed.put(key, 0, KEY_LENGTH, value, 0, Integer.BYTES, true);
+        if (!listed.put(version, 0, KEY_LENGTH, value, 0, Integer.BYTES, true)) {
+            return false;
+        }
         metadata.compactedBytes(metadata.compactedBytes() + bytes);
-        return 0;
+        return true;
     }
 
-    /** Removes the first listed versions, at most {@code countMax}; returns how many. */
-    int purge(int countMax) {
-        from.setMemory(0, KEY_LENGTH, (byte) 0);
-        to.setMemory(0, KEY_LENGTH, (byte) 0xFF);
-        return remove(countMax);
+    /** Replaces a key by that of the first listed version from it on. False if there is none. */
+    boolean advance(MutableDirectBuffer version) {
+        boolean exists = cursor.seek(version, 0, KEY_LENGTH);
+        if (exists) {
+            version.putBytes(0, cursor.key().buffer(), cursor.key().offset(), KEY_LENGTH);
+        }
+        return exists;
     }
 
-    /** In a dry run: what {@link #purge} reads. */
-    void fetchPurge(Prefetcher prefetcher, int countMax) {
-        boolean on = cursor.first();
-        for (int i = 0; on && i < prefetcher.lead(countMax) && !prefetcher.isExhausted(); i++, on = cursor.next()) {
-            key.putBytes(0, cursor.key().buffer(), cursor.key().offset(), KEY_LENGTH);
-            prefetcher.dryRun.attempt(() -> revisions.fetchForRemoval(key, 0, KEY_LENGTH, countMax));
-            prefetcher.dryRun.attempt(() -> listed.fetchForRemoval(key, 0, KEY_LENGTH, countMax));
-        }
+    /** The listed versions in the pruner's current leaf. */
+    int countIn(LeafPruner leaf) {
+        cover(leaf);
+        return (int) listed.countRange(from, 0, KEY_LENGTH, to, 0, KEY_LENGTH + 1);
     }
 
-    /**
-     * In a dry run: what {@link #discardFound} reads for a version, as one of about {@code count} in its leaf. The
-     * version's listed neighbours may go with it.
-     */
-    void fetchDiscard(long main, int sub, int count) {
-        if (contains(main, sub) || !revisions.get(key, 0, KEY_LENGTH, null)) {
-            return;
-        }
-        if (!revisions.foundSummary(summary)) {
-            revisions.fetchFoundValue();
-        }
-        revisions.foundLeaf(leaf);
-        from.putBytes(0, leaf.firstKey().buffer(), leaf.firstKey().offset(), KEY_LENGTH);
-        to.putBytes(0, leaf.lastKey().buffer(), leaf.lastKey().offset(), KEY_LENGTH);
-        int listedCount = (int) listed.countRange(from, 0, KEY_LENGTH, to, 0, KEY_LENGTH + 1);
-        revisions.fetchForRemoval(key, 0, KEY_LENGTH, count + listedCount);
-        if (listedCount > 0 && cursor.seek(from, 0, KEY_LENGTH)) {
-            listed.fetchForRemoval(cursor.key().buffer(), cursor.key().offset(), KEY_LENGTH, count + listedCount);
-        }
-    }
-
-    private int remove(int countMax) {
+    /** Takes the versions in the pruner's current leaf off the list, and marks them for removal. Returns how many. */
+    int moveToMarks(LeafPruner leaf) {
+        cover(leaf);
         int count = 0;
-        store.beginBatch();
-        try {
-            for (; count < countMax && cursor.seek(from, 0, KEY_LENGTH); count++) {
-                key.putBytes(0, cursor.key().buffer(), cursor.key().offset(), KEY_LENGTH);
-                if (Bytes.compare(key, 0, KEY_LENGTH, to, 0, KEY_LENGTH) > 0) {
-                    break;
-                }
-                int bytes = bytesOf(cursor.value());
-                revisions.remove(key, 0, KEY_LENGTH);
-                listed.remove(key, 0, KEY_LENGTH);
-                metadata.compactedBytes(metadata.compactedBytes() - bytes);
+        long bytes = 0;
+        for (boolean on = cursor.seek(from, 0, KEY_LENGTH); on && isCovered(cursor.key()); on = cursor.next()) {
+            int index = leaf.indexOf(cursor.key().buffer(), cursor.key().offset(), KEY_LENGTH);
+            if (index < 0) {
+                throw new IllegalStateException("a version that is listed as compacted is missing");
             }
-        } finally {
-            store.endBatch();
+            leaf.mark(index);
+            bytes += bytesOf(cursor.value());
+            count++;
+        }
+        for (int left = count; left > 0 && advance(from); ) {
+            left -= listed.removeFrom(from, 0, KEY_LENGTH, left);
+        }
+        metadata.compactedBytes(metadata.compactedBytes() - bytes);
+        return count;
+    }
+
+    /** In a dry run: what the other methods read for the pruner's current leaf. Returns its listed versions. */
+    int fetch(LeafPruner leaf) {
+        cover(leaf);
+        int count = 0;
+        for (boolean on = cursor.seek(from, 0, KEY_LENGTH); on && isCovered(cursor.key()); on = cursor.next()) {
+            key.putBytes(0, cursor.key().buffer(), cursor.key().offset(), KEY_LENGTH);
+            count++;
+        }
+        if (count > 0 && advance(from)) { // the leaves between the first and the last have been visited
+            listed.fetchForRemoval(from, 0, KEY_LENGTH, count);
+            listed.fetchForRemoval(key, 0, KEY_LENGTH, count);
         }
         return count;
+    }
+
+    private void cover(LeafPruner leaf) {
+        leaf.key(0, leafKey);
+        from.putBytes(0, leafKey.buffer(), leafKey.offset(), KEY_LENGTH);
+        leaf.key(leaf.entryCount() - 1, leafKey);
+        to.putBytes(0, leafKey.buffer(), leafKey.offset(), KEY_LENGTH);
+    }
+
+    private boolean isCovered(Slice version) {
+        return Bytes.compare(version.buffer(), version.offset(), KEY_LENGTH, to, 0, KEY_LENGTH) <= 0;
     }
 }

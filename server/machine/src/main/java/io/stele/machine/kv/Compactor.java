@@ -1,13 +1,11 @@
 package io.stele.machine.kv;
 
 import io.stele.machine.record.KeyBatch;
-import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
-import io.stele.machine.record.TombstoneDescriptor;
 import io.stele.protocol.ApiError;
-import io.stele.storage.page.access.DryRun;
+import io.stele.storage.page.PageStore;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.io.Fetch;
 import io.stele.storage.page.layout.Slice;
@@ -16,46 +14,73 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Compacts history. {@link #compact} takes effect for readers at once; a background sweep removes the versions.
  *
- * <p>The sweep walks the revisions from the previous target to the new one. For each version, it removes the preceding
- * version of the same key, which was superseded at or before the target. It also removes tombstones before the target.
- * Everything exactly at the target stays, even if superseded within that revision, because a watch may start there; the
- * next sweep therefore starts there again. The sweep's position is saved in the metadata, so it resumes after a
- * restart; repeating a part is harmless.
+ * <p>The sweep works in <em>stretches</em> of revisions. It first walks a stretch in sequence, and collects the
+ * versions that have ended: the predecessor of each version, and each tombstone. {@link VersionRemoval} then removes
+ * those leaf by leaf. The longer a stretch is, the more leaves it frees without a copy.
+ *
+ * <p>Everything exactly at the target stays, even if superseded within that revision, because a watch may start there;
+ * the walk to the next target therefore starts there again. The metadata holds the position at which the stretch
+ * began, so the sweep resumes there after a restart; repeating a part is harmless.
  *
  * <p>From feature level 3 on, a compacted version may stay among the {@link CompactedVersions} for a while. A purge
  * removes all of those after the sweep, in order, so that each leaf is copied once.
  */
 public final class Compactor {
-    private static final int BATCH_MAX = 128;
+    /** How soon the space of compacted versions is needed. */
+    public enum Urgency {
+        /** More compactions are expected, and a short stretch waits for them. */
+        DEFERRED,
+        /** A stretch ends when it has reached the target. */
+        PROMPT,
+        /** The disk is full: no compacted version is left for later, and each removal needs free space. */
+        SPACE_SHORT
+    }
 
-    /** A sweep verifies and hashes the values that have no summary, and ends early after this many bytes of them. */
-    private static final long SWEEP_BYTES_MAX = 4 * 1024 * 1024;
+    /** Removals that one version may cause: of itself, its listing, its entry as a tombstone, and its index marker. */
+    public static final int REMOVALS_PER_VERSION = 4;
 
+    /** A step verifies and hashes the values that have no summary, and ends early after this many bytes of them. */
+    static final long STEP_BYTES_MAX = 2 * 1024 * 1024;
+
+    /** A stretch waits for further compactions only while it takes less than a third of the store. */
+    private static final int DEFERRED_SHARE = 3;
+
+    /** The most versions that one step walks over. */
+    private static final int BATCH_MAX = 256;
+
+    private enum Phase {
+        /** No stretch has begun. */
+        RESTING,
+        WALKING,
+        REMOVING
+    }
+
+    private final PageStore store;
     private final KeySpace space;
     private final MachineMetadata metadata;
     private final Cursor revisionCursor;
     private final RevisionView content = new RevisionView();
     private final RecentCompactions recent = new RecentCompactions();
+    private final EndedVersions ended = new EndedVersions();
+    private final VersionRemoval removal;
     private final KeyBatch batch = new KeyBatch();
     private final long[] batchMain = new long[BATCH_MAX];
-    private final int[] batchSub = new int[BATCH_MAX];
-    private final boolean[] batchTombstone = new boolean[BATCH_MAX];
-    private final long[] batchPreviousMain = new long[BATCH_MAX];
-    private final int[] batchPreviousSub = new int[BATCH_MAX];
-    private final boolean[] batchPreviousTombstone = new boolean[BATCH_MAX];
-    private final Slice tombstoneValue = new Slice();
-    private final KeyRecord tombstone = new KeyRecord();
     private final UnsafeBuffer revisionKey = KeySpace.scratch(RevisionDescriptor.KEY_LENGTH);
 
-    private long bytesLeft;
-    private boolean mayList;
-    /** Listed versions that the current sweep has removed. */
-    private int purgedCount;
+    private Phase phase = Phase.RESTING;
+    /** The next version that the stretch walks to. */
+    private long walkMain;
 
-    public Compactor(KeySpace space, MachineMetadata metadata) {
+    private int walkSub;
+    private long stretchBytes;
+    private long stretchCount;
+
+    public Compactor(PageStore store, KeySpace space, MachineMetadata metadata) {
+        this.store = store;
         this.space = space;
         this.metadata = metadata;
         revisionCursor = space.revisions.cursor();
+        removal = new VersionRemoval(store, space, ended, recent);
     }
 
     /** Makes a revision the oldest one that is readable. Returns why it cannot, or null. */
@@ -82,9 +107,14 @@ public final class Compactor {
         return recent;
     }
 
-    /** Whether the sweep has passed a compaction at this revision, and no purge is left to do. */
+    /** The stretches that have ended since the state was opened. */
+    public long stretchCount() {
+        return stretchCount;
+    }
+
+    /** Whether the sweep is beyond a compaction at this revision, and no purge is left to do. */
     public boolean isSwept(long revision) {
-        return hasPassed(revision) && (metadata.purgeRevision() == 0 || space.compacted.count() == 0);
+        return isBeyond(revision) && (metadata.purgeRevision() == 0 || space.compacted.count() == 0);
     }
 
     /** Whether the sweep is beyond a compaction at this revision, although it may be working on a later one. */
@@ -92,179 +122,171 @@ public final class Compactor {
         return revision <= 0 || (metadata.sweptTarget() >= revision && metadata.sweptMain() > revision);
     }
 
-    private boolean hasPassed(long revision) {
-        return metadata.sweptTarget() >= revision && metadata.sweptMain() > metadata.sweptTarget();
-    }
-
     /** Whether {@link #sweep} has work. */
-    public boolean hasWork(long holdRevision) {
-        long target = Math.min(metadata.compactRevision(), holdRevision);
-        return target > metadata.sweptTarget() || metadata.sweptMain() <= metadata.sweptTarget() || isPurgeDue();
-    }
-
-    private boolean isPurgeDue() {
-        return metadata.purgeRevision() != 0 && hasPassed(metadata.purgeRevision());
+    public boolean hasWork(long holdRevision, Urgency urgency) {
+        if (isPurgeDue(urgency) || phase == Phase.REMOVING || target(holdRevision) > metadata.sweptTarget()) {
+            return true;
+        }
+        return phase == Phase.RESTING
+                ? metadata.sweptMain() <= metadata.sweptTarget()
+                : walkMain <= metadata.sweptTarget() || !mayWait(urgency);
     }
 
     /**
-     * Looks at about {@code budget} versions, removing those that are not needed to read at {@code holdRevision} or
-     * after. Returns how many it looked at.
-     *
-     * @param isSpaceShort whether to remove every compacted version at once, and no more than the budget
+     * Takes one step of about {@code budget} versions towards removing those that are not needed to read at
+     * {@code holdRevision} or after. Returns how many versions it walked or removed, which is 0 only without work.
      */
-    public int sweep(int budget, long holdRevision, boolean isSpaceShort) {
-        if (isSpaceShort && space.compacted.count() > 0) {
-            return space.compacted.purge(budget);
+    public int sweep(int budget, long holdRevision, Urgency urgency) {
+        if (!hasWork(holdRevision, urgency)) {
+            return 0;
         }
-        mayList = !isSpaceShort && metadata.listsCompactedVersions();
-        int done = walk(budget, holdRevision);
-        if (done < budget && isPurgeDue()) {
-            done += space.compacted.purge(budget - done);
-            if (space.compacted.count() == 0) {
+        boolean isSpaceShort = urgency == Urgency.SPACE_SHORT;
+        int count;
+        if (isPurgeDue(urgency)) {
+            count = removal.purge(budget, isSpaceShort);
+            if (space.compacted.count() == 0 && isBeyond(metadata.purgeRevision())) {
                 metadata.purgeRevision(0);
             }
+        } else if (phase == Phase.REMOVING) {
+            count = removal.step(budget, !isSpaceShort && metadata.listsCompactedVersions(), isSpaceShort);
+        } else {
+            count = walk(budget, holdRevision, urgency);
         }
-        return done;
+        if (phase == Phase.REMOVING && removal.isDone()) {
+            metadata.swept(walkMain, walkSub);
+            phase = Phase.RESTING;
+            stretchCount++;
+        }
+        return Math.max(1, count);
     }
 
     /** Whether {@link #sweep} can run without waiting for the disk. If not, ask again when {@code fetch} has ended. */
-    public boolean fetch(int budget, long holdRevision, boolean isSpaceShort, Fetch fetch) {
+    public boolean fetch(int budget, long holdRevision, Urgency urgency, Fetch fetch) {
         return space.prefetcher.run(fetch, () -> {
-            boolean onlyPurges = isSpaceShort && space.compacted.count() > 0;
-            if (onlyPurges || (fetchWalk(budget, holdRevision) < budget && metadata.purgeRevision() != 0)) {
-                space.compacted.fetchPurge(space.prefetcher, budget);
+            if (isPurgeDue(urgency)) {
+                removal.fetchPurge(budget);
+            } else if (phase == Phase.REMOVING) {
+                removal.fetchStep(budget);
+            } else {
+                fetchWalk(budget, target(holdRevision));
             }
         });
     }
 
-    /** Returns the versions that it looked at. */
-    private int fetchWalk(int budget, long holdRevision) {
-        long previous = metadata.sweptTarget();
-        long target = Math.max(previous, Math.min(metadata.compactRevision(), holdRevision));
-        boolean startsAgain = target > previous && metadata.sweptMain() >= previous;
-        long fromMain = startsAgain ? Math.max(previous, 0) : metadata.sweptMain();
-        RevisionDescriptor.encodeKey(revisionKey, 0, fromMain, startsAgain ? 0 : metadata.sweptSub());
-        Prefetcher prefetcher = space.prefetcher;
-        int count = 0;
-        boolean on = revisionCursor.seek(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
-        for (; on && count < prefetcher.lead(budget) && !prefetcher.isExhausted(); count++) {
-            Slice key = revisionCursor.key();
-            long main = RevisionDescriptor.main(key.buffer(), key.offset());
-            int sub = RevisionDescriptor.sub(key.buffer(), key.offset());
-            if (main > target) {
-                break;
-            }
-            prefetcher.dryRun.attempt(() -> fetchVersion(main, sub, target, budget));
-            on = revisionCursor.next();
-        }
-        return count;
+    private long target(long holdRevision) {
+        return Math.max(metadata.sweptTarget(), Math.min(metadata.compactRevision(), holdRevision));
     }
 
-    private void fetchVersion(long main, int sub, long target, int budget) {
+    private boolean isPurgeDue(Urgency urgency) {
+        return (metadata.purgeRevision() != 0 && isBeyond(metadata.purgeRevision()))
+                || (urgency == Urgency.SPACE_SHORT && space.compacted.count() > 0);
+    }
+
+    private boolean mayWait(Urgency urgency) {
+        return urgency == Urgency.DEFERRED
+                && metadata.listsCompactedVersions()
+                && metadata.purgeRevision() == 0
+                && ended.count() > 0
+                && stretchBytes * DEFERRED_SHARE < store.spaceUsed();
+    }
+
+    /** Whether the walk to this target must return to the previous target, whose ended versions it has left. */
+    private boolean returnsToTarget(long fromMain, long target) {
+        return target > metadata.sweptTarget() && fromMain >= metadata.sweptTarget();
+    }
+
+    private void fetchWalk(int budget, long target) {
+        long fromMain = phase == Phase.RESTING ? metadata.sweptMain() : walkMain;
+        int fromSub = phase == Phase.RESTING ? metadata.sweptSub() : walkSub;
+        boolean on = returnsToTarget(fromMain, target)
+                ? seek(Math.max(metadata.sweptTarget(), 0), 0)
+                : seek(fromMain, fromSub);
+        Prefetcher prefetcher = space.prefetcher;
+        boolean needsKeys = space.observer().needsSweep();
+        for (int count = 0; on && count < prefetcher.lead(Math.min(budget, BATCH_MAX)); count++) {
+            if (needsKeys || !revisionCursor.isInline()) { // otherwise the walk reads only the leaf
+                Slice key = revisionCursor.key();
+                if (prefetcher.isExhausted() || RevisionDescriptor.main(key.buffer(), key.offset()) > target) {
+                    break;
+                }
+                prefetcher.dryRun.attempt(this::fetchVersion);
+            }
+            on = revisionCursor.next();
+        }
+    }
+
+    private void fetchVersion() {
         VersionSummary.header(revisionCursor, content);
-        DryRun dryRun = space.prefetcher.dryRun;
-        if (content.previousMain() != 0 && content.previousMain() < target) {
-            dryRun.attempt(() -> space.compacted.fetchDiscard(content.previousMain(), content.previousSub(), budget));
-        }
-        if (content.isTombstone() && main < target) {
-            dryRun.attempt(() -> space.compacted.fetchDiscard(main, sub, budget));
-            dryRun.attempt(() -> space.tombstones.fetchForRemoval(
-                    content.buffer(), content.keyOffset(), content.keyLength(), budget));
-        }
         space.observer().fetchSwept(content.buffer(), content.keyOffset(), content.keyLength());
     }
 
-    private int walk(int budget, long holdRevision) {
-        retarget(Math.min(metadata.compactRevision(), holdRevision));
+    /** Begins or continues a stretch, and ends its walk if it is full or has reached the target. */
+    private int walk(int budget, long holdRevision, Urgency urgency) {
+        long target = target(holdRevision);
+        if (returnsToTarget(metadata.sweptMain(), target)) {
+            metadata.swept(Math.max(metadata.sweptTarget(), 0), 0);
+        }
+        if (phase == Phase.RESTING) {
+            phase = Phase.WALKING;
+            walkMain = metadata.sweptMain();
+            walkSub = metadata.sweptSub();
+            stretchBytes = 0;
+            ended.clear(walkMain);
+            removal.restart();
+        } else if (returnsToTarget(walkMain, target)) {
+            walkMain = Math.max(metadata.sweptTarget(), 0);
+            walkSub = 0;
+        }
+        metadata.sweptTarget(target);
+
+        // Each version may remove an index marker, and the caller has made sure of the space for one.
+        collect(urgency == Urgency.SPACE_SHORT && space.observer().needsSweep() ? 1 : Math.min(budget, BATCH_MAX));
+        for (int i = 0; i < batch.count(); i++) {
+            space.observer().onSwept(batchMain[i], batch.buffer(), batch.offset(i), batch.length(i));
+        }
+        if (walkMain > target ? !mayWait(urgency) : !ended.hasRoom(walkMain)) {
+            phase = Phase.REMOVING;
+        }
+        return batch.count();
+    }
+
+    /** Walks over some versions, notes those that they end, and copies their keys into the batch. */
+    private void collect(int countMax) {
         long target = metadata.sweptTarget();
-        int done = 0;
-        bytesLeft = SWEEP_BYTES_MAX;
-        purgedCount = 0;
-        while (done + purgedCount < budget && bytesLeft > 0 && metadata.sweptMain() <= target) {
-            int collected = collect(target, Math.min(BATCH_MAX, budget - done));
-            int count = 0;
-            for (; count < collected && (count == 0 || bytesLeft > 0); count++) {
-                removeOlder(count, target);
-                space.observer().onSwept(batchMain[count], batch.buffer(), batch.offset(count), batch.length(count));
-                if (batchTombstone[count] && batchMain[count] < target) {
-                    removeTombstone(count);
-                }
-            }
-            if (count == 0) {
-                metadata.swept(target + 1, 0);
-            } else {
-                metadata.swept(batchMain[count - 1], batchSub[count - 1] + 1);
-            }
-            done += count;
-        }
-        return done + purgedCount;
-    }
-
-    private void retarget(long target) {
-        long previous = metadata.sweptTarget();
-        if (target > previous) {
-            if (metadata.sweptMain() >= previous) {
-                metadata.swept(Math.max(previous, 0), 0);
-            }
-            metadata.sweptTarget(target);
-        }
-    }
-
-    private int collect(long target, int max) {
         batch.clear();
-        int count = 0;
-        RevisionDescriptor.encodeKey(revisionKey, 0, metadata.sweptMain(), metadata.sweptSub());
-        boolean on = revisionCursor.seek(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
         long bytes = 0;
-        while (on && count < max && bytes < SWEEP_BYTES_MAX / 2 && !batch.isFull()) {
+        for (boolean on = seek(walkMain, walkSub); on; on = revisionCursor.next()) {
             Slice key = revisionCursor.key();
-            long main = RevisionDescriptor.main(key.buffer(), key.offset());
-            if (main > target) {
+            walkMain = RevisionDescriptor.main(key.buffer(), key.offset());
+            walkSub = RevisionDescriptor.sub(key.buffer(), key.offset());
+            if (walkMain > target) {
                 break;
             }
+            if (!ended.hasRoom(walkMain)) {
+                return;
+            }
             VersionSummary.header(revisionCursor, content);
-            batchMain[count] = main;
-            batchSub[count] = RevisionDescriptor.sub(key.buffer(), key.offset());
-            batchTombstone[count] = content.isTombstone();
-            batchPreviousMain[count] = content.previousMain();
-            batchPreviousSub[count] = content.previousSub();
-            batchPreviousTombstone[count] = content.isPreviousTombstone();
+            if (content.previousMain() != 0 && content.previousMain() < target) {
+                ended.add(content.previousMain(), content.previousSub(), walkMain);
+            }
+            if (content.isTombstone() && walkMain < target) {
+                ended.add(walkMain, walkSub, walkMain);
+            }
+            batchMain[batch.count()] = walkMain;
             batch.add(content.buffer(), content.keyOffset(), content.keyLength());
-            count++;
+            stretchBytes += revisionCursor.valueLength();
             bytes += content.slice.length();
-            on = revisionCursor.next();
-        }
-        bytesLeft -= bytes;
-        return count;
-    }
-
-    /** Removes the preceding version, unless an interrupted sweep or its removal as a tombstone already did. */
-    private void removeOlder(int i, long target) {
-        if (batchPreviousMain[i] != 0 && batchPreviousMain[i] < target) {
-            removeRevision(batchPreviousMain[i], batchPreviousSub[i], batchPreviousTombstone[i], batchMain[i]);
-        }
-    }
-
-    private void removeTombstone(int i) {
-        removeRevision(batchMain[i], batchSub[i], true, batchMain[i]);
-        if (space.tombstones.get(batch.buffer(), batch.offset(i), batch.length(i), tombstoneValue)) {
-            TombstoneDescriptor.decode(tombstoneValue, tombstone);
-            // If the key was recreated and deleted again, the tombstone index points at the later deletion.
-            if (tombstone.modRevision == batchMain[i] && tombstone.modSubRevision == batchSub[i]) {
-                space.tombstones.remove(batch.buffer(), batch.offset(i), batch.length(i));
+            walkSub++;
+            if (batch.count() == countMax || batch.isFull() || bytes >= STEP_BYTES_MAX) {
+                return;
             }
         }
+        walkMain = target + 1;
+        walkSub = 0;
     }
 
-    private void removeRevision(long main, int sub, boolean isTombstone, long successorMain) {
+    private boolean seek(long main, int sub) {
         RevisionDescriptor.encodeKey(revisionKey, 0, main, sub);
-        if (space.compacted.contains(main, sub)
-                || !space.revisions.get(revisionKey, 0, RevisionDescriptor.KEY_LENGTH, null)) {
-            return;
-        }
-        long hash = VersionSummary.foundHash(space.revisions, main, sub, content);
-        bytesLeft -= content.slice.length();
-        purgedCount += space.compacted.discardFound(main, sub, mayList); // may fail on a full disk
-        recent.onRemoved(main, isTombstone ? main : successorMain, hash);
+        return revisionCursor.seek(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
     }
 }

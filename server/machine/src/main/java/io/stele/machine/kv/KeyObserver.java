@@ -10,6 +10,9 @@ public interface KeyObserver {
     /** A key was put, or deleted: then the view is a tombstone. Called within the entry that changes it. */
     void onChange(long revision, RevisionView change);
 
+    /** Whether {@link #onSwept} may change the page store. */
+    boolean needsSweep();
+
     /** Compaction has reached this change of a key: no read asks for an earlier revision. May be called again. */
     void onSwept(long revision, DirectBuffer key, int offset, int length);
 

@@ -78,6 +78,7 @@ public final class KeySpace {
     private long revision;
     private int changes;
     private long appendedBytes;
+    private long appendedCount;
     private ChangeListener listener = ChangeListener.NONE;
     private final RevisionView change = new RevisionView();
     private final RevisionView pair = new RevisionView();
@@ -130,6 +131,11 @@ public final class KeySpace {
     /** Bytes of the versions that were added since this state was opened. */
     public long appendedBytes() {
         return appendedBytes;
+    }
+
+    /** The versions that were added since this state was opened. */
+    public long appendedCount() {
+        return appendedCount;
     }
 
     /** From now on the store keeps long versions in extents. The state must be at feature level 3. */
@@ -449,6 +455,7 @@ public final class KeySpace {
         }
         assert revisions.entryCount() > countBefore : "a revision is written once";
         appendedBytes += contentLength;
+        appendedCount++;
         observer.onChange(next.modRevision, change.wrap(version));
         listener.onChange(next.modRevision, next.modSubRevision, change);
     }

@@ -6,6 +6,7 @@ import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.StateDigest;
 import io.stele.storage.page.BTree;
+import io.stele.storage.page.LeafPruner;
 import io.stele.storage.page.ValueSummary;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
@@ -82,12 +83,23 @@ public final class VersionSummary implements ValueSummary {
         return into.wrap();
     }
 
-    /** The {@link HistoryHash} of the version that the tree has just found. */
-    static long foundHash(BTree revisions, long main, int sub, RevisionView scratch) {
-        if (revisions.foundSummary(scratch.slice)) {
-            return scratch.slice.buffer().getLong(scratch.slice.offset(), LITTLE_ENDIAN);
+    /** Likewise of a version in the pruner's current leaf. Returns whether the view has the value too. */
+    static boolean header(LeafPruner leaf, int index, RevisionView into) {
+        Slice slice = into.slice;
+        boolean hasSummary = leaf.summary(index, slice);
+        if (hasSummary) {
+            slice.wrap(slice.buffer(), slice.offset() + HEADER, slice.length() - HEADER);
+        } else {
+            leaf.value(index, slice);
         }
-        revisions.foundValue(scratch.slice);
-        return HistoryHash.hash(main, sub, scratch.wrap());
+        into.wrap();
+        return !hasSummary;
+    }
+
+    /** The {@link HistoryHash} of a version in the pruner's current leaf. The view gets its header and key. */
+    static long hash(LeafPruner leaf, int index, long main, int sub, RevisionView into) {
+        return header(leaf, index, into)
+                ? HistoryHash.hash(main, sub, into)
+                : into.buffer().getLong(into.slice.offset() - HEADER, LITTLE_ENDIAN);
     }
 }

@@ -64,7 +64,7 @@ final class LazySweepTest {
         load(300);
         overwrite(300, 300);
         compact();
-        while (lazy.machine().sweep().doBackgroundWork(1, true) > 0) {}
+        while (lazy.machine().sweep().doBackgroundWork(1, Compactor.Urgency.SPACE_SHORT) > 0) {}
         assertNothingIsLeft();
     }
 
@@ -95,7 +95,13 @@ final class LazySweepTest {
             lazy.checkpoint();
             ask(new Request.Compact(revision, false));
             eager.settle();
-            lazy.machine().sweep().doBackgroundWork(round % 2 == 0 ? random.nextInt(200) : 2 * KEYS);
+            if (round % 2 == 0) {
+                for (int steps = random.nextInt(10); steps > 0; steps--) {
+                    lazy.machine().sweep().doBackgroundWork(1 + random.nextInt(50));
+                }
+            } else {
+                lazy.settle();
+            }
             assertSameHistory();
             for (long compaction : new long[] {revision, previous == 0 ? revision : previous}) {
                 assertEquals(hashBefore(eager, compaction), hashBefore(lazy, compaction), "round " + round);

@@ -42,6 +42,7 @@ public final class BudgetCompactor {
     private long nextStepNs;
     private long proposedRevision;
     private long loggedBytes;
+    private boolean isExceeded;
 
     public BudgetCompactor(
             RaftStatus raft, StateView state, InternalRequests requests, ServerConfig config, long nowNs) {
@@ -58,8 +59,9 @@ public final class BudgetCompactor {
             return 0;
         }
         nextCheckNs = nowNs + CHECK_NS;
-        long budget = raft.isLeader() && state.serves() ? HistoryBudget.bytes(config, state.machine()) : 0;
-        if (budget == 0 || state.spaceUsed() <= budget) {
+        long budget = state.serves() ? HistoryBudget.bytes(config, state.machine()) : 0;
+        isExceeded = budget > 0 && state.spaceUsed() > budget;
+        if (!isExceeded || !raft.isLeader()) {
             return 0;
         }
         HistoryScan scan = state.machine().historyScan();
@@ -72,6 +74,11 @@ public final class BudgetCompactor {
             }
         }
         return step(budget, nowNs) ? 1 : 0;
+    }
+
+    /** Whether this member's pages exceeded the budget at the last check, so that its sweep should not wait. */
+    public boolean isExceeded() {
+        return isExceeded;
     }
 
     private boolean step(long budget, long nowNs) {

@@ -364,6 +364,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return clients.poll(ingress, REQUESTS_PER_CYCLE);
     }
 
+    /** Whether the disk, the quota or a physical compaction waits for the space of compacted versions. */
+    public boolean needsSpace() {
+        return spaceNeeds.isAnyOpen();
+    }
+
     /** Resubmits waiting requests, and requests one read index for this cycle's linearizable reads. */
     public int dispatch(long nowNs) {
         int workCount = catchUp.doWork(nowNs);

@@ -184,8 +184,8 @@ public final class Checkpoints {
         return state.machine().members().changeCount() != state.durableMemberChanges();
     }
 
-    /** A checkpoint during the replay would make it copy the same pages again. */
-    private boolean isReplaying() {
+    /** Whether the log of the start is still being applied. A checkpoint would make that copy the same pages again. */
+    public boolean isReplaying() {
         return state.machine().appliedIndex() < Math.min(lastIndexAtStart, raft.commitIndex());
     }
 

@@ -2,6 +2,9 @@ package io.stele.node.state;
 
 import io.stele.index.KeyIndex;
 import io.stele.machine.StateMachine;
+import io.stele.machine.Sweep;
+import io.stele.machine.kv.Compactor;
+import io.stele.machine.kv.Compactor.Urgency;
 import io.stele.node.agent.BackgroundBudget;
 import io.stele.node.agent.BackgroundBudget.Task;
 import io.stele.storage.page.PageStore;
@@ -11,11 +14,20 @@ import org.agrona.concurrent.NanoClock;
 
 /** Runs the sweep, relocation and the scrub on the node's thread, a short step at a time, within their budget. */
 public final class BackgroundWork {
-    /** Versions or pages in one step. */
-    private static final int STEP_ITEMS = 8;
+    /** What the rest of the node knows about the need for the sweep. */
+    public enum Need {
+        /** The log is being replayed after a start, and the member should serve soon. */
+        REPLAY,
+        USUAL,
+        /** The disk, the quota, the history budget or a physical compaction waits for the space. */
+        SPACE
+    }
 
-    /** Removals that one item may cause: two versions, in two trees. */
-    private static final int REMOVALS_PER_ITEM = 4;
+    /** Versions in one step of the sweep. */
+    private static final int STEP_VERSIONS = 512;
+
+    /** Pages in one step of a relocation. */
+    private static final int STEP_PAGES = 8;
 
     /** How long the node may sleep while a task rests. */
     private static final long RESTING_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -35,6 +47,8 @@ public final class BackgroundWork {
     private KeyIndex index;
     private StateMachine machine;
     private GrowthForecast forecast;
+    private SweepPace pace;
+    private long appliedIndex;
     private long nextPollNs;
     private boolean isSweeping;
     private boolean isRelocating;
@@ -53,13 +67,18 @@ public final class BackgroundWork {
         index = state.index();
         machine = state.machine();
         forecast = new GrowthForecast(growthWindowNs, machine.compactRevision(), nowNs);
+        pace = new SweepPace(nowNs);
         store.expectGrowth(GrowthForecast.UNKNOWN);
         scrub.restart(store, nowNs);
         nextPollNs = nowNs;
     }
 
     /** Returns the work done. The scrub reports none, so that it only runs in duty cycles that happen anyway. */
-    int doWork(boolean isDiskFull, long nowNs) {
+    int doWork(boolean isDiskFull, Need need, long nowNs) {
+        if (machine.appliedIndex() != appliedIndex) {
+            appliedIndex = machine.appliedIndex();
+            budget.onRequest(nowNs);
+        }
         if (nowNs - nextPollNs >= 0) {
             nextPollNs = nowNs + POLL_INTERVAL_NS;
             poll(isDiskFull, nowNs);
@@ -73,28 +92,46 @@ public final class BackgroundWork {
         }
         int workCount = index.doWork(nowNs); // uses no disk, and paces itself
         // A removal copies pages before it frees any. If they do not fit, the next checkpoint frees some.
-        if (isDiskFull && !store.ensureSpace(REMOVALS_PER_ITEM, 0)) {
+        if (isDiskFull && !store.ensureSpace(Compactor.REMOVALS_PER_VERSION, 0)) {
             suspend();
             return workCount;
         }
-        int items = isDiskFull ? 1 : STEP_ITEMS;
-        isSweeping =
-                machine.sweep().isCompacting() || (isDiskFull && machine.sweep().compactedBytes() > 0);
-        if (isSweeping && !sweepFetch.isWaiting() && budget.allows(Task.SWEEP, nowNs)) {
-            long beginNs = clock.nanoTime();
-            if (machine.sweep().fetch(items, isDiskFull, sweepFetch)) {
-                workCount += machine.sweep().doBackgroundWork(items, isDiskFull);
-            }
-            budget.charge(Task.SWEEP, beginNs, clock.nanoTime());
-        }
+        workCount += sweep(isDiskFull, need, nowNs);
         if (isRelocating && budget.allows(Task.RELOCATION, nowNs)) {
             long beginNs = clock.nanoTime();
-            int pages = store.reclaim(items);
+            int pages = store.reclaim(isDiskFull ? 1 : STEP_PAGES);
             budget.charge(Task.RELOCATION, beginNs, clock.nanoTime());
             isRelocating = pages > 0 || store.pageCache().isReading();
             workCount += pages;
         }
         return workCount;
+    }
+
+    /** Takes the steps that the writes have paid for, or else one step if the sweep's share of the time allows it. */
+    private int sweep(boolean isDiskFull, Need need, long nowNs) {
+        Sweep sweep = machine.sweep();
+        pace.update(sweep.appendedCount(), sweep.stretchCount(), nowNs);
+        Urgency urgency = isDiskFull ? Urgency.SPACE_SHORT : need == Need.SPACE ? Urgency.PROMPT : pace.urgency(nowNs);
+        isSweeping = sweep.hasWork(urgency);
+        if (!isSweeping || need == Need.REPLAY) {
+            pace.forgive();
+        }
+        boolean isDue = pace.dueWork() >= STEP_VERSIONS || budget.allows(Task.SWEEP, nowNs);
+        if (!isSweeping || !isDue || sweepFetch.isWaiting()) {
+            return 0;
+        }
+        int dueWork = isDiskFull ? 0 : pace.dueWork(); // the free space suffices for one step
+        long beginNs = clock.nanoTime();
+        int done = 0;
+        do {
+            if (!sweep.fetch(STEP_VERSIONS, urgency, sweepFetch)) {
+                break;
+            }
+            done += sweep.doBackgroundWork(STEP_VERSIONS, urgency);
+        } while (dueWork - done >= STEP_VERSIONS && sweep.hasWork(urgency));
+        pace.onWork(done);
+        budget.charge(Task.SWEEP, beginNs, clock.nanoTime());
+        return done;
     }
 
     /** No task can proceed, so none needs a wake-up. */

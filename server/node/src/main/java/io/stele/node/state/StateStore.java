@@ -360,8 +360,13 @@ public final class StateStore implements StateView, AutoCloseable {
         return writerAgent.isReady(store, entryLength + VERSION_OVERHEAD_BYTES);
     }
 
-    /** Compaction, page reclamation and the scrub, in a bounded share of a busy node's time. */
-    public int doBackgroundWork(boolean isNodeBusy, long nowNs) {
+    /** A client's request has arrived, so the node is not idle. */
+    public void onRequest(long nowNs) {
+        background.budget().onRequest(nowNs);
+    }
+
+    /** Compaction in step with the writes; page reclamation and the scrub in a bounded share of the time. */
+    public int doBackgroundWork(boolean isNodeBusy, BackgroundWork.Need need, long nowNs) {
         if (spaceAgent.isWanted()) {
             spaceAgent.wake();
         }
@@ -374,7 +379,7 @@ public final class StateStore implements StateView, AutoCloseable {
         }
         store.checkWrites();
         writerAgent.wakeFor(store);
-        return background.doWork(space.isExhausted(), nowNs);
+        return background.doWork(space.isExhausted(), need, nowNs);
     }
 
     /** Whether background work or a disk read is under way, which needs duty cycles to continue. */

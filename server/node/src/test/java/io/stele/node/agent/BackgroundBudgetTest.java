@@ -15,20 +15,31 @@ final class BackgroundBudgetTest {
 
     private final BackgroundBudget budget = new BackgroundBudget(0);
 
+    enum Load {
+        BUSY,
+        LIGHT,
+        IDLE
+    }
+
     @ParameterizedTest
     @CsvSource({
-        "SWEEP, true, 20000, 25",
-        "SWEEP, true, 5000000, 25",
-        "SWEEP, false, 20000, 100",
-        "RELOCATION, true, 20000, 5",
-        "RELOCATION, false, 20000, 100",
-        "SCRUB, false, 1000000, 1"
+        "SWEEP, BUSY, 20000, 5",
+        "SWEEP, BUSY, 5000000, 5",
+        "SWEEP, LIGHT, 20000, 10",
+        "SWEEP, IDLE, 20000, 100",
+        "RELOCATION, BUSY, 20000, 5",
+        "RELOCATION, LIGHT, 20000, 10",
+        "RELOCATION, IDLE, 20000, 100",
+        "SCRUB, LIGHT, 1000000, 1",
+        "SCRUB, IDLE, 1000000, 1"
     })
-    void shouldGiveATaskItsShareRegardlessOfItsStepLength(Task task, boolean isBusy, long stepNs, int percent) {
-        long endNs = 10_000 * MS;
+    void shouldGiveATaskItsShareRegardlessOfItsStepLength(Task task, Load load, long stepNs, int percent) {
+        long endNs = 100_000 * MS;
         for (long nowNs = 0; nowNs < endNs; ) {
-            if (isBusy) {
+            if (load == Load.BUSY) {
                 budget.onForegroundWork(nowNs);
+            } else if (load == Load.LIGHT) {
+                budget.onRequest(nowNs - nowNs % (500 * MS));
             }
             if (budget.allows(task, nowNs)) {
                 budget.charge(task, nowNs, nowNs + stepNs);

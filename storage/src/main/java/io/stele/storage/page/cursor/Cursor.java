@@ -117,6 +117,13 @@ public final class Cursor {
         return ValueReference.length(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
     }
 
+    /** Whether the value lies in the leaf. Reads only the entry's slot. */
+    public boolean isInline() {
+        int leaf = path.leaf();
+        path.guard(leaf).checkSlots(path.indexes[leaf], path.indexes[leaf] + 1);
+        return !Page.isOverflow(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
+    }
+
     public boolean isExtent() {
         int leaf = path.leaf();
         path.guard(leaf).checkSlots(path.indexes[leaf], path.indexes[leaf] + 1);
