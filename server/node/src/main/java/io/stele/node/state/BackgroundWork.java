@@ -26,6 +26,9 @@ public final class BackgroundWork {
     /** Versions in one step of the sweep. */
     private static final int STEP_VERSIONS = 512;
 
+    /** A step over long values takes long for few versions. After this time, the rest of the due work stays owed. */
+    private static final long SWEEP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
+
     /** Pages in one step of a relocation. */
     private static final int STEP_PAGES = 8;
 
@@ -128,7 +131,9 @@ public final class BackgroundWork {
                 break;
             }
             done += sweep.doBackgroundWork(STEP_VERSIONS, urgency);
-        } while (dueWork - done >= STEP_VERSIONS && sweep.hasWork(urgency));
+        } while (dueWork - done >= STEP_VERSIONS
+                && clock.nanoTime() - beginNs < SWEEP_NS_MAX
+                && sweep.hasWork(urgency));
         pace.onWork(done);
         budget.charge(Task.SWEEP, beginNs, clock.nanoTime());
         return done;
