@@ -43,13 +43,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Closes recipes and their clients at random moments, and counts what is left. {@code -Dcycles} sets the length. */
 @Tag("slow")
 @Timeout(240)
-@ExtendWith(SteleExtension.class)
 final class ClosingRecipesTest {
+    /** Without a history budget, because a member's report of its disk would take a log entry. */
+    @RegisterExtension
+    static final SteleExtension STELE = new SteleExtension(1, "--auto-compaction-retention=0");
+
     /** Longer than the test, so that no expiry hides a key that was left. */
     private static final Duration TTL = Duration.ofMinutes(10);
 
