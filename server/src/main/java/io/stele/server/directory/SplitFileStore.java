@@ -74,6 +74,11 @@ final class SplitFileStore implements FileStore {
     }
 
     @Override
+    public long dataFreeBytes() {
+        return data.freeBytes();
+    }
+
+    @Override
     public HeldFile hold(String name) {
         return home(name).hold(name);
     }

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.node.agent.SpaceGuard;
+import io.stele.storage.file.BallastedFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
+import io.stele.storage.file.WatchedFileStore;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -97,6 +100,16 @@ class WalDirectoryTest {
         assertEquals(900, new SplitFileStore(volume(900), volume(100), 100).freeBytes());
         assertEquals(99, new SplitFileStore(volume(900), volume(99), 100).freeBytes());
         assertEquals(5, new SplitFileStore(volume(5), volume(99), 100).freeBytes());
+    }
+
+    /** The history budget follows from this figure, and a low volume of the WAL must cost no history. */
+    @Test
+    void shouldReportTheDataVolumeApart() {
+        FileStore watched = new WatchedFileStore(new SplitFileStore(volume(900), volume(99), 100), name -> false);
+        SpaceGuard space =
+                new SpaceGuard(new BallastedFileStore(watched, 0), 10, false, (isFull, bytes) -> {}, isShort -> false);
+        assertEquals(99, space.freeBytes());
+        assertEquals(900, space.dataFreeBytes());
     }
 
     private static FileStore volume(long freeBytes) {

@@ -92,6 +92,11 @@ public final class BallastedFileStore implements FileStore {
     }
 
     @Override
+    public long dataFreeBytes() {
+        return files.dataFreeBytes();
+    }
+
+    @Override
     public void close() {
         files.close();
     }

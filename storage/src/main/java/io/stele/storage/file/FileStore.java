@@ -34,6 +34,11 @@ public interface FileStore extends AutoCloseable {
     /** Bytes that may still be allocated. */
     long freeBytes();
 
+    /** Likewise on the volume of the page file, however full a separate volume of the WAL is. */
+    default long dataFreeBytes() {
+        return freeBytes();
+    }
+
     /** Holds an existing file, whatever happens to its name. */
     default HeldFile hold(String name) {
         return HeldFile.ALWAYS_NAMED;

@@ -30,6 +30,7 @@ public final class WatchedFileStore implements FileStore {
 
     private volatile List<String> lostNames = List.of();
     private volatile long freeBytes;
+    private volatile long dataFreeBytes;
 
     public WatchedFileStore(FileStore files, Predicate<String> isVital) {
         this.files = files;
@@ -217,17 +218,30 @@ public final class WatchedFileStore implements FileStore {
         return checked(files::list);
     }
 
-    /** Once the directory is gone, this is the last value. The caller must not stop, as it may have the last copy. */
     @Override
     public long freeBytes() {
+        long bytes = measure(files::freeBytes, freeBytes);
+        freeBytes = bytes;
+        return bytes;
+    }
+
+    @Override
+    public long dataFreeBytes() {
+        long bytes = measure(files::dataFreeBytes, dataFreeBytes);
+        dataFreeBytes = bytes;
+        return bytes;
+    }
+
+    /** Once the directory is gone, this is the last value. The caller must not stop, as it may have the last copy. */
+    private long measure(Supplier<Long> call, long lastBytes) {
         try {
-            freeBytes = checked(files::freeBytes);
+            return checked(call);
         } catch (StorageException e) {
             if (!isLost()) {
                 throw e;
             }
+            return lastBytes;
         }
-        return freeBytes;
     }
 
     private void runChecked(Runnable call) {

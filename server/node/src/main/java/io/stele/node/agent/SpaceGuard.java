@@ -27,6 +27,7 @@ public final class SpaceGuard {
     private volatile boolean isSegmentRefused;
     private volatile boolean isNearReserve;
     private volatile long freeBytes;
+    private volatile long dataFreeBytes;
     private volatile long indexBytes;
     private boolean reported;
 
@@ -44,11 +45,17 @@ public final class SpaceGuard {
         this.listener = listener;
         // On a slow disk, a checkpoint can decide how much WAL to keep before the space agent has measured.
         freeBytes = files.freeBytes();
+        dataFreeBytes = files.dataFreeBytes();
     }
 
     /** As last measured; any thread. */
     public long freeBytes() {
         return freeBytes;
+    }
+
+    /** Likewise on the volume of the page file alone. */
+    public long dataFreeBytes() {
+        return dataFreeBytes;
     }
 
     /** One small write can copy many pages of label indexes, so their size adds to the reserve, up to doubling it. */
@@ -89,6 +96,7 @@ public final class SpaceGuard {
             files.acquire();
         }
         freeBytes = files.freeBytes();
+        dataFreeBytes = files.dataFreeBytes();
         if (reclaimable.reclaim(files.isDropped() || freeBytes - indexBytes < 2 * reserveBytes)) {
             return measure();
         }

@@ -49,7 +49,7 @@ public final class DiskReporter {
             return;
         }
         nextCheckNs = nowNs + CHECK_NS;
-        long bytes = state.fileLength() + Math.min(state.diskFreeBytes(), Long.MAX_VALUE / 2);
+        long bytes = state.fileLength() + Math.min(state.dataFreeBytes(), Long.MAX_VALUE / 2);
         long reported = state.machine().members().diskBytes(raft.memberId());
         long noticeable = reported / NOTICEABLE_SHARE;
         if (bytes >= reported - noticeable) {

@@ -173,6 +173,11 @@ public final class StateStore implements StateView, AutoCloseable {
     }
 
     @Override
+    public long dataFreeBytes() {
+        return space.dataFreeBytes();
+    }
+
+    @Override
     public Durations commitDurations() {
         return checkpointAgent.stepDurations();
     }

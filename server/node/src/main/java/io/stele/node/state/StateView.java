@@ -62,8 +62,11 @@ public interface StateView {
         return !isFencedOrLost() && !isClusterCorrupt();
     }
 
-    /** Free bytes on the data disk. */
+    /** Free bytes on the data disk, or on a separate disk of the WAL if that is low and has fewer. */
     long diskFreeBytes();
+
+    /** Free bytes on the data disk alone. */
+    long dataFreeBytes();
 
     /** The time of each write and sync of the page file. */
     Durations commitDurations();

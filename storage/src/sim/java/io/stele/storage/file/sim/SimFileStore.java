@@ -52,6 +52,12 @@ public final class SimFileStore implements FileStore {
         return call(DiskOperation.FREE_BYTES, "", disk::freeBytes);
     }
 
+    /** Always follows {@link #freeBytes}, which takes the faults of both. */
+    @Override
+    public long dataFreeBytes() {
+        return disk.freeBytes();
+    }
+
     @Override
     public HeldFile hold(String name) {
         return new SimHeldFile(this, name);

@@ -55,6 +55,11 @@ final class FaultyFiles implements FileStore {
     }
 
     @Override
+    public long dataFreeBytes() {
+        return files.dataFreeBytes();
+    }
+
+    @Override
     public void close() {
         files.close();
     }
