@@ -8,6 +8,9 @@ final class GrowthForecast {
     /** The time between compactions, in windows, before one has been seen: 5 minutes, as in Kubernetes. */
     private static final long FIRST_CYCLE_WINDOWS = 60;
 
+    /** However frequent compactions are, their space returns only after a {@linkplain SweepPace stretch} has ended. */
+    private static final long CYCLE_WINDOWS_MIN = 3;
+
     /** The longest time between compactions that is assumed, in windows: an hour. */
     private static final long CYCLE_WINDOWS_MAX = 720;
 
@@ -37,7 +40,8 @@ final class GrowthForecast {
     long update(long appendedBytes, long newCompactRevision, long nowNs) {
         if (newCompactRevision != compactRevision) {
             compactRevision = newCompactRevision;
-            cycleWindows = Math.min(CYCLE_WINDOWS_MAX, 1 + (nowNs - compactedNs) / windowNs);
+            long windows = 1 + (nowNs - compactedNs) / windowNs;
+            cycleWindows = Math.max(CYCLE_WINDOWS_MIN, Math.min(CYCLE_WINDOWS_MAX, windows));
             compactedNs = nowNs;
         }
         if (nowNs - windowBeginNs >= windowNs) {

@@ -18,6 +18,14 @@ final class GrowthForecastTest {
     }
 
     @Test
+    void shouldExpectTheGrowthOfAStretchAndACheckpointBetweenFrequentCompactions() {
+        for (long nowNs = 0; nowNs < 20 * WINDOW_NS; nowNs++) {
+            long growth = forecast.update(nowNs * BYTES_PER_NS, nowNs, nowNs);
+            assertTrue(growth >= 3 * WINDOW_NS * BYTES_PER_NS, "at " + nowNs);
+        }
+    }
+
+    @Test
     void shouldExpectTheGrowthBetweenCompactionsUntilWritesStop() {
         long cycleNs = 300;
         long nowNs = 0;
