@@ -12,6 +12,7 @@ import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MemberRecord;
+import io.stele.node.agent.BackgroundBudget.Task;
 import io.stele.node.backup.BackupContext;
 import io.stele.node.diagnostics.RequestTraces;
 import io.stele.node.lineage.LineageQuery;
@@ -144,6 +145,9 @@ public final class SimCluster implements AutoCloseable {
         /** Unless null, its starts follow a request of {@code stele recover} that keeps these replicas. */
         List<Long> keptReplicas;
 
+        /** Whether the sweep has always used up its share of the time. That share applies unless the node is idle. */
+        boolean isSweepShareSpent;
+
         private long wakeNs;
 
         Member(SimHost host) {
@@ -222,6 +226,9 @@ public final class SimCluster implements AutoCloseable {
 
         void round() {
             if (node != null && nowNs >= pausedUntilNs) {
+                if (isSweepShareSpent) {
+                    node.state().storageFigures().budget().charge(Task.SWEEP, nowNs, nowNs + ROUND_NS);
+                }
                 if (!sleepsAsPlanned || nowNs >= wakeNs) {
                     host.step(SimThread.NODE);
                     wakeNs = nowNs + node.nodeAgent().sleepNs();
