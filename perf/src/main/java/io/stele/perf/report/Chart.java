@@ -108,9 +108,9 @@ final class Chart {
                 .toList();
     }
 
-    /** Only for latency against a rate. */
+    /** Only for latency against a rate or against time. */
     String svg() {
-        return ChartImage.of(label, lines, limits());
+        return ChartImage.of(label, x, lines, limits());
     }
 
     List<Line> lines() {

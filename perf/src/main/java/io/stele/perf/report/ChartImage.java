@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 import java.util.stream.Stream;
 
-/** Latency against load as SVG, for Markdown, which runs no script. Its colours suit light and dark pages. */
+/** A chart of latency as SVG, for Markdown, which runs no script. Its colours suit light and dark pages. */
 final class ChartImage {
     private static final List<String> COLORS =
             List.of("#2f7bea", "#e0620c", "#16a37a", "#a855f7", "#db4f96", "#9a8700", "#0e9bb5", "#808080");
 
     private ChartImage() {}
 
-    static String of(String label, List<Chart.Line> lines, List<Chart.Limit> limits) {
+    static String of(String label, Chart.Scale scale, List<Chart.Line> lines, List<Chart.Limit> limits) {
         int width = 720
                 + 8
                         * lines.stream()
@@ -23,7 +23,9 @@ final class ChartImage {
         StringBuilder svg = new StringBuilder("<svg xmlns='http://www.w3.org/2000/svg' viewBox='-70 -15 " + width + " "
                 + height + "' font-family='sans-serif' font-size='13' fill='gray'>\n");
         svg.append(text(290, 342, "middle", label));
-        DoubleUnaryOperator x = axis(svg, lines.stream().flatMap(line -> line.xs().stream()), true);
+        boolean isLinear = scale == Chart.Scale.LINEAR;
+        Stream<Double> xs = lines.stream().flatMap(line -> line.xs().stream());
+        DoubleUnaryOperator x = isLinear ? linearAxis(svg, xs) : axis(svg, xs, true);
         DoubleUnaryOperator y = axis(
                 svg,
                 Stream.concat(
@@ -43,7 +45,9 @@ final class ChartImage {
                 double left = x.applyAsDouble(line.xs().get(i));
                 double top = y.applyAsDouble(line.ys().get(i));
                 points.append(left + "," + top + " ");
-                svg.append("<circle r='2.5' cx='" + left + "' cy='" + top + "' fill='" + color + "'/>");
+                if (!isLinear || line.xs().size() == 1) { // the many points of a timeline would hide its dashes
+                    svg.append("<circle r='2.5' cx='" + left + "' cy='" + top + "' fill='" + color + "'/>");
+                }
             }
             svg.append("<g fill='none' stroke-width='2' stroke='" + color
                     + (line.dashed() ? "' stroke-dasharray='5 4" : "") + "'><polyline points='" + points
@@ -51,6 +55,22 @@ final class ChartImage {
             legend += 20;
         }
         return svg + "</svg>\n";
+    }
+
+    /** Draws a horizontal axis from 0 in at most eight equal steps, and returns where a value lies. */
+    private static DoubleUnaryOperator linearAxis(StringBuilder svg, Stream<Double> values) {
+        double end = values.reduce(1.0, Math::max);
+        int step = 0;
+        while (8 * tick(step) < end) {
+            step++;
+        }
+        DoubleUnaryOperator place = value -> Math.rint(580 * value / end);
+        for (int i = 0; i * tick(step) <= end; i++) {
+            double at = place.applyAsDouble(i * tick(step));
+            svg.append("<path stroke='#8884' d='M" + at + " 0v300'/>")
+                    .append(text(at, 320, "middle", Figures.count(i * tick(step))));
+        }
+        return place;
     }
 
     /** Draws a logarithmic axis in steps of 1, 2, 5 around the values, and returns where a value lies. */
