@@ -53,6 +53,11 @@ public abstract class Check {
         return true;
     }
 
+    /** Flags for the members that {@code --members} starts. The user's own override them. */
+    public List<String> serverFlags() {
+        return List.of();
+    }
+
     /** Refuses wrong options through {@link Usage}. {@code members} is the size of the command's own cluster, or 0. */
     public abstract void checkOptions(int members);
 

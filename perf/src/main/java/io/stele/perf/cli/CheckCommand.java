@@ -11,6 +11,7 @@ import io.stele.perf.option.Usage;
 import io.stele.perf.process.LocalCluster;
 import io.stele.perf.report.Findings;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -60,7 +61,9 @@ final class CheckCommand extends GuardedCommand {
         });
         require(members == 0 || access.endpoints == null, "give --endpoints or a number of --members");
         require(members == 0 || protocol.equals(check.protocols().get(0)), "--members starts stele, not " + protocol);
-        try (LocalCluster own = members > 0 ? new LocalCluster(members, serverFlags) : null) {
+        List<String> flags = new ArrayList<>(check.serverFlags());
+        flags.addAll(serverFlags);
+        try (LocalCluster own = members > 0 ? new LocalCluster(members, flags) : null) {
             AccessOptions.Connection cluster = own != null
                     ? new AccessOptions.Connection(own.endpoints(), access.toAccess())
                     : check.followsContext() ? access.connection() : access.explicit();

@@ -150,6 +150,12 @@ public final class WatchCheck extends Check {
         Usage.require(killEvery.isZero() || members > 1, "--kill-every needs --members");
     }
 
+    /** The reference watch reads the history of the whole run. */
+    @Override
+    public List<String> serverFlags() {
+        return List.of("--auto-compaction-retention=0");
+    }
+
     @Override
     public StoreFootprint footprint(Target target) {
         double count =
