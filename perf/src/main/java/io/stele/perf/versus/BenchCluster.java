@@ -21,6 +21,7 @@ import io.stele.transport.tls.CertificateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,11 +50,13 @@ final class BenchCluster implements AutoCloseable {
     private Access access = Access.PLAINTEXT;
 
     /** Does not start the members. */
-    BenchCluster(Side side, Path directory, int members, boolean isSecure, MemberHosts hosts) throws IOException {
+    BenchCluster(Side side, Path directory, int members, boolean isSecure, MemberHosts hosts, Duration retention)
+            throws IOException {
         this.side = side;
         this.directory = Files.createDirectories(directory);
         this.isSecure = isSecure;
         List<String> flags = new ArrayList<>(List.of("--quota-backend-bytes=" + (64L << 30)));
+        flags.add("--auto-compaction-retention=" + retention.toSeconds() + "s");
         if (isSecure) {
             flags.addAll(createCertificates());
             flags.add("--bcrypt-cost=4"); // every connection logs in, and no row measures that

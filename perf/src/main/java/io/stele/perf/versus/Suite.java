@@ -76,6 +76,12 @@ abstract class Suite<R extends Enum<R>> extends Subcommand {
             description = "The stele executable of an earlier release, to measure in etcd's place.")
     private String release;
 
+    @Option(
+            names = "--retention",
+            paramLabel = "TIME",
+            description = "History that both servers keep, in whole seconds; 0 keeps everything. Default: 10s")
+    private Duration retention = Duration.ofSeconds(10);
+
     @Option(names = "--flag", description = "An extra flag for Stele, as --flag=--name=value; repeatable.")
     private List<String> flags = List.of();
 
@@ -110,6 +116,7 @@ abstract class Suite<R extends Enum<R>> extends Subcommand {
             rows.add(allRows.get(names.indexOf(name)));
         }
         require(rounds > 0 && keyCount > 0, "--rounds and --keys must be positive");
+        require(retention.toNanosPart() == 0, "--retention must be whole seconds");
         check();
         for (String server : servers) {
             require(List.of("stele", "etcd").contains(server), "--servers accepts stele, etcd, not '" + server + "'");
@@ -134,6 +141,7 @@ abstract class Suite<R extends Enum<R>> extends Subcommand {
             }
             if (!board.isEmpty()) {
                 print("\n" + board.text().stripTrailing());
+                print("\nhistory retention: " + (retention.isZero() ? "unlimited" : retention.toSeconds() + " s"));
             }
             if (board.failedCount() > 0) {
                 return 1;
@@ -159,7 +167,8 @@ abstract class Suite<R extends Enum<R>> extends Subcommand {
 
     /** A cluster whose members have not been started. They run until it is deleted or the comparison ends. */
     final BenchCluster configure(Side side, int members) throws IOException {
-        BenchCluster cluster = new BenchCluster(side, directory.resolve(side.name()), members, isSecure(side), hosts);
+        BenchCluster cluster =
+                new BenchCluster(side, directory.resolve(side.name()), members, isSecure(side), hosts, retention);
         running.add(cluster);
         return cluster;
     }

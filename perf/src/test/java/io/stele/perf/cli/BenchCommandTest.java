@@ -60,6 +60,7 @@ class BenchCommandTest {
                 "put --user=u | --user needs NAME:PASSWORD",
                 "versus --rounds=0 | must be positive",
                 "versus --keys=0 | must be positive",
+                "versus --retention=500ms | --retention must be whole seconds",
                 "versus --rounds=1 large | options belong after the workload",
                 "versus latency --duration=soon | 'soon' is not a duration",
                 "versus everyday --only=puts | --only accepts first-request, first-puts",
@@ -326,6 +327,41 @@ class BenchCommandTest {
         Path image = directory.resolve("a.svg");
         assertEquals(0, run("chart", "a=" + directory, "--output=" + image), err.toString());
         assertEquals(2, Files.readString(image).split("<circle", -1).length - 1);
+    }
+
+    @Test
+    void shouldDrawTheLatencyOfEachIntervalAgainstTime() throws Exception {
+        Files.writeString(directory.resolve("timeline.json"), """
+                {"retention": "10s", "timeline": [{"atSeconds": 75, "p50Ns": 1000000, "p99Ns": 10000000},
+                  {"atSeconds": 150, "p50Ns": 1000000, "p99Ns": 100000000},
+                  {"atSeconds": 300, "p50Ns": 10000000, "p99Ns": 10000000}]}""");
+        Path image = directory.resolve("a.svg");
+        assertEquals(
+                0,
+                run("chart", "--over-time", "a=" + directory, "b=" + directory, "--output=" + image),
+                err.toString());
+
+        String svg = Files.readString(image);
+        String p99 = "'><polyline points='145.0,150.0 290.0,0.0 580.0,150.0 '";
+        String p50 = "' stroke-dasharray='5 4'><polyline points='145.0,300.0 290.0,300.0 580.0,150.0 '";
+        for (String part : List.of("#2f7bea" + p99, "#2f7bea" + p50, "#e0620c" + p99, ">b p50<", ">250<")) {
+            assertTrue(svg.contains(part), part + " in " + svg);
+        }
+        assertEquals(2, run("chart", "--over-time", "a=" + directory, "a=" + directory, "--output=" + image));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{}                                  | is not a report",
+                "{'timeline': [{'p50Ns': 1}]}        | is not a report",
+                "{'timeline': [{'atSeconds': 5}]}    | a has no interval with a p50 and a p99"
+            })
+    void shouldRefuseATimelineWithoutTimesOrLatencies(String json, String message) throws Exception {
+        Files.writeString(directory.resolve("timeline.json"), json.replace('\'', '"'));
+        assertEquals(1, run("chart", "--over-time", "a=" + directory, "--output=" + directory.resolve("a.svg")));
+        assertTrue(err.toString().contains(message), err.toString());
     }
 
     @Test
