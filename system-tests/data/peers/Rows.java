@@ -33,8 +33,19 @@ final class Rows {
     private static final int ROUNDS = Integer.getInteger("rounds", 1);
     private static final int RATE = Integer.getInteger("rate", 1000);
     private static final int WARM_UP_SECONDS_MAX = Integer.getInteger("warmUp", 90);
-    private static final String ROWS = System.getProperty("rows", ".*");
+    private static final int STEADY_RATE = Integer.getInteger("steadyRate", 20_000);
+    private static final int STEADY_SECONDS = Integer.getInteger("steadySeconds", 300);
+    private static final int INTERVAL_SECONDS = 5;
+    private static final String ROWS = System.getProperty("rows", "(?!steady).*");
+
+    /** Null for a store that keeps no history. */
+    private static final String RETENTION = System.getProperty("retention");
+
+    /** The first member's page file or database, or null. */
+    private static final String FILE = System.getProperty("file");
+
     private static final int IN_FLIGHT = 256;
+    private static final int IN_FLIGHT_MAX = 4096;
     private static final double KEPT_UP_SHARE = 0.95;
     private static final PrintStream OUT = System.out;
 
@@ -70,6 +81,11 @@ final class Rows {
     /** Starts a request for the key of that number. */
     interface Call extends IntFunction<CompletableFuture<?>> {}
 
+    /** Gets each request's latency, and the second of the load in which it was due. */
+    private interface Timeline {
+        void record(int dueSecond, long latencyNs);
+    }
+
     private Rows() {}
 
     static void load(Call create) throws Exception {
@@ -89,6 +105,7 @@ final class Rows {
         });
         row("fixed-puts", atFixedRate(RATE, put));
         curve("curve-5", i -> (isPut(5) ? put : get).apply(i));
+        steady("steady-" + STEADY_RATE, put);
         exit();
     }
 
@@ -100,7 +117,7 @@ final class Rows {
 
     private static void closedRows(ClosedLoops loops) throws IOException, InterruptedException {
         row("puts", loops.of(IN_FLIGHT, 100, false));
-        row("puts-4096", loops.of(4096, 100, false));
+        row("puts-4096", loops.of(IN_FLIGHT_MAX, 100, false));
         row("gets", loops.of(IN_FLIGHT, 0, false));
         row("mixed-5", loops.of(IN_FLIGHT, 5, false));
         row("mixed-50", loops.of(IN_FLIGHT, 50, false));
@@ -131,10 +148,14 @@ final class Rows {
         }
     }
 
-    /** A request's latency counts from the time at which it was due, so a stall also counts for those behind it. */
     private static Loop atFixedRate(long rate, Call call) {
+        return atFixedRate(rate, IN_FLIGHT, call, (dueSecond, latencyNs) -> {});
+    }
+
+    /** A request's latency counts from the time at which it was due, so a stall also counts for those behind it. */
+    private static Loop atFixedRate(long rate, int inFlightMax, Call call, Timeline timeline) {
         return (endNs, latencies) -> {
-            Semaphore places = new Semaphore(IN_FLIGHT);
+            Semaphore places = new Semaphore(inFlightMax);
             long beginNs = System.nanoTime();
             double intervalNs = 1e9 / rate;
             for (long i = 0; i * intervalNs < endNs - beginNs; i++) {
@@ -147,11 +168,13 @@ final class Rows {
                     if (failure != null) {
                         fail(failure);
                     }
-                    latencies.recordValue(System.nanoTime() - dueNs);
+                    long latencyNs = System.nanoTime() - dueNs;
+                    latencies.recordValue(latencyNs);
+                    timeline.record((int) TimeUnit.NANOSECONDS.toSeconds(dueNs - beginNs), latencyNs);
                     places.release();
                 });
             }
-            places.acquire(IN_FLIGHT);
+            places.acquire(inFlightMax);
         };
     }
 
@@ -196,11 +219,11 @@ final class Rows {
             return;
         }
         hasMeasured = true;
-        Histogram latencies = new AtomicHistogram(TimeUnit.HOURS.toNanos(1), 3);
+        Histogram latencies = newHistogram();
         String warmUp = warmUp(loop, latencies);
         for (int i = 0; i < ROUNDS; i++) {
             latencies.reset();
-            round(name, loop, latencies, warmUp);
+            round(name, loop, SECONDS, latencies, warmUp);
         }
     }
 
@@ -210,19 +233,63 @@ final class Rows {
             return;
         }
         hasMeasured = true;
-        Histogram latencies = new AtomicHistogram(TimeUnit.HOURS.toNanos(1), 3);
+        Histogram latencies = newHistogram();
         String warmUp = warmUp(atFixedRate(RATE, call), latencies);
-        StringJoiner steps = new StringJoiner(",\n", "{\"steps\": [\n", "\n]}\n");
+        StringJoiner steps = newReport("steps");
         boolean hasKeptUp = true;
         for (long rate = RATE; hasKeptUp; rate *= 2) {
             latencies.reset();
-            double achieved = round(name, atFixedRate(rate, call), latencies, warmUp);
+            double achieved = round(name, atFixedRate(rate, call), SECONDS, latencies, warmUp);
             steps.add("{\"offered\": %s, \"achieved\": %s, \"p50Ns\": %s, \"p99Ns\": %s}"
                     .formatted(rate, achieved, latencies.getValueAtPercentile(50), latencies.getValueAtPercentile(99)));
             hasKeptUp = achieved >= KEPT_UP_SHARE * rate;
         }
-        Path report = Path.of(System.getProperty("reports", "."), System.getProperty("name"));
-        Files.writeString(Files.createDirectories(report).resolve("search.json"), steps.toString());
+        write("search.json", steps);
+    }
+
+    /** Holds one rate for minutes, and reports the latency of the requests that were due in each interval. */
+    private static void steady(String name, Call call) throws IOException, InterruptedException {
+        if (!name.matches(ROWS)) {
+            return;
+        }
+        hasMeasured = true;
+        Histogram latencies = newHistogram();
+        Histogram[] intervals = new Histogram[(STEADY_SECONDS + INTERVAL_SECONDS - 1) / INTERVAL_SECONDS];
+        Arrays.setAll(intervals, i -> newHistogram());
+        Loop loop = atFixedRate(
+                STEADY_RATE,
+                IN_FLIGHT_MAX,
+                call,
+                (dueSecond, latencyNs) -> intervals[dueSecond / INTERVAL_SECONDS].recordValue(latencyNs));
+        String warmUp = warmUp(loop, latencies);
+        latencies.reset();
+        Arrays.stream(intervals).forEach(Histogram::reset);
+        round(name, loop, STEADY_SECONDS, latencies, warmUp);
+        StringJoiner timeline = newReport("timeline");
+        for (int i = 0; i < intervals.length; i++) {
+            timeline.add("{\"atSeconds\": %s, \"p50Ns\": %s, \"p99Ns\": %s, \"maxNs\": %s}"
+                    .formatted(
+                            Math.min((i + 1) * INTERVAL_SECONDS, STEADY_SECONDS),
+                            intervals[i].getValueAtPercentile(50),
+                            intervals[i].getValueAtPercentile(99),
+                            intervals[i].getMaxValue()));
+        }
+        write("timeline.json", timeline);
+    }
+
+    private static Histogram newHistogram() {
+        return new AtomicHistogram(TimeUnit.HOURS.toNanos(1), 3);
+    }
+
+    /** JSON with an array of that name, which takes the added elements. */
+    private static StringJoiner newReport(String array) {
+        String retention = RETENTION == null ? "" : "\"retention\": \"" + RETENTION + "\", ";
+        return new StringJoiner(",\n", "{" + retention + "\"" + array + "\": [\n", "\n]}\n");
+    }
+
+    private static void write(String file, StringJoiner report) throws IOException {
+        Path directory = Path.of(System.getProperty("reports", "."), System.getProperty("name"));
+        Files.writeString(Files.createDirectories(directory).resolve(file), report.toString());
     }
 
     /** Runs the load until the compilers of the servers and the client are quiet, and says how long that took. */
@@ -242,29 +309,31 @@ final class Rows {
     }
 
     /** Prints one measurement, and returns its rate. */
-    private static double round(String name, Loop loop, Histogram latencies, String warmUp)
+    private static double round(String name, Loop loop, int seconds, Histogram latencies, String warmUp)
             throws IOException, InterruptedException {
         ThreadTimes threads = ThreadTimes.withoutCompilers(SERVERS);
         long serversUs = cpuUs(SERVERS);
         long clientUs = cpuUs(CLIENT);
         Map<Long, Long> allocated = allocatedBytes();
         long beginNs = System.nanoTime();
-        loop.run(beginNs + TimeUnit.SECONDS.toNanos(SECONDS), latencies);
+        loop.run(beginNs + TimeUnit.SECONDS.toNanos(seconds), latencies);
         double count = latencies.getTotalCount();
         double rate = count * 1e9 / (System.nanoTime() - beginNs);
         OUT.printf(
                 Locale.ROOT,
-                "%-14s %-14s %8.0f /s  p50 %7.3f ms  p99 %7.2f ms  servers %7.1f us  client %6.1f us  %6.0f B"
-                        + "  busiest server thread %6.1f us  warm-up %s%n",
+                "%-14s %-14s %8.0f /s  p50 %7.3f ms  p99 %7.2f ms  p99.9 %7.2f ms  servers %7.1f us"
+                        + "  client %6.1f us  %6.0f B  busiest server thread %6.1f us%s  warm-up %s%n",
                 System.getProperty("name"),
                 name,
                 rate,
                 latencies.getValueAtPercentile(50) / 1e6,
                 latencies.getValueAtPercentile(99) / 1e6,
+                latencies.getValueAtPercentile(99.9) / 1e6,
                 (cpuUs(SERVERS) - serversUs) / count,
                 (cpuUs(CLIENT) - clientUs) / count,
                 allocatedSince(allocated) / count,
                 threads.usedUs().max().orElseThrow() / count,
+                FILE == null ? "" : "  file %5s MB".formatted(Files.size(Path.of(FILE)) / 1_000_000),
                 warmUp);
         return rate;
     }
