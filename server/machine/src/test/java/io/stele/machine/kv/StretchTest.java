@@ -11,15 +11,20 @@ import io.stele.machine.kv.Compactor.Urgency;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.file.DiskWrites;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Wherever a stretch of the sweep stands, the member has the history of one that has finished every sweep. */
+@Tag("sized")
 final class StretchTest {
+    private static final List<Urgency> URGENCIES = List.of(Urgency.values());
+
     @AutoClose
     private final MachineFixture member = new MachineFixture().withExtents();
 
@@ -46,7 +51,7 @@ final class StretchTest {
                 finished.settle();
             }
             for (int i = random.nextInt(12); i > 0; i--) {
-                Urgency urgency = random.nextInt(4) == 0 ? Urgency.values()[random.nextInt(3)] : Urgency.DEFERRED;
+                Urgency urgency = random.nextInt(4) == 0 ? URGENCIES.get(random.nextInt(3)) : Urgency.DEFERRED;
                 member.machine().sweep().doBackgroundWork(1 + random.nextInt(100), urgency);
             }
             member.check();
