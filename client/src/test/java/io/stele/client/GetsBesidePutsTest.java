@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Test;
  * <p>A seed chooses the distances, a narrow link, a slow consumer, and what happens to the followers. Each get is
  * followed at once by its put. {@code -Dget.seeds=1000} runs more seeds.
  */
-@Tag("sized")
 final class GetsBesidePutsTest {
     private static final Bytes KEY = Bytes.of("k");
     private static final int STEPS = 150;

@@ -18,11 +18,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where gets go, what they cost and what they may return. A round trip takes 20 ms of virtual time. */
-@Tag("sized")
 final class GetsTest {
     private static final Bytes KEY = Bytes.of("k");
     private static final GetOptions LINEARIZABLE = GetOptions.DEFAULT;

@@ -14,11 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where light and busy clients connect, in virtual time. A round trip takes 20 ms. */
-@Tag("sized")
 final class HomeMemberTest {
     private static final long SECOND = 1000 * MS;
     private static final int FLEET_SIZE = 60;

@@ -28,7 +28,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A consumer that falls behind stays within the memory budget, loses nothing, and delays no waiting thread. */
 @Timeout(60)
-@Tag("sized")
 final class SlowConsumersTest {
     private static final int MEMORY_MAX = 1 << 20;
     private static final int LONG_LENGTH = 20_000;

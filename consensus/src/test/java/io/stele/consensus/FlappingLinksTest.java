@@ -6,7 +6,6 @@ import io.stele.consensus.TimedCluster.Pace;
 import io.stele.harness.Tier;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.Test;
  * such links never let through one that is longer than their time up. The longest that Raft needs is an election
  * with the first commit of the new leader, which loses the quorum again in the next outage.
  */
-@Tag("sized")
 final class FlappingLinksTest {
     private static final int SEEDS = Integer.getInteger("stele.seeds", Tier.count(20, 300));
     private static final long HEARTBEAT_MS = 50;

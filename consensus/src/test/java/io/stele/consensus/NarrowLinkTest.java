@@ -7,14 +7,12 @@ import io.stele.harness.Tier;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A follower catches up over a link on which appends queue, while heartbeats overtake them as on a node's two streams.
  * However many heartbeats the follower answers meanwhile, the leader sends each entry once and keeps its window.
  */
-@Tag("sized")
 final class NarrowLinkTest {
     private static final int SEEDS = Integer.getInteger("stele.seeds", Tier.count(10, 100));
     private static final long FOLLOWER = 3;

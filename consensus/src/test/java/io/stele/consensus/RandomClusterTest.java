@@ -11,14 +11,12 @@ import io.stele.membership.MembershipChange.Transition;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs clusters under seeded random faults, checked at each step by {@link Checker}. The faults then stop, and the
  * members must converge and make progress. Replay a seed with {@code -Dstele.seed=N}.
  */
-@Tag("sized")
 final class RandomClusterTest {
     private static final int SEEDS = Integer.getInteger("stele.seeds", Tier.count(100, 500));
     private static final int STEPS = 5000;

@@ -12,7 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** With a 250 ms election timeout, on disks and networks that are much slower than that for some or all members. */
-@Tag("sized")
 final class SlowElectionTest {
     private static final int SEEDS = Integer.getInteger("stele.seeds", Tier.count(2, 40));
     private static final long TIMEOUT_MS = 250;

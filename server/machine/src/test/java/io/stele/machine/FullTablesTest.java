@@ -23,13 +23,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** From feature level 6 on, no new session removes another. A full table refuses its largest holder. */
-@Tag("sized")
 class FullTablesTest {
     private static final List<String> USERS = List.of("ann", "bob", "eve");
 

@@ -27,13 +27,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replies from the key index, on the node's thread and beside it, against those of a machine that has no index. */
-@Tag("sized")
 class IndexedReadsTest {
     private static final int KEYS = 8;
     private static final int[] VALUE_LENGTHS = {0, 1, 40, 256, 1000, 1024, 1025, 5000};

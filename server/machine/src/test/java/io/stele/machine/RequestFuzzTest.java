@@ -15,12 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Takes native frames through the steps that decode them in a member: framing, routing, validation and apply. */
-@Tag("sized")
 class RequestFuzzTest {
     @AutoClose
     private final MachineFixture fixture = new MachineFixture();

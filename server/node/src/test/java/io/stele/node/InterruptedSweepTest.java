@@ -27,13 +27,11 @@ import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A member that starts from a checkpoint in the middle of a sweep keeps its history, and finishes the sweep. */
-@Tag("sized")
 final class InterruptedSweepTest {
     /** Recorded by {@code system-tests/record-mid-sweep}. */
     private static final String FIXTURE = "../../system-tests/data/releases/0.10.0/mid-sweep.zip";

@@ -28,7 +28,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that starts from an old copy of its data directory, or an empty one, has lost votes and entries. */
-@Tag("sized")
 final class OldImageTest {
 
     @AutoClose

@@ -39,6 +39,7 @@ final class IdentityModelTest {
     }
 
     @Tag("slow")
+    @Tag("long")
     @ParameterizedTest
     @EnumSource
     void shouldFindEachFlaw(Flaw flaw) {

@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs a member's backup and every {@code stele backup} command against a destination that fails in every way short of
  * changing a byte. A passing fault never yields a shorter restore, a false "healthy" or unbounded writes.
  */
-@Tag("sized")
 final class BackupFaultSeedsTest {
     private static final long MINUTE_MS = TimeUnit.MINUTES.toMillis(1);
     private static final List<Fault> FAULTS = List.of(Fault.values()).subList(1, Fault.values().length);

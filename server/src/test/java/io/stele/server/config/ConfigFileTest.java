@@ -10,12 +10,10 @@ import io.stele.harness.Tier;
 import io.stele.protocol.GoDuration;
 import io.stele.settings.ConfigException;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
-@Tag("sized")
 class ConfigFileTest {
     private static final String ALIASED = """
             x-tls: &tls {cert-file: a.crt, client-cert-auth: true}

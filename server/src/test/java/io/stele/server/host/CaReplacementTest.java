@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
-@Tag("sized")
 class CaReplacementTest {
     /** Hosts without members. {@code HostSeedsTest} has real ones. */
     private interface Link extends CaReplacement.Cluster {

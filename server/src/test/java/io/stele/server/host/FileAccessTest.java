@@ -19,14 +19,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A name in the service's directory becomes a link while root is at work. */
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
-@Tag("sized")
 class FileAccessTest {
     private static final Owner SERVICE = new Owner(54_321, 54_321);
 

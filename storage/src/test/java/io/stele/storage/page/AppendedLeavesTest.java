@@ -19,13 +19,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Leaves that are filled in buffers are read, changed, frozen, freed and made durable like those in the file. */
-@Tag("sized")
 final class AppendedLeavesTest {
     private static final int BLOCK = 512;
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the tree with {@code java.util.TreeMap} on seeded operations, and checks every page along the way. */
-@Tag("sized")
 final class BTreeTest {
     private static final int SEEDS = Tier.count(3, 50);
     private static final int WAVE_SEEDS = Tier.count(2, 10);

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes of neighbouring keys that share their verification. */
-@Tag("sized")
 final class BatchTest {
     private static final int KEYS = 20_000;
 

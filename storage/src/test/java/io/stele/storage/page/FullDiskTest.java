@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On a full disk a put fails and changes nothing. Removals and checkpoints still work, and free space. */
-@Tag("sized")
 final class FullDiskTest {
     @Test
     void shouldRefusePutsUntilRemovalsHaveFreedSpace() {

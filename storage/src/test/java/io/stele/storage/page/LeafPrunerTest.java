@@ -18,13 +18,11 @@ import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Pruning removes exactly the marked entries, and writes no more than the survivors need. */
-@Tag("sized")
 final class LeafPrunerTest {
     private static final int BLOCK = 512;
     private static final int LEAF = 4 * BLOCK;

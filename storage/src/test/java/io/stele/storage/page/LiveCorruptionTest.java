@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A byte changes under an open store: every result is right until an operation reports corruption. */
-@Tag("sized")
 final class LiveCorruptionTest {
     private static final int SEEDS = Tier.count(80, 400);
     private static final int BLOCK = 512;

@@ -17,13 +17,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** An overwrite at a remembered place has the same effect as one that searches. */
-@Tag("sized")
 final class PlacedEntryTest {
     private static final int VALUE_LENGTH = 24;
 

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** After a process crash, the root found at start-up may be in the page cache but not on the disk. */
-@Tag("sized")
 class RecoveredRootTest {
     private static final int CALLS_MAX = 40;
     private static final int SEEDS = Tier.count(2, 8);

@@ -3,8 +3,6 @@ package io.stele.harness;
 /**
  * Sizes a test's search. A run that leaves out the tests tagged {@code slow} searches a little. Every other run
  * searches in full: the profile {@code slow}, a test that is named, and a test in an IDE.
- *
- * <p>A test class that uses it needs the tag {@code sized} or {@code slow}, or CI would not run its full search.
  */
 public final class Tier {
     private Tier() {}

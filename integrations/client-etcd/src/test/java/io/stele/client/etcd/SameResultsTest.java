@@ -24,11 +24,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Seeded requests give the same results and events over gRPC as over Stele's protocol, each on a new server. */
-@Tag("sized")
 final class SameResultsTest {
     private static final long SEED = Long.getLong("seed", 1);
 

@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("sized")
 class EtcdExportTest {
     private final List<String> warnings = new ArrayList<>();
 

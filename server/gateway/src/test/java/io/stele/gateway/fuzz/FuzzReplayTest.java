@@ -12,7 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Gives each fuzz target its seeds, and seeded mutations of them. */
-@Tag("sized")
 class FuzzReplayTest {
     private static final int MUTATIONS = 400;
 

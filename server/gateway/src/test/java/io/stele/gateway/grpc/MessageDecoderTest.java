@@ -12,11 +12,9 @@ import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.harness.ParserFuzz;
 import io.stele.protocol.LimitLog;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Tag("sized")
 class MessageDecoderTest {
     private static final int LENGTH_MAX = 1 << 20;
 

@@ -32,14 +32,12 @@ import io.stele.harness.ParserFuzz;
 import io.stele.harness.Tier;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("sized")
 class JsonTest {
     private static final Message RANGE = RangeRequest.getDefaultInstance();
     private static final Message TXN = TxnRequest.getDefaultInstance();

@@ -6,11 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.netty.handler.codec.http.HttpMethod;
 import io.stele.harness.ParserFuzz;
 import io.stele.protocol.LimitLog;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Tag("sized")
 class KeysRequestTest {
     private final LimitLog limits = new LimitLog(line -> {}, () -> 0);
 

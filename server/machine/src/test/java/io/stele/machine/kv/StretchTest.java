@@ -15,13 +15,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Wherever a stretch of the sweep stands, the member has the history of one that has finished every sweep. */
-@Tag("sized")
 final class StretchTest {
     private static final List<Urgency> URGENCIES = List.of(Urgency.values());
 

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What these tests expect is the storage format: a change needs a new feature level. */
-@Tag("sized")
 class LabelExtractorTest {
     private static final LabelSource KUBERNETES = new LabelSource(LabelFormat.KUBERNETES, new byte[0]);
     private static final ByteString MAGIC = ByteString.copyFromUtf8("k8s\0");

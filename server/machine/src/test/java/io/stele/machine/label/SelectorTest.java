@@ -9,11 +9,9 @@ import io.stele.harness.ParserFuzz;
 import io.stele.protocol.codec.LabelFormat;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Tag("sized")
 class SelectorTest {
     private final Labels labels = new Labels();
 

@@ -39,7 +39,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Paused, slow and fast readers beside a writer that compacts. No write is refused while the live data and its history
  * fit the quota, every compaction is answered, every fast reader finishes, and no reader gets a wrong list.
  */
-@Tag("sized")
 final class MixedReadersTest {
     private static final int PAIRS = 50;
     private static final int VALUE_LENGTH = 40_000;

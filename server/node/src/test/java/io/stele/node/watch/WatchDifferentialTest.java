@@ -19,14 +19,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs random requests, watches, back pressure, compactions and snapshot installs. Each watch must get exactly the
  * differences between consecutive revisions, or be cancelled as compacted. It must never see a gap.
  */
-@Tag("sized")
 class WatchDifferentialTest {
     private static final int STEPS = 1500;
 

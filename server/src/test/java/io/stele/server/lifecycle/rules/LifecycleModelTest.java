@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the rules of {@code stele cluster} in a model of a release. {@link Steps} names what must never happen. */
-@Tag("sized")
 class LifecycleModelTest {
     @Test
     @Tag("slow")

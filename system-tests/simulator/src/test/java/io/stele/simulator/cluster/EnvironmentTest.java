@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the {@link ProgressCheck} at the corners of the range of environments. */
-@Tag("sized")
 class EnvironmentTest {
     @ParameterizedTest
     @CsvSource({"600,0", "3000,0", "0,400", "3000,400"})

@@ -9,12 +9,10 @@ import io.stele.client.recipes.PrefixCache;
 import io.stele.harness.Tier;
 import io.stele.simulator.recipes.SimProcess.Contract;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gRPC proxy spreads calls over three members, and one of them hangs. */
-@Tag("sized")
 final class HungMemberTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})

@@ -7,7 +7,6 @@ import io.stele.simulator.recipes.SimProcess.Contract;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,7 +15,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code -Drecipe.seeds=1..20000} selects other seeds, and {@code -Dtrace=true} adds each event to a failure. {@code
  * -Drecipe.step=20} runs only every twentieth, which keeps to the first seed's workload.
  */
-@Tag("sized")
 final class RecipeSimulationTest {
     private static final int FAILURES_MAX = 10;
 

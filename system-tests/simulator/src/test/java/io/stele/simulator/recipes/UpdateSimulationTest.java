@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>An update that succeeds is applied once, one that fails is not applied, and one of unknown outcome is applied at
  * most once. Each ends within its own timeout.
  */
-@Tag("sized")
 final class UpdateSimulationTest {
     /** Deadlines are checked periodically, and the result takes a thread switch. */
     private static final long GRACE_NS = 100 * MS;
