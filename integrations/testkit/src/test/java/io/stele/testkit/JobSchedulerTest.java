@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the sample as three processes. */
 @Tag("slow")
+@Tag("long")
 @Timeout(240)
 final class JobSchedulerTest {
     @RegisterExtension

@@ -85,6 +85,7 @@ class RegressionTest {
     }
 
     @Tag("slow")
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({
         "1, 0.06, 0, 0, PASS, 19",

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A crowd of paused JSON readers fits a small heap, and each gets its whole response in the end. */
 @Tag("slow")
+@Tag("long")
 final class PausedJsonReadersTest {
     private static final int READERS = 1500;
     private static final int WINDOW_UPDATE = 8;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 /** A client requests much and reads nothing. Memory stays bounded, and other clients are served. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
+@Tag("long")
 class UnreadResponsesTest {
     private static final int PAIRS = 20;
     /** Without a bound these lists take more than 1 GB. */

@@ -130,6 +130,7 @@ class HostSeedsTest {
         return IntStream.rangeClosed(1, Integer.getInteger("stele.host.seeds", 1));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("clusterSeeds")
     @Timeout(900)

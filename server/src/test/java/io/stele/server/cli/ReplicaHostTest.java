@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The life of a read replica's host, beside a voter that has a backup and signs JWTs. */
 @Tag("slow")
+@Tag("long")
 class ReplicaHostTest {
     @TempDir
     Path path;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Trees stay low for any key length and any order of insertion and removal. */
 @Tag("slow")
+@Tag("long")
 final class BranchFanOutTest {
     private static final int[] KEY_LENGTHS = {100, 900, 2_000, 2_600, 3_000, 4_000, 7_000, 8_000, 10_000, 20_000, 32_000
     };

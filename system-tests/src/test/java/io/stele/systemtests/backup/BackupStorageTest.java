@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member and the commands with S3, encryption and compression. */
 @Tag("slow")
+@Tag("long")
 final class BackupStorageTest {
     private static final String INTERVAL = "--backup-interval=50ms";
     private static final String KEY = "hidden-name/";

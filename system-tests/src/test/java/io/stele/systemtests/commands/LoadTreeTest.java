@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The sample LoadTree stores a directory while its member is killed, and reads every file back. */
 @Tag("slow")
+@Tag("long")
 final class LoadTreeTest {
     private static final int FILE_COUNT = 3000;
 

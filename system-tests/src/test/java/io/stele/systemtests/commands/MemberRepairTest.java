@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * leader can change at any time, which may fail a write. So the tests repeat their writes, which are idempotent.
  */
 @Tag("slow")
+@Tag("long")
 final class MemberRepairTest {
     private static final String BALANCE = "balance=1000";
     private static final String RAISED = "balance=9000";

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Correct and mistaken membership operations. a, b and c bootstrap the cluster, d joins it, and x is misconfigured. */
 @Tag("slow")
+@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MembershipCommandsTest {

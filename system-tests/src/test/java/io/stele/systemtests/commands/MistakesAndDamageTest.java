@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A single member meets bad flags, bad frames and damaged files. */
 @Tag("slow")
+@Tag("long")
 final class MistakesAndDamageTest {
     private static final int FAILED = 1;
     private static final int USAGE = 2;

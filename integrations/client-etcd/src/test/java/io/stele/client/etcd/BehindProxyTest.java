@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What proxies and their networks do to the connections of gRPC. */
 @ExtendWith(SteleExtension.class)
 @Tag("slow")
+@Tag("long")
 final class BehindProxyTest {
     private static final Duration TTL = Duration.ofMinutes(2);
 

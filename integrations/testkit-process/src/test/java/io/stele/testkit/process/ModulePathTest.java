@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Here, because this module's tests get the client's finished jar. */
 @Tag("slow")
+@Tag("long")
 final class ModulePathTest {
     private static final String MAIN = """
             package app;

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** More work than the leader does, in simulated time. */
 @Tag("slow")
+@Tag("long")
 class OverloadTest {
     private static final long COST_NS = MILLISECONDS.toNanos(4);
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members that begin with the data of one: real processes, and jetcd's clients. */
 @Tag("slow")
+@Tag("long")
 final class CopiedClusterTest {
     private static final int KEYS = 100;
     private static final int LEASED_ONE_IN = 10;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 @Tag("slow")
+@Tag("long")
 class SimCommandTest {
     private final StringWriter errors = new StringWriter();
     private String output;

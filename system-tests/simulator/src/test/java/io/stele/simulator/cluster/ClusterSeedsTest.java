@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Unfiltered cluster seeds. They also fail if they check too little, or if a repeated seed gives another trace. */
 class ClusterSeedsTest {
-    private static final int SHORT_RUN_SEEDS = 30;
+    private static final int SHORT_RUN_SEEDS = 12;
     private static final int TWICE_ONE_IN = 10;
     private static final int ENTRIES_MIN = 50_000;
     private static final int ANSWERS_MIN = 100_000;

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code -Dstele.identity.seeds=N} runs more seeds. */
 @Tag("slow")
+@Tag("long")
 final class IdentityScenariosTest {
     private static final int SEEDS = Integer.getInteger("stele.identity.seeds", 12);
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Situations that too few unfiltered seeds reach. Each case runs its profile's seeds until one reaches it. */
 @Tag("slow")
+@Tag("long")
 class RareSituationsTest {
     private static final int SEEDS_MAX = 600;
 

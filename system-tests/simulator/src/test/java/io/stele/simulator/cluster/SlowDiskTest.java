@@ -61,6 +61,7 @@ class SlowDiskTest {
     }
 
     @Tag("slow")
+    @Tag("long")
     @ParameterizedTest
     @EnumSource
     void shouldResumeWritesWhenTheLeadersDiskHangs(Fault fault) {
@@ -68,6 +69,7 @@ class SlowDiskTest {
     }
 
     @Tag("slow")
+    @Tag("long")
     @ParameterizedTest
     @EnumSource
     void shouldResumeWritesWhenTheLeadersDiskIsSlow(Fault fault) {
@@ -78,6 +80,7 @@ class SlowDiskTest {
     }
 
     @Tag("slow")
+    @Tag("long")
     @Test
     void shouldKeepItsLeaderWhenAFollowersDiskHangs() {
         onClusters(SEEDS, run -> {
@@ -90,6 +93,7 @@ class SlowDiskTest {
 
     /** The backoff between transfers for slowness must not keep a leader whose disk hangs. */
     @Tag("slow")
+    @Tag("long")
     @Test
     void shouldReplaceTheSameLeaderAgainSoonAfter() {
         onClusters(SEEDS, run -> {
@@ -104,6 +108,7 @@ class SlowDiskTest {
     }
 
     @Tag("slow")
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"READS", "SYNCS"})
     void shouldRenewLeasesWhileNoMemberCanApply(Fault fault) {

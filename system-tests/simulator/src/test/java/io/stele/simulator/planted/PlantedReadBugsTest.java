@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Bugs in the reads that I/O threads answer, and that clients confirm. Any 200 seeds must find each of them. */
 @Tag("slow")
+@Tag("long")
 class PlantedReadBugsTest {
     @Test
     void shouldFindThatAReaderSeesHalfATransaction() {
