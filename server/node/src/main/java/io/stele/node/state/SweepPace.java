@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  * at any load. While versions keep coming, the sweep also gathers several compactions into one stretch.
  */
 final class SweepPace {
-    /** A put is walked once and removed once, and so is the tombstone that may follow it without a request's cost. */
+    /** A version is walked once and removed once. Twice that work lets the sweep catch up with a backlog. */
     private static final int WORK_PER_VERSION = 4;
 
     /** Bounds a duty cycle after a mass deletion, or after a wait for the disk. The rest stays owed. */
