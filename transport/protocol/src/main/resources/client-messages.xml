@@ -31,6 +31,10 @@
         | <==============                replies  |   in any order, matched by correlationId
         | Goodbye{CLOSING}        ==============> |   optional, then end of stream
 
+  TIMELINE. A client that continues the block of its ClientHello with the byte 1 is told which timeline the member serves:
+  the block of ServerHello then continues with an io.stele.protocol.TimelineMark, unless the member is older than 0.11.0.
+  When the member serves another timeline than it has told, it sends ServerHello again, before any reply from that timeline.
+
   ONE REQUEST, ONE REPLY
         | PutRequest                        ====> |
         | <====  PutReply                         |
@@ -141,6 +145,7 @@
         | FollowRequest{CHANGES, number, part=0, partial} ===> |   any number of parts, in order
         | FollowRequest{CHANGES, number, part=1}         ====> |   the last one makes the revision
         | <====  FollowReply                                   |   one for each
+  The records of a REPORT may be etcd's cluster ID, an int64. From feature level 8 the cluster keeps it for its TimelineMark.
 
   REPLIES all start alike: correlationId, revision, raftTerm, flags. `revision` is the key space's revision when the
   reply was made, 0 where it does not apply.

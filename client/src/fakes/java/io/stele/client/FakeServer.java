@@ -5,6 +5,7 @@ import io.stele.protocol.MessageSequence;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.SendResult;
+import io.stele.protocol.TimelineMark;
 import io.stele.protocol.TraceParent;
 import io.stele.protocol.codec.CloseSessionRequestDecoder;
 import io.stele.protocol.codec.DeleteRangeReplyEncoder;
@@ -147,6 +148,7 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
                 .identity(cluster.id(), memberId, "fake", "0.0.1")
                 .tracing(true)
                 .wakeup(() -> LockSupport.unpark(thread)));
+        link.reportTimeline(TimelineMark.UNKNOWN);
         thread.start();
         cluster.add(memberId, endpoint());
     }

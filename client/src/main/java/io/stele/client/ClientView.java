@@ -44,8 +44,8 @@ public interface ClientView {
     }
 
     /**
-     * Returns how often the client has found the cluster restored or replaced. Revisions and fencing tokens that were
-     * obtained under different counts cannot be compared.
+     * Returns how often the client has found the cluster restored, recovered or replaced. Revisions and fencing tokens
+     * that were obtained under different counts cannot be compared.
      */
     default long restoreCount() {
         return lease().owner().restoreCount();

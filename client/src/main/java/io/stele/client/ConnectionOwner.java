@@ -4,6 +4,9 @@ package io.stele.client;
 interface ConnectionOwner {
     void opened(MemberConnection connection);
 
+    /** The member has named its timeline again. Its replies from that timeline follow. */
+    default void onTimeline(MemberConnection connection) {}
+
     /** The connection has closed, or could not be opened. */
     void closed(MemberConnection connection, String text);
 

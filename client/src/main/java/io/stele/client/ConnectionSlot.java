@@ -154,6 +154,19 @@ final class ConnectionSlot implements ConnectionOwner {
 
     @Override
     public void opened(MemberConnection opened) {
+        if (timeline().isSuperseded(opened.identity())) { // each change of the timeline costs the client its leases
+            new QuorumCheck(client, opened, true, () -> returnToSuperseded(opened)).start();
+        } else {
+            take(opened);
+        }
+    }
+
+    private void returnToSuperseded(MemberConnection opened) {
+        timeline().forgetSuperseded();
+        take(opened);
+    }
+
+    private void take(MemberConnection opened) {
         boolean isReconnection;
         synchronized (this) {
             // For one that is still being dialled, closed() then marks the endpoint as failed.
@@ -196,7 +209,7 @@ final class ConnectionSlot implements ConnectionOwner {
         boolean isSound = hasLastingConnection() && !lateness.isStuck(nanoTime());
         boolean keepsSpare = isSound && isDirect && roles.spare() == null && !context.alwaysFollowsLeader();
         use(next, isSound && roles.of(before) != Role.AT_LEADER);
-        if (keepsSpare) {
+        if (keepsSpare && timeline().isCurrent(before.identity())) {
             roles.assign(before, Role.SPARE);
         } else if (before != null) {
             before.retire();
@@ -205,9 +218,7 @@ final class ConnectionSlot implements ConnectionOwner {
 
     /** Sends new requests on this connection. {@link #announce} has to follow, outside the lock. */
     private void use(MemberConnection next, boolean keepsOrder) {
-        if (!client.isForStreams()) {
-            client.timeline().onConnecting(next.identity().clusterId());
-        }
+        adoptTimeline(next);
         client.dispatcher.dedupSessions.onConnected(!next.isEtcd());
         if (reads != null) {
             reads.onConnection(next);
@@ -215,6 +226,31 @@ final class ConnectionSlot implements ConnectionOwner {
         lateness.onNewMember(nanoTime());
         previous = keepsOrder ? connection() : null; // first, so that no write sees the new connection without it
         roles.assign(next, Role.SERVING);
+    }
+
+    private void adoptTimeline(MemberConnection source) {
+        if (client.isForStreams()) {
+            return;
+        }
+        long restoreCount = timeline().restoreCount();
+        timeline().onServer(source.identity());
+        if (timeline().restoreCount() != restoreCount) {
+            termSeen = 0;
+        }
+        MemberConnection spare = roles.spare();
+        if (spare != null && spare != source && !timeline().isCurrent(spare.identity())) {
+            roles.assign(spare, Role.NONE);
+            spare.retire();
+        }
+    }
+
+    @Override
+    public synchronized void onTimeline(MemberConnection source) {
+        if (timeline().isSuperseded(source.identity())) {
+            source.close();
+        } else if (source == connection()) {
+            adoptTimeline(source);
+        }
     }
 
     private void announce(MemberConnection current) {

@@ -280,6 +280,11 @@ final class Endpoints {
                 : (int) Math.max(0, suspicionCount - (nowNs - suspicionNs) / SUSPICION_DURATION_NS);
     }
 
+    /** The terms of a new timeline may be lower than those that were seen. */
+    synchronized void onRestore() {
+        term = 0;
+    }
+
     /** Updates the endpoints and the leader from a member list. */
     synchronized void learn(List<Member> members, Set<Long> replicaIds, long newLeaderId, Header header) {
         boolean isSameCluster = header.clusterId() == clusterId;

@@ -2,17 +2,14 @@ package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.internal.Scheduler;
-import io.stele.protocol.HeapBuffer;
-import io.stele.protocol.codec.ErrorCode;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
 
 /**
  * Takes a client's requests and watches back to its home member, so that a fleet spreads again over members that have
  * returned or were added. While anything is away, it dials that member now and then. Nothing moves before the member
  * has answered a linearizable read.
  */
-final class Homing implements ConnectionOwner, ReplyHandler {
+final class Homing implements ConnectionOwner {
     private static final RandomBackoff BACKOFF =
             new RandomBackoff(TimeUnit.SECONDS.toNanos(20), TimeUnit.MINUTES.toNanos(1));
 
@@ -25,7 +22,6 @@ final class Homing implements ConnectionOwner, ReplyHandler {
 
     private int attemptCount;
     private long attemptNs;
-    private volatile MemberConnection candidate;
 
     Homing(SteleClient client, ConnectionSlot[] slots) {
         this.client = client;
@@ -68,24 +64,21 @@ final class Homing implements ConnectionOwner, ReplyHandler {
             isActive = isAway;
         }
         if (isAway) {
-            candidate = new MemberConnection(client, this, home);
-            client.dial(candidate);
+            client.dial(new MemberConnection(client, this, home));
         }
     }
 
     @Override
     public void opened(MemberConnection opened) {
-        if (!client.timeline().isCurrent(opened.identity().clusterId())
-                || opened.sendReserved(new HeapBuffer(client.writer().memberList(true)), this) < 0) {
+        if (client.timeline().isCurrent(opened.identity())) {
+            new QuorumCheck(client, opened, false, () -> moveTo(opened)).start();
+        } else {
             opened.close();
         }
     }
 
-    @Override
-    public void onReply(long token, DirectBuffer buffer, int offset, int length) {
-        MemberConnection home = candidate;
-        ReplyReader reader = new ReplyReader(client.headers);
-        if (reader.leaderId(reader.begin(home.identity(), buffer, offset, length)) != 0) {
+    private void moveTo(MemberConnection home) {
+        if (client.timeline().isCurrent(home.identity())) { // it may have named its timeline only now
             client.endpoints.connected(
                     home.endpoint(), home.address(), home.identity().memberId());
             client.watch().moveTo(home.endpoint());
@@ -97,11 +90,6 @@ final class Homing implements ConnectionOwner, ReplyHandler {
             }
         }
         home.close();
-    }
-
-    @Override
-    public void onFailure(long token, ErrorCode code, Outcome outcome, String text) {
-        candidate.close();
     }
 
     @Override

@@ -92,7 +92,10 @@ public sealed class LeaseClient permits NamespacedLease {
             /** The renewals begin here, and not in a stage, which would wait for the application's callbacks. */
             @Override
             LeaseKeeping decode(ReplyReader reader, MessageSequence reply) {
-                LeaseKeeping keeping = keep(reader.leaseGrant(reply), sentNs, restoreCount, listener);
+                LeaseKeeping keeping = keep(reader.leaseGrant(reply), sentNs, listener);
+                if (restoreCount != client.restoreCount() && !client.timeline().isCurrent(reader.server())) {
+                    keeping.lose(Timeline.RESTORED);
+                }
                 var unused = whenComplete((result, failure) -> {
                     if (!keeping.equals(result)) { // the call was cancelled meanwhile
                         keeping.close();
@@ -104,14 +107,8 @@ public sealed class LeaseClient permits NamespacedLease {
         return client.start(call, callOptions);
     }
 
-    private LeaseKeeping keep(LeaseGrantResult granted, long sentNs, long restoreCount, LeaseListener listener) {
-        LeaseKeeping keeping =
-                renewals.keep(granted.leaseId(), sentNs + TimeUnit.SECONDS.toNanos(granted.ttl()), listener);
-        if (restoreCount != client.restoreCount()
-                && !client.timeline().isCurrent(granted.header().clusterId())) {
-            keeping.lose(Timeline.RESTORED);
-        }
-        return keeping;
+    private LeaseKeeping keep(LeaseGrantResult granted, long sentNs, LeaseListener listener) {
+        return renewals.keep(granted.leaseId(), sentNs + TimeUnit.SECONDS.toNanos(granted.ttl()), listener);
     }
 
     SteleClient owner() {

@@ -48,7 +48,16 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
     @Override
     public void onOpen(Network.Link opened, Network.Server server) {
         link = opened;
-        handler.onConnected(this, new ServerIdentity(server.clusterId(), server.memberId(), server.frameLengthMax()));
+        handler.onConnected(this, identityOf(server));
+    }
+
+    @Override
+    public void onTimeline(Network.Server server) {
+        handler.onTimeline(identityOf(server));
+    }
+
+    private static ServerIdentity identityOf(Network.Server server) {
+        return new ServerIdentity(server.clusterId(), server.memberId(), server.frameLengthMax(), server.timeline());
     }
 
     @Override

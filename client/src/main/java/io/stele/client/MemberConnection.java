@@ -44,7 +44,7 @@ final class MemberConnection implements ServerHandler {
     /** The connection and the identity are set before callers can see the connection. */
     private ServerConnection connection;
 
-    private ServerIdentity identity;
+    private volatile ServerIdentity identity;
     private ConnectionToken credentials;
     private volatile InetAddress address;
     private volatile ConnectionOwner owner;
@@ -357,6 +357,12 @@ final class MemberConnection implements ServerHandler {
     }
 
     @Override
+    public void onTimeline(ServerIdentity server) {
+        identity = server;
+        owner.onTimeline(this);
+    }
+
+    @Override
     public void onSending(long nowNs) {
         sendingNs = nowNs;
     }
@@ -449,7 +455,7 @@ final class MemberConnection implements ServerHandler {
             return;
         }
         if (isRaw) {
-            client.timeline().onRevision(identity.clusterId(), ReplyFields.revision(buffer, offset));
+            client.timeline().onRevision(identity, ReplyFields.revision(buffer, offset));
         }
         if (pending.isWrite()) {
             timeouts.onWritten();
@@ -480,7 +486,7 @@ final class MemberConnection implements ServerHandler {
         if (outcome == Outcome.APPLIED && handler instanceof Request call) {
             call.onRevision(writtenAt);
         } else if (outcome == Outcome.APPLIED) {
-            client.timeline().onRevision(identity.clusterId(), writtenAt);
+            client.timeline().onRevision(identity, writtenAt);
         }
         ApiError error = ErrorTexts.etcdError(text);
         if (isBehind) {

@@ -75,6 +75,11 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
         return messages.first(buffer, offset, length);
     }
 
+    /** The sender of the current reply. */
+    ServerIdentity server() {
+        return identity;
+    }
+
     /** Reads the stage timings at the end of a reply whose request asked for them. Errors have none. */
     void timings(DirectBuffer reply, int offset, int length) {
         int at = offset + length - TIMINGS_LENGTH;

@@ -231,7 +231,7 @@ final class Request implements ReplyHandler {
 
     /** The server has reached this revision, and has applied the request if that is a write. */
     void onRevision(long revision) {
-        client.timeline().onRevision(attempts.server().clusterId(), revision);
+        client.timeline().onRevision(attempts.server(), revision);
         if (body.isWrite()) {
             client.writeTrackers.onWritten(body.frame, 0, body.length(), revision);
         }

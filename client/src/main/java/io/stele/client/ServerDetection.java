@@ -136,6 +136,11 @@ final class ServerDetection implements ServerHandler {
     }
 
     @Override
+    public void onTimeline(ServerIdentity server) {
+        handler.onTimeline(server);
+    }
+
+    @Override
     public void onSending(long nowNs) {
         handler.onSending(nowNs);
     }

@@ -165,6 +165,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     private void onRestore() {
+        endpoints.onRestore();
         watch.onRestore();
         lease.onRestore();
     }

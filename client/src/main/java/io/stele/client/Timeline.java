@@ -1,14 +1,17 @@
 package io.stele.client;
 
 import io.stele.client.Request.Trait;
+import io.stele.protocol.TimelineMark;
+import io.stele.transport.dial.ServerIdentity;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects that the cluster no longer has the timeline that this client has seen, as after a restore.
+ * The timeline that this client has seen, and the rule for when it has ended: <em>a member serves another timeline,
+ * which does not continue this one from beyond the client's revision.</em> Only a take-over from etcd continues one.
  *
- * <p>A new cluster ID shows that at once. The ID stays the same when a snapshot is restored twice or the data
- * directories are wiped or rolled back, so each new connection also compares revisions. A member that lags reports a
- * low revision too; only a linearizable read proves that the revision went back.
+ * <p>A member names its timeline by its cluster ID and a {@link TimelineMark}, before any reply from it. etcd has only
+ * the ID, and a sole voter cannot know that its disk was rolled back. So each new connection also compares revisions. A
+ * member that lags reports a low revision too; only a linearizable read proves that the revision went back.
  */
 final class Timeline {
     static final String RESTORED = "stele: the cluster was restored or replaced";
@@ -19,7 +22,13 @@ final class Timeline {
 
     private final SteleClient client;
     private final Runnable onRestore;
-    private long clusterId;
+
+    /** A server of the current timeline; null before the first connection. */
+    private ServerIdentity known;
+
+    /** A server of the timeline before the last restore or recovery; or null. */
+    private ServerIdentity superseded;
+
     private volatile long highestRevision;
     private boolean isVerifying;
     private boolean mustVerifyAgain;
@@ -35,9 +44,28 @@ final class Timeline {
         return restoreCount;
     }
 
-    /** Whether requests currently go to this cluster. A watch on another would not match their results. */
-    synchronized boolean isCurrent(long otherClusterId) {
-        return clusterId == otherClusterId;
+    /** Whether requests currently go to this server's timeline. A watch on another would not match their results. */
+    synchronized boolean isCurrent(ServerIdentity server) {
+        return known != null && mayShareOrigin(known, server);
+    }
+
+    /** Whether the server is of the timeline that the client has left, as a member is that a recovery has given up. */
+    synchronized boolean isSuperseded(ServerIdentity server) {
+        return superseded != null
+                && server.timeline().originId() != 0
+                && server.clusterId() == superseded.clusterId()
+                && server.timeline().originId() == superseded.timeline().originId();
+    }
+
+    private static boolean mayShareOrigin(ServerIdentity one, ServerIdentity other) {
+        long originId = one.timeline().originId();
+        long otherId = other.timeline().originId();
+        return one.clusterId() == other.clusterId() && (originId == otherId || originId == 0 || otherId == 0);
+    }
+
+    /** A superseded timeline has shown that it has a quorum, so the operator has gone back to it. */
+    synchronized void forgetSuperseded() {
+        superseded = null;
     }
 
     /** Whether the client has reconnected and does not know yet if the cluster was restored meanwhile. */
@@ -51,31 +79,75 @@ final class Timeline {
     }
 
     /** Call before the application can see the revision. */
-    void onRevision(long otherClusterId, long revision) {
+    void onRevision(ServerIdentity server, long revision) {
         if (revision > highestRevision) {
-            raise(otherClusterId, revision);
+            raise(server, revision);
         }
     }
 
-    private synchronized void raise(long otherClusterId, long revision) {
-        if (clusterId == otherClusterId) {
+    private synchronized void raise(ServerIdentity server, long revision) {
+        if (isCurrent(server)) {
             highestRevision = Math.max(highestRevision, revision);
         }
     }
 
-    /** Call before a new connection carries requests. */
-    void onConnecting(long newClusterId) {
-        String evidence = null;
+    /** Call before the application can see any reply from this server. */
+    void onServer(ServerIdentity server) {
+        report(adopt(server));
+    }
+
+    /** Likewise for a server that the requests do not use, and that therefore cannot lead them to another origin. */
+    void onOtherServer(ServerIdentity server) {
+        String evidence;
         synchronized (this) {
-            if (clusterId != 0 && clusterId != newClusterId) {
-                evidence =
-                        "its ID changed from " + Long.toHexString(clusterId) + " to " + Long.toHexString(newClusterId);
-                highestRevision = 0;
-                restoreCount++;
-            }
-            clusterId = newClusterId;
+            evidence = isCurrent(server) ? adopt(server) : null;
         }
         report(evidence);
+    }
+
+    /** Returns the evidence for a restore, or null. */
+    private synchronized String adopt(ServerIdentity server) {
+        if (known == null || known.timeline().isPending()) {
+            highestRevision = isCurrent(server) ? highestRevision : 0;
+            known = server;
+            return null;
+        }
+        if (server.timeline().isPending()) {
+            return null;
+        }
+        boolean sharesOrigin = isCurrent(server);
+        String evidence = sharesOrigin ? evidenceOfJump(server.timeline()) : evidenceOfOtherOrigin(server);
+        if (evidence != null) {
+            superseded = sharesOrigin ? superseded : known;
+            highestRevision = 0;
+            restoreCount++;
+        }
+        if (evidence != null || !sharesOrigin || known.timeline().originId() == 0) {
+            known = server;
+        }
+        return evidence;
+    }
+
+    /** A member with an earlier start only lags. */
+    private String evidenceOfJump(TimelineMark next) {
+        return next.startRevision() > known.timeline().startRevision()
+                ? "it gave up writes, and continued at revision " + next.startRevision()
+                : null;
+    }
+
+    private String evidenceOfOtherOrigin(ServerIdentity server) {
+        TimelineMark next = server.timeline();
+        if (server.clusterId() == known.clusterId()) {
+            return "its timeline changed from "
+                    + Long.toHexString(known.timeline().originId()) + " to " + Long.toHexString(next.originId());
+        }
+        if (next.etcdClusterId() == 0 || next.etcdClusterId() != known.clusterId()) {
+            return "its ID changed from " + Long.toHexString(known.clusterId()) + " to "
+                    + Long.toHexString(server.clusterId());
+        }
+        return next.startRevision() < highestRevision
+                ? "it took over from etcd at revision " + next.startRevision() + ", but etcd had " + highestRevision
+                : null;
     }
 
     /** Checks, in the background, that the cluster has reached every revision seen so far. */

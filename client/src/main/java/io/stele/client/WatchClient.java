@@ -6,6 +6,7 @@ import io.stele.client.internal.GuardedFuture;
 import io.stele.client.internal.Scheduler;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.transport.dial.DialerContext;
+import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -285,7 +286,7 @@ public final class WatchClient implements AutoCloseable {
 
     private void endRestored() {
         new ArrayList<>(watches.values()).forEach(this::endIfRestored);
-        if (connection != null && connection.isOpen() && !timeline.isCurrent(connection.clusterId())) {
+        if (connection != null && connection.isOpen() && !timeline.isCurrent(connection.server())) {
             leave(connection, Timeline.RESTORED);
         }
     }
@@ -474,9 +475,20 @@ public final class WatchClient implements AutoCloseable {
         }
     }
 
-    /** Whether this cluster differs from the one that requests go to. If so, checks whether they missed a restore. */
-    boolean isOtherCluster(long clusterId) {
-        if (timeline.isCurrent(clusterId)) {
+    /** The member has named its timeline again. Its frames from that timeline follow. */
+    void onTimeline(WatchConnection source) {
+        if (isOtherTimeline(source.server())) {
+            leave(source, Timeline.RESTORED);
+            source.close(); // it may be the successor
+        } else {
+            timeline.onOtherServer(source.server());
+            endRestored();
+        }
+    }
+
+    /** Whether the server's timeline is not the one that requests go to. If so, checks if they missed a restore. */
+    boolean isOtherTimeline(ServerIdentity server) {
+        if (timeline.isCurrent(server)) {
             return false;
         }
         timeline.verify();

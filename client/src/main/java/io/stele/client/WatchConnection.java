@@ -120,8 +120,8 @@ final class WatchConnection implements ServerHandler {
         return address;
     }
 
-    long clusterId() {
-        return server.clusterId();
+    ServerIdentity server() {
+        return server;
     }
 
     @Override
@@ -222,7 +222,7 @@ final class WatchConnection implements ServerHandler {
     @Override
     public void onConnected(ServerConnection value, ServerIdentity identity) {
         connection = value;
-        if (client.isOtherCluster(identity.clusterId())) {
+        if (client.isOtherTimeline(identity)) {
             value.close();
             return;
         }
@@ -231,6 +231,14 @@ final class WatchConnection implements ServerHandler {
 
         client.opened(this);
         send();
+    }
+
+    @Override
+    public void onTimeline(ServerIdentity identity) {
+        if (isOpen()) {
+            server = identity;
+            client.onTimeline(this);
+        }
     }
 
     @Override
@@ -296,7 +304,7 @@ final class WatchConnection implements ServerHandler {
 
     private void onEvents(DirectBuffer buffer, int offset, int length) {
         frames.wrap(buffer, offset, length, server);
-        client.timeline().onRevision(server.clusterId(), ReplyFields.revision(buffer, offset));
+        client.timeline().onRevision(server, ReplyFields.revision(buffer, offset));
         for (int i = 0; i < frames.watchCount(); i++) {
             Watch watch = client.find(frames.watchId(i));
             if (watch != null) {
@@ -315,9 +323,9 @@ final class WatchConnection implements ServerHandler {
         Request request = takeInFlight(buffer, offset);
         hasCreated = true;
         client.onServed();
-        client.timeline().onRevision(server.clusterId(), revision);
+        client.timeline().onRevision(server, revision);
         if (request instanceof Create create && create.isAwaited()) {
-            if (create.watch.nextRevision() == 0 && client.timeline().isCurrent(server.clusterId())) {
+            if (create.watch.nextRevision() == 0 && client.timeline().isCurrent(server)) {
                 create.watch.restoreCount = client.timeline().restoreCount();
             }
             client.guarded(create.watch, () -> create.watch.onCreated(revision));
@@ -360,7 +368,7 @@ final class WatchConnection implements ServerHandler {
         WatchProgress reached = new WatchProgress(progress.revision(), progress.synced() != 0);
         Header upTo = new Header(server.clusterId(), server.memberId(), progress.revision(), progress.raftTerm());
         long watchId = progress.watchId();
-        client.timeline().onRevision(server.clusterId(), upTo.revision());
+        client.timeline().onRevision(server, upTo.revision());
         if (progress.correlationId() == 0) {
             Watch watch = client.find(watchId);
             if (watch != null) {

@@ -8,6 +8,7 @@ import io.stele.protocol.ApiError;
 import io.stele.protocol.HeapBuffer;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.RequestFrame;
+import io.stele.protocol.TimelineMark;
 import io.stele.protocol.codec.ErrorReplyEncoder;
 import io.stele.protocol.codec.KeyValueEncoder;
 import io.stele.protocol.codec.LeaseKeepAliveReplyEncoder;
@@ -52,6 +53,8 @@ final class ModelCluster implements Scheduler {
         final int id;
         long term = 1;
         long revision = 100;
+        long clusterId = 7;
+        TimelineMark timeline = new TimelineMark(1, 0, 0, false);
 
         // One way, to the client and to the leader:
         long delayNs = 10 * MS;
@@ -261,7 +264,7 @@ final class ModelCluster implements Scheduler {
             after(2 * node.delayNs + node.handshakeNs, () -> {
                 Wire wire = new Wire(node, receiver);
                 wires.add(wire);
-                receiver.onOpen(wire, new Network.Server(7, node.id, 1 << 20));
+                receiver.onOpen(wire, wire.identity());
             });
         }
 
@@ -295,10 +298,16 @@ final class ModelCluster implements Scheduler {
         private long busyNs;
         private boolean needsQuorum;
         private boolean isForgotten;
+        private TimelineMark told;
 
         Wire(Node node, Network.Receiver receiver) {
             this.node = node;
             this.receiver = receiver;
+        }
+
+        Network.Server identity() {
+            told = node.timeline;
+            return new Network.Server(node.clusterId, node.id, 1 << 20, told);
         }
 
         @Override
@@ -329,6 +338,7 @@ final class ModelCluster implements Scheduler {
         }
 
         private void transmit(HeapBuffer reply, int length) {
+            Network.Server news = node.timeline.equals(told) || node.timeline.isPending() ? null : identity();
             valueCount += RequestFrame.templateId(reply, 0) == RangeReplyDecoder.TEMPLATE_ID ? 1 : 0;
             for (int left = length; left > 0; left -= PIECE_LENGTH) {
                 boolean isLast = left <= PIECE_LENGTH;
@@ -336,6 +346,9 @@ final class ModelCluster implements Scheduler {
                         + (bytesPerSecond == 0 ? 0 : Math.min(left, PIECE_LENGTH) * MS * 1000 / bytesPerSecond);
                 replyNs = Math.max(replyNs, busyNs + node.delayNs);
                 after(replyNs - nowNs, () -> {
+                    if (wires.contains(this) && isLast && news != null) {
+                        receiver.onTimeline(news);
+                    }
                     if (wires.contains(this) && isLast) {
                         receiver.onReply(reply, 0, length);
                     } else if (wires.contains(this)) {

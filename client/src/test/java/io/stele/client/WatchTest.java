@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.SteleException.Status;
 import io.stele.protocol.HeapBuffer;
+import io.stele.protocol.TimelineMark;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.WatchEventEncoder;
 import io.stele.protocol.codec.WatchEventsEncoder;
@@ -47,7 +48,7 @@ final class WatchTest {
                     .limit();
         }
         WatchFrames frame = new WatchFrames();
-        frame.wrap(buffer, 0, limit, new ServerIdentity(1, 1, limit));
+        frame.wrap(buffer, 0, limit, new ServerIdentity(1, 1, limit, TimelineMark.UNKNOWN));
         return frame;
     }
 

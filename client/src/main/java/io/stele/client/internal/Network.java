@@ -1,5 +1,6 @@
 package io.stele.client.internal;
 
+import io.stele.protocol.TimelineMark;
 import org.agrona.DirectBuffer;
 
 /**
@@ -10,7 +11,12 @@ import org.agrona.DirectBuffer;
  */
 public interface Network extends EventLoop {
     /** What a server says of itself when a connection opens. */
-    record Server(long clusterId, long memberId, int frameLengthMax) {}
+    record Server(long clusterId, long memberId, int frameLengthMax, TimelineMark timeline) {
+        /** A server that names no timeline. */
+        public Server(long clusterId, long memberId, int frameLengthMax) {
+            this(clusterId, memberId, frameLengthMax, TimelineMark.UNKNOWN);
+        }
+    }
 
     /** One open connection. */
     interface Link {
@@ -40,6 +46,9 @@ public interface Network extends EventLoop {
     /** Receives the events of one connection. */
     interface Receiver {
         void onOpen(Link link, Server server);
+
+        /** See {@link io.stele.transport.dial.ServerHandler#onTimeline}. */
+        default void onTimeline(Server server) {}
 
         /** One reply frame, valid only during the call. */
         void onReply(DirectBuffer buffer, int offset, int length);

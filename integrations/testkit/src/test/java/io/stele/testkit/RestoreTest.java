@@ -87,6 +87,26 @@ final class RestoreTest {
         }
     }
 
+    /** The member keeps its cluster ID, and its revision rises. */
+    @Test
+    void shouldNoticeARecovery(@TempDir Path directory) throws Exception {
+        Path data = directory.resolve("data");
+        try (EmbeddedStele stele = EmbeddedStele.start(1, "--data-dir=" + data, "--force-new-cluster");
+                SteleClient client = stele.connect()) {
+            Witness witness = new Witness(client);
+            long clusterId = client.blocking().get("k").header().clusterId();
+
+            stele.stop(0);
+            Files.delete(data.resolve("force-new-cluster.used"));
+            stele.restartStopped();
+
+            assertEquals(clusterId, client.blocking().get("k").header().clusterId());
+            assertEquals(1, client.restoreCount());
+            assertTrue(witness.end.join().isRestore());
+            assertTrue(witness.session.lost().join().contains("restored"));
+        }
+    }
+
     @Test
     void shouldTellARevisionThatWentBackFromARestart(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("data");

@@ -301,6 +301,7 @@ final class Commands {
     /** Raises the revision as {@link MachineRestore} does in a stopped state, but keeps the members. */
     private void jumpRevision() {
         space.jump(sequence.decode(new RevisionJumpRequestDecoder()).amount());
+        metadata.timelineStart(0, space.revision());
         ApiError refusal = compactor.compact(space.revision());
         assert refusal == null : refusal;
         tokens.removeAll();

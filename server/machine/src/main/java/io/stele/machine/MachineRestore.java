@@ -60,6 +60,7 @@ public final class MachineRestore {
     public static void bump(PageStore store, long revisionBump, boolean marksCompacted) {
         MachineMetadata metadata = new MachineMetadata(store.userMetadata());
         metadata.revision(Math.addExact(metadata.revision(), revisionBump));
+        metadata.timelineStart(0, 0);
         if (marksCompacted) {
             metadata.compactRevision(metadata.revision());
         }

@@ -79,6 +79,12 @@ public interface MachineView {
     /** All zero unless the cluster follows etcd. */
     FollowState followState();
 
+    /** See {@link io.stele.protocol.TimelineMark#startRevision}. */
+    long startRevision();
+
+    /** See {@link io.stele.protocol.TimelineMark#etcdClusterId}. */
+    long etcdClusterId();
+
     /** The announced downgrade target. */
     DowngradeView downgrade();
 

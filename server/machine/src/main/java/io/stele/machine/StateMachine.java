@@ -240,6 +240,16 @@ public final class StateMachine implements MachineView {
     }
 
     @Override
+    public long startRevision() {
+        return state.metadata.startRevision();
+    }
+
+    @Override
+    public long etcdClusterId() {
+        return state.metadata.etcdClusterId();
+    }
+
+    @Override
     public boolean followsEtcd() {
         return state.metadata.followsEtcd();
     }

@@ -66,6 +66,10 @@ final class ContinueTest {
         assertEquals("none", member(0).getNow("lost", false));
         assertRefused(newest, "has a leader");
         assertTrue(newest.machine().revision() < 2 * BUMP);
+        for (Member member : cluster.members) {
+            assertEquals(
+                    member.machine().compactRevision(), member.host.timeline().startRevision());
+        }
 
         newest.kill();
         cluster.others(newest).forEach(Member::killAndStart);

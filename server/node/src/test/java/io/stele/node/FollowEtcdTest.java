@@ -21,6 +21,7 @@ import io.stele.node.SimCluster.Member;
 import io.stele.node.snapshot.MemberDirectory;
 import io.stele.node.state.NodeIdentity;
 import io.stele.protocol.ApiError;
+import io.stele.protocol.TimelineMark;
 import io.stele.protocol.codec.AuthChange;
 import io.stele.protocol.codec.FollowAction;
 import io.stele.protocol.codec.FollowRequestEncoder;
@@ -95,6 +96,23 @@ final class FollowEtcdTest {
         for (Member member : cluster.members) {
             cluster.until("it serves", () -> !member.node.status().followsEtcd());
             assertNull(asClient(member, AuthRequests.of(Request.put("k", "v"))));
+        }
+    }
+
+    @Test
+    void shouldNameTheEtcdWhoseTimelineItContinuesOnceItServes() {
+        cluster.until("the level is raised", () -> cluster.leader().machine().featureLevel() == FeatureLevel.CURRENT);
+        assertEquals(OK, changes(cluster.leader(), 2, put("k", 1, 2, 0)));
+        assertEquals(OK, send(cluster.leader(), FollowAction.REPORT, 2, new byte[] {1, 2, 0, 0, 0, 0, 0, 0}));
+        assertEquals(OK, send(cluster.leader(), FollowAction.REPORT, 0));
+        cluster.members.forEach(member -> assertEquals(TimelineMark.PENDING, member.host.timeline()));
+
+        assertEquals(OK, send(cluster.leader(), FollowAction.SERVE, 2));
+        TimelineMark served = new TimelineMark(cluster.leader().host.timeline().originId(), 2, 0x201, false);
+        assertTrue(served.originId() > 0);
+        cluster.follower().killAndStart();
+        for (Member member : cluster.members) {
+            cluster.until("it names the timeline", () -> member.host.timeline().equals(served));
         }
     }
 

@@ -138,7 +138,7 @@ public final class Follower implements AutoCloseable {
                     + " and " + revision + "), so one of them was restored, or this is another etcd" + BEGIN_AGAIN);
         }
         long compactRevision = etcd.get().compactRevision(before.compactRevision());
-        SteleMember.State now = stele.get().call(FollowAction.REPORT, revision);
+        SteleMember.State now = stele.get().report(revision, etcd.get().clusterId());
         if (watchedRevision == 0) { // an open watch may still deliver what is compacted; if not, it ends
             if (compactRevision > now.revision() + 1) {
                 throw new KeySourceException("etcd has compacted its history up to revision " + compactRevision

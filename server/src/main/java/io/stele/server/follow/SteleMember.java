@@ -25,6 +25,7 @@ import io.stele.transport.source.SourceKey;
 import io.stele.transport.tls.TlsContext;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -92,6 +93,14 @@ final class SteleMember implements AutoCloseable {
     State call(FollowAction action, long number) throws IOException {
         awaitReplies();
         send(action, number, 0, false, NOTHING);
+        return awaitReplies();
+    }
+
+    /** Reports etcd's revision, and its ID, by which its Java clients know that Stele continues their timeline. */
+    State report(long revision, long clusterId) throws IOException {
+        awaitReplies();
+        ByteBuffer records = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        send(FollowAction.REPORT, revision, 0, false, records.putLong(clusterId).array());
         return awaitReplies();
     }
 

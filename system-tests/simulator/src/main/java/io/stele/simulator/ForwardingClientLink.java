@@ -1,5 +1,6 @@
 package io.stele.simulator;
 
+import io.stele.protocol.TimelineMark;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
@@ -17,6 +18,11 @@ public class ForwardingClientLink implements ClientLink {
     @Override
     public int poll(ClientHandler handler, int limit) {
         return link.poll(handler, limit);
+    }
+
+    @Override
+    public void reportTimeline(TimelineMark timeline) {
+        link.reportTimeline(timeline);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.stele.protocol.RequestFrame;
+import io.stele.protocol.TimelineMark;
 import io.stele.protocol.TraceParent;
 import io.stele.protocol.TracedFrame;
 import io.stele.protocol.codec.ClientHelloDecoder;
@@ -84,6 +85,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     /** The sender of the last request in the node's queue. */
     private Caller queuedCaller;
+
+    /** What the client was last told; null if it has not asked. */
+    private TimelineMark timeline;
 
     private int clientFrameLengthMax;
     private long requestCount;
@@ -308,11 +312,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             loop.block(this);
             return false;
         }
+        timeline = loop.handshakes().asksForTimeline(view) ? link.timeline() : null;
         in.skipBytes(LENGTH_LENGTH + length);
         state = State.OPEN;
         isRegistered = true;
         loop.enqueued();
-        channel.writeAndFlush(loop.handshakes().serverHello(channel.alloc()));
+        channel.writeAndFlush(loop.handshakes().serverHello(channel.alloc(), timeline));
         return true;
     }
 
@@ -537,6 +542,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private void beforeWrite() {
         if (!isWriting()) {
             lastWriteNs = loop.nowNs();
+        }
+        if (timeline != null) {
+            tellTimeline(link.timeline());
+        }
+    }
+
+    /** A member that stops serving keeps what it has told, because its earlier replies may still follow. */
+    @SuppressWarnings("ReferenceEquality") // the node reports only changes
+    private void tellTimeline(TimelineMark current) {
+        if (current != timeline && !current.isPending() && state == State.OPEN) {
+            timeline = current;
+            channel.write(loop.handshakes().serverHello(channel.alloc(), current));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.stele.transport.client;
 
+import io.stele.protocol.TimelineMark;
 import org.agrona.DirectBuffer;
 
 /**
@@ -114,6 +115,9 @@ public interface ClientLink extends AutoCloseable {
 
     /** Reports the leader that the member knows of, or 0, for {@link LocalLink#leaderId}. */
     default void reportLeader(long memberId) {}
+
+    /** Reports a change of the timeline that the member serves. Call before any reply from it is sent. */
+    default void reportTimeline(TimelineMark timeline) {}
 
     /**
      * Reports how many writes the log or the leader has answered. While that rises, the link tells the clients that it

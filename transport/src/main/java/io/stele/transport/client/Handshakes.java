@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.RequestFrame;
+import io.stele.protocol.TimelineMark;
 import io.stele.protocol.codec.BusyEncoder;
 import io.stele.protocol.codec.ClientHelloDecoder;
 import io.stele.protocol.codec.GoodbyeEncoder;
@@ -47,6 +48,12 @@ final class Handshakes {
         return helloDecoder.wrapAndApplyHeader(frame, 0, headerDecoder);
     }
 
+    /** Whether the frame, which is a ClientHello, asks for the member's timeline. */
+    boolean asksForTimeline(DirectBuffer frame) {
+        return headerDecoder.wrap(frame, 0).blockLength() > ClientHelloDecoder.BLOCK_LENGTH
+                && frame.getByte(MessageHeaderDecoder.ENCODED_LENGTH + ClientHelloDecoder.BLOCK_LENGTH) == 1;
+    }
+
     /** The token of a hello whose client name has been read or skipped. */
     static String token(ClientHelloDecoder hello) {
         byte[] token = new byte[hello.credentialsLength()];
@@ -73,8 +80,14 @@ final class Handshakes {
                 : timeoutDecoder.wrapAndApplyHeader(frame, 0, headerDecoder);
     }
 
-    ByteBuf serverHello(ByteBufAllocator allocator) {
+    /** The timeline is null for a client that has not asked for it. */
+    ByteBuf serverHello(ByteBufAllocator allocator, TimelineMark timeline) {
         ServerHelloEncoder encoder = new ServerHelloEncoder().wrapAndApplyHeader(buffer, 0, headerEncoder);
+        if (timeline != null) {
+            timeline.write(buffer, encoder.limit());
+            encoder.limit(encoder.limit() + TimelineMark.LENGTH);
+            headerEncoder.blockLength(ServerHelloEncoder.BLOCK_LENGTH + TimelineMark.LENGTH);
+        }
         encoder.wireVersion(ServerHelloEncoder.SCHEMA_VERSION)
                 .clusterId(context.clusterId)
                 .memberId(context.memberId)

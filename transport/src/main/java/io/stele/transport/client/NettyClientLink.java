@@ -8,6 +8,7 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ManualIoEventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.stele.protocol.SendResult;
+import io.stele.protocol.TimelineMark;
 import io.stele.protocol.codec.GoodbyeReason;
 import io.stele.transport.platform.SocketWatch;
 import io.stele.transport.socket.NetworkThreads;
@@ -56,6 +57,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private volatile IoReader.Factory readers;
 
     private volatile long leaderId;
+    private volatile TimelineMark timeline = TimelineMark.PENDING;
 
     private volatile boolean requiresAuthentication;
 
@@ -289,6 +291,15 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         if (leaderId != memberId) {
             leaderId = memberId;
         }
+    }
+
+    @Override
+    public void reportTimeline(TimelineMark value) {
+        timeline = value;
+    }
+
+    TimelineMark timeline() {
+        return timeline;
     }
 
     @Override

@@ -40,8 +40,11 @@ final class ClientHandshake {
 
     static ByteBuf clientHello(ByteBufAllocator allocator, int frameLengthMax, String clientName, String token) {
         MutableDirectBuffer message = new HeapBuffer();
-        ClientHelloEncoder encoder =
-                new ClientHelloEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
+        MessageHeaderEncoder header = new MessageHeaderEncoder();
+        ClientHelloEncoder encoder = new ClientHelloEncoder().wrapAndApplyHeader(message, 0, header);
+        message.putByte(encoder.limit(), (byte) 1); // asks for the member's timeline
+        encoder.limit(encoder.limit() + 1);
+        header.blockLength(ClientHelloEncoder.BLOCK_LENGTH + 1);
         encoder.wireVersion(ClientHelloEncoder.SCHEMA_VERSION).frameLengthMax(frameLengthMax);
         byte[] credentials = token.getBytes(UTF_8);
         encoder.clientName(clientName).putCredentials(credentials, 0, credentials.length);

@@ -18,6 +18,9 @@ public interface ServerHandler {
     /** The handshake is done: requests may be sent. */
     void onConnected(ServerConnection connection, ServerIdentity server);
 
+    /** The replies that follow are from this timeline, which may be another than before. */
+    default void onTimeline(ServerIdentity server) {}
+
     /** A batch of {@link #onSent} calls begins at this {@link System#nanoTime}. */
     default void onSending(long nowNs) {}
 

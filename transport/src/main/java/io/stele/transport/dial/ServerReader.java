@@ -12,6 +12,7 @@ import io.stele.protocol.MalformedMessageException;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.RequestFrame;
+import io.stele.protocol.TimelineMark;
 import io.stele.protocol.codec.BusyDecoder;
 import io.stele.protocol.codec.GoodbyeDecoder;
 import io.stele.protocol.codec.GoodbyeReason;
@@ -210,7 +211,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         }
         if (isOpen && templateId == BusyDecoder.TEMPLATE_ID) {
             handler.onBusy();
-        } else if (isOpen) {
+        } else if (isOpen && templateId != ServerHelloDecoder.TEMPLATE_ID) {
             while (sequence.next()) {
                 // next() validates each message's lengths before the handler decodes it
             }
@@ -236,8 +237,16 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
             fail(channelContext, FrameDescriptor.serverTooOld(hello.serverVersion()), false);
             return;
         }
-        isOpen = true;
-        connection.open(new ServerIdentity(clusterId, memberId, frameLengthMax));
+        TimelineMark timeline = headerDecoder.blockLength() < ServerHelloDecoder.BLOCK_LENGTH + TimelineMark.LENGTH
+                ? TimelineMark.UNKNOWN
+                : TimelineMark.read(view, MessageHeaderDecoder.ENCODED_LENGTH + ServerHelloDecoder.BLOCK_LENGTH);
+        ServerIdentity server = new ServerIdentity(clusterId, memberId, frameLengthMax, timeline);
+        if (isOpen) {
+            handler.onTimeline(server);
+        } else {
+            isOpen = true;
+            connection.open(server);
+        }
     }
 
     private void fail(ChannelHandlerContext channelContext, String text, boolean isRejection) {

@@ -23,6 +23,9 @@ public interface SourceMember extends AutoCloseable {
     /** The newest revision. The read is linearizable, so the member's later answers are at least as new. */
     long revision() throws IOException;
 
+    /** As of the last {@link #revision}. */
+    long clusterId();
+
     Auth auth() throws IOException;
 
     /** The revision of the last compaction, or {@code known} if none is later. */

@@ -69,6 +69,7 @@ final class EtcdMember implements SourceMember {
     private final EtcdConnection connection;
     private boolean hasLoggedIn;
     private BlockingClientCall<WatchRequest, WatchResponse> watch;
+    private long clusterId;
     private long nextRevision;
     private boolean isFragmented;
 
@@ -88,7 +89,14 @@ final class EtcdMember implements SourceMember {
                 .setCountOnly(true)
                 .setRevision(revision)
                 .build();
-        return call(KVGrpc.getRangeMethod(), request).getHeader().getRevision();
+        var header = call(KVGrpc.getRangeMethod(), request).getHeader();
+        clusterId = header.getClusterId();
+        return header.getRevision();
+    }
+
+    @Override
+    public long clusterId() {
+        return clusterId;
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.stele.protocol.codec.FollowAction;
 import io.stele.protocol.codec.FollowRequestDecoder;
 import io.stele.protocol.codec.PermissionType;
 import io.stele.storage.page.PageStore;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -75,7 +76,7 @@ public final class FollowOperations {
         byte[] last = new byte[request.recordsLength()];
         request.getRecords(last, 0, last.length);
         return switch (request.action()) {
-            case REPORT -> report(number);
+            case REPORT -> report(number, last);
             case CHANGES -> {
                 if (number != revision + 1) {
                     yield number <= revision ? null : ApiError.FOLLOW_OUT_OF_ORDER;
@@ -94,9 +95,12 @@ public final class FollowOperations {
         return FollowRecords.accessNumber(targets.authTable.revision(), targets.authTable.isEnabled());
     }
 
-    private ApiError report(long etcdRevision) {
+    private ApiError report(long etcdRevision, byte[] clusterId) {
         if (etcdRevision > 0) {
             metadata.etcdReport(etcdRevision, request.timeMs());
+        }
+        if (clusterId.length == Long.BYTES) {
+            metadata.timelineStart(new UnsafeBuffer(clusterId).getLong(0, ByteOrder.LITTLE_ENDIAN), 0);
         }
         return null;
     }
@@ -105,6 +109,7 @@ public final class FollowOperations {
         stored.removeAll(FollowAction.CHANGES);
         stored.removeAll(FollowAction.ACCESS);
         metadata.followsEtcd(false);
+        metadata.timelineStart(metadata.etcdClusterId(), targets.space.revision());
         return null;
     }
 

@@ -21,9 +21,9 @@ import org.agrona.MutableDirectBuffer;
  *   | installedIndex| indexBytes    | indexDropRev  | compactedBytes| purgeRevision | replyBytes |
  *   +---------------+---------------+---------------+---------------+---------------+------------+
  *   88              96              104             112             120             128          136
- *   | followsEtcd   | etcdRevision  | reportTimeMs  |
- *   +---------------+---------------+---------------+
- *   136             144             152             160
+ *   | followsEtcd   | etcdRevision  | reportTimeMs  | etcdClusterId | startRevision |
+ *   +---------------+---------------+---------------+---------------+---------------+
+ *   136             144             152             160             168             176
  * </pre>
  *
  * <p>format: six bytes of magic, then the cluster's feature level plus 1, so that a release refuses newer state.
@@ -40,6 +40,8 @@ import org.agrona.MutableDirectBuffer;
  *
  * <p>followsEtcd: 1 while the cluster follows etcd. etcdRevision and reportTimeMs: the last report of etcd's revision.
  * All are 0 below feature level 7.
+ *
+ * <p>etcdClusterId and startRevision: see {@link io.stele.protocol.TimelineMark}. Both are 0 below feature level 8.
  */
 public final class MachineMetadata {
     /** The highest feature level whose state this build can read. */
@@ -50,6 +52,9 @@ public final class MachineMetadata {
 
     /** From this level on, a put leaves out the link to a key's first version, where it would have to read for it. */
     public static final int SPARSE_ANCHORS_LEVEL = 7;
+
+    /** From this level on, the state records where its timeline began, if that was not with its origin. */
+    private static final int TIMELINE_START_LEVEL = 8;
 
     /** The feature level that brought value extents, and with them the tree {@link TreeIds#COMPACTED}. */
     public static final int VALUE_EXTENTS_LEVEL = 3;
@@ -76,6 +81,8 @@ public final class MachineMetadata {
     private static final int FOLLOWS_ETCD = 136;
     private static final int ETCD_REVISION = 144;
     private static final int REPORT_TIME_MS = 152;
+    private static final int ETCD_CLUSTER_ID = 160;
+    private static final int START_REVISION = 168;
 
     private static final long FIRST_REVISION = 1;
     private static final long NEVER_COMPACTED = -1;
@@ -261,6 +268,22 @@ public final class MachineMetadata {
     public void etcdReport(long etcdRevision, long timeMs) {
         put(ETCD_REVISION, etcdRevision);
         put(REPORT_TIME_MS, timeMs);
+    }
+
+    public long etcdClusterId() {
+        return at(ETCD_CLUSTER_ID);
+    }
+
+    public long startRevision() {
+        return at(START_REVISION);
+    }
+
+    /** Has no effect below feature level 8, where not every member would record it. */
+    public void timelineStart(long etcdClusterId, long revision) {
+        if (featureLevel() >= TIMELINE_START_LEVEL) {
+            put(ETCD_CLUSTER_ID, etcdClusterId);
+            put(START_REVISION, revision);
+        }
     }
 
     private long at(int offset) {

@@ -23,6 +23,7 @@ public final class ViewPublisher {
     private final RaftStatus raft;
     private final StateView state;
     private final BooleanSupplier servesAsFollower;
+    private final Runnable publishTimeline;
 
     private volatile PublishedView view;
     private MachineView machine;
@@ -30,7 +31,9 @@ public final class ViewPublisher {
     private long accessChangeCount;
     private boolean mayPermit;
 
-    public ViewPublisher(ReplicatedLog log, StateView state, BooleanSupplier servesAsFollower) {
+    public ViewPublisher(
+            ReplicatedLog log, StateView state, BooleanSupplier servesAsFollower, Runnable publishTimeline) {
+        this.publishTimeline = publishTimeline;
         this.servesAsFollower = servesAsFollower;
         this.log = log;
         this.state = state;
@@ -67,6 +70,7 @@ public final class ViewPublisher {
 
     /** Publishes the applied state, between two entries. */
     public void publishState() {
+        publishTimeline.run();
         MachineView current = state.machine();
         long changeCount = current.authorizer().changeCount() + current.tokens().changeCount();
         boolean isOpen = log.authFloor().isReachedBy(current)

@@ -45,6 +45,7 @@ final class CatchUp {
     private final StateView state;
     private final Responder responder;
     private final Consumer<Envelope> submit;
+    private final Runnable onDone;
     private final ReadBarrier barrier;
     private final LeaderlessErrors leaderless;
     private final Router router = new Router();
@@ -64,6 +65,7 @@ final class CatchUp {
             StateView state,
             Responder responder,
             Consumer<Envelope> submit,
+            Runnable onDone,
             long retryNs,
             long nowNs) {
         this.log = log;
@@ -72,13 +74,21 @@ final class CatchUp {
         this.state = state;
         this.responder = responder;
         this.submit = submit;
+        this.onDone = onDone;
         this.retryNs = retryNs;
         barrier = new ReadBarrier(responder, submit);
         leaderless = new LeaderlessErrors(responder);
         commitIndexAtStart = raft.commitIndex();
         lastIndexAtStart = log.appendedIndex();
         nextReadNs = nowNs;
+        checkState();
+    }
+
+    private void checkState() {
         isDone = hasState();
+        if (isDone) {
+            onDone.run();
+        }
     }
 
     /** Once true, it stays so. */
@@ -113,7 +123,7 @@ final class CatchUp {
         if (isDone) {
             return 0;
         }
-        isDone = hasState();
+        checkState();
         if (isDone && isReading) {
             LOG.info(
                     "this member has caught up with its cluster at revision {}, and serves clients",

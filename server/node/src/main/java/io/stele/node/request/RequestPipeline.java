@@ -124,7 +124,9 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 time.source(),
                 diagnostics.requestObserver(connections));
         replica = new ReplicaLag(config, raft, state, new ReadBarrier(responder, this::submit), time.source());
-        catchUp = new CatchUp(log, state, responder, this::submit, config.heartbeatNs(), time.nanoTime());
+        ServedTimeline timeline = new ServedTimeline(clients, log, state);
+        catchUp = new CatchUp(
+                log, state, responder, this::submit, timeline::onCaughtUp, config.heartbeatNs(), time.nanoTime());
         admission = new Admission(raft, state, config.server().maxRequestBytes(), responder, replica, catchUp);
 
         access = new AccessControl(config, clients::onAuthenticated, log, state, responder, time, this::submit);
@@ -167,7 +169,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 config,
                 state,
                 time);
-        views = new ViewPublisher(log, state, admission::servesAsFollower);
+        views = new ViewPublisher(log, state, admission::servesAsFollower, timeline::update);
         ioThreads = new IoThreadReads(readerContext(config), state, access, usage, connections, diagnostics, time);
         clients.readOnIoThreads(ioThreads);
     }

@@ -9,6 +9,7 @@ import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.LineageRequestDescriptor;
 import io.stele.node.lineage.MemberTimeline;
 import io.stele.node.state.NodeIdentity;
+import io.stele.protocol.TimelineMark;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.InitialMember;
 import io.stele.storage.file.FileStore;
@@ -258,6 +259,11 @@ public final class SimHost {
     /** See {@link SimClientLink#copyLentValuesOn}. Lasts until the process ends. */
     public void copyLentValuesOn(Executor executor) {
         clients.copyLentValuesOn(executor);
+    }
+
+    /** See {@link SimClientLink#timeline}. */
+    public TimelineMark timeline() {
+        return clients.timeline();
     }
 
     /** See {@link SimClientLink#runIoThread}. */

@@ -4,6 +4,7 @@ import io.stele.protocol.MalformedMessageException;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.SendResult;
+import io.stele.protocol.TimelineMark;
 import io.stele.protocol.codec.GoodbyeReason;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
@@ -63,6 +64,7 @@ public final class SimClientLink implements ClientLink {
     private long timeoutNs;
     private long spentNs;
     private Caller caller = Caller.ANONYMOUS;
+    private TimelineMark timeline = TimelineMark.PENDING;
 
     /** The limits are per connection: unanswered requests, and bytes of unsent replies. */
     public SimClientLink(int inFlightMax, long queueBytesMax) {
@@ -77,6 +79,16 @@ public final class SimClientLink implements ClientLink {
         connected.add(client);
         events.add(new Event(Kind.CONNECTED, client, null, null, 0, 0, 0));
         return client;
+    }
+
+    @Override
+    public void reportTimeline(TimelineMark value) {
+        timeline = value;
+    }
+
+    /** What a client that asks is told. */
+    public TimelineMark timeline() {
+        return timeline;
     }
 
     @Override

@@ -1,0 +1,59 @@
+package io.stele.node.request;
+
+import io.stele.machine.MachineView;
+import io.stele.node.log.ReplicatedLog;
+import io.stele.node.state.StateView;
+import io.stele.protocol.TimelineMark;
+import io.stele.storage.wal.ClusterOrigin;
+import io.stele.transport.client.ClientLink;
+
+/** Tells the clients' link which timeline this member serves, so that clients notice a restore or a recovery. */
+final class ServedTimeline {
+    private final ClientLink clients;
+    private final ReplicatedLog log;
+    private final StateView state;
+    private TimelineMark reported = TimelineMark.PENDING;
+    private boolean hasCaughtUp;
+
+    ServedTimeline(ClientLink clients, ReplicatedLog log, StateView state) {
+        this.clients = clients;
+        this.log = log;
+        this.state = state;
+    }
+
+    /** Call before the member serves its first client. */
+    void onCaughtUp() {
+        hasCaughtUp = true;
+        update();
+    }
+
+    /** Call after each entry, before a client can learn of it, and in each duty cycle. */
+    void update() {
+        MachineView machine = state.machine();
+        if (!hasCaughtUp || !state.serves() || machine.followsEtcd()) {
+            if (!reported.isPending()) {
+                report(TimelineMark.PENDING);
+            }
+            return;
+        }
+        long originId = idOf(log.origin());
+        if (reported.isPending()
+                || reported.originId() != originId
+                || reported.startRevision() != machine.startRevision()) {
+            report(new TimelineMark(originId, machine.startRevision(), machine.etcdClusterId(), false));
+        }
+    }
+
+    private static long idOf(ClusterOrigin origin) {
+        return switch (origin.status()) {
+            case LEGACY -> TimelineMark.LEGACY_ORIGIN_ID;
+            case PROVISIONAL -> 0;
+            case SETTLED -> origin.id();
+        };
+    }
+
+    private void report(TimelineMark timeline) {
+        reported = timeline;
+        clients.reportTimeline(timeline);
+    }
+}
