@@ -9,11 +9,11 @@ import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.PutOptions;
+import io.stele.client.ResultCompactedException;
 import io.stele.client.SteleException;
+import io.stele.client.TxnResult;
 import io.stele.client.internal.ConflictBackoff;
 import io.stele.client.internal.Scheduler;
-import io.stele.protocol.ApiError;
-import io.stele.protocol.ErrorTexts;
 import io.stele.protocol.codec.CompareResult;
 import io.stele.protocol.codec.ErrorCode;
 import java.util.ArrayList;
@@ -37,8 +37,9 @@ import java.util.function.Function;
  * <p>This is also where recipes combine. A lock, a leadership or a shard guards the transaction through {@link
  * #require}, and {@link WorkQueue#put(Stm, Bytes)} and {@link WorkQueue.Reservation#acknowledge(Stm)} join it.
  *
- * <p>The commit compares each key that the function has used, and the server allows 128 comparisons and 128 writes by
- * default. A function that only reads has no such limit. An instance belongs to the thread that runs the function.
+ * <p>The commit compares each key, prefix and condition that the function has used, and the server allows 128
+ * comparisons and 128 writes by default. A function that only reads has no such limit, except with {@link
+ * Isolation#REPEATABLE_READS}. An instance belongs to the thread that runs the function.
  */
 public final class Stm {
     /** The isolation level, as in etcd's STM. */
@@ -61,12 +62,13 @@ public final class Stm {
 
     private final ClientView client;
     private final Isolation isolation;
+    private final long restoreCount;
 
-    /** The pairs as they were read; null for a key that was absent. */
-    private final TreeMap<Bytes, KeyValue> read = new TreeMap<>();
+    /** The pairs that the commit compares, as they were read. Empty for a key that was absent. */
+    private final Map<Bytes, Optional<KeyValue>> read = new TreeMap<>();
 
-    /** The new values; null for a deletion. */
-    private final TreeMap<Bytes, Bytes> written = new TreeMap<>();
+    /** The new values. Empty for a deletion. */
+    private final Map<Bytes, Optional<Bytes>> written = new TreeMap<>();
 
     /** The written keys that do not keep their lease, with the new one or 0. */
     private final Map<Bytes, Long> leases = new HashMap<>();
@@ -80,11 +82,16 @@ public final class Stm {
     /** Each runs before the commit is sent, with a future of whether it is known to have succeeded. */
     private final List<Consumer<CompletableFuture<Boolean>>> settlers = new ArrayList<>();
 
+    /** The revision of the first read, or 0. */
     private long snapshot;
+
+    /** Whether a read has found that the cluster no longer has that revision. */
+    private boolean isSnapshotGone;
 
     private Stm(ClientView client, Isolation isolation) {
         this.client = client;
         this.isolation = isolation;
+        restoreCount = client.restoreCount();
     }
 
     /** Runs the function at most {@link #ATTEMPTS_DEFAULT} times. */
@@ -114,12 +121,11 @@ public final class Stm {
             Stm stm = new Stm(client, isolation);
             try {
                 T result = function.apply(stm);
-                if (stm.tryCommit()) {
+                if (!stm.isSnapshotGone && stm.restoreCount == client.restoreCount() && stm.tryCommit()) {
                     return result;
                 }
-            } catch (SteleException e) {
-                // Retry only if the revision being read was compacted.
-                if (e.code() != ErrorCode.OUT_OF_RANGE || !Failures.isNotApplied(e)) {
+            } catch (RuntimeException e) {
+                if (!stm.isSnapshotGone) {
                     throw e;
                 }
             }
@@ -147,6 +153,9 @@ public final class Stm {
      * LeaderLatch.Term#isStillLeading}. If it does not hold at the commit, nothing is written, the function does not
      * run again, and the call fails with {@link RecipeException.Reason#NOT_HELD}. The condition's key is in this
      * transaction's namespace.
+     *
+     * <p>The function's result comes from a moment at which the condition held, also if the function only reads. {@link
+     * Isolation#READ_COMMITTED} does not promise that.
      */
     public void require(Compare condition) {
         guards.add(Objects.requireNonNull(condition, "condition"));
@@ -169,7 +178,8 @@ public final class Stm {
 
     /** Returns the value of a key, if it exists. */
     public Optional<Bytes> find(Bytes key) {
-        return Optional.ofNullable(get(key));
+        Optional<Bytes> own = written.get(key);
+        return own != null ? own : fetch(key).map(KeyValue::value);
     }
 
     /** Like {@link #get(Bytes)}, for a UTF-8 key. */
@@ -179,11 +189,7 @@ public final class Stm {
 
     /** Like {@link #find(Bytes)}, with null for no value. */
     public Bytes get(Bytes key) {
-        if (written.containsKey(key)) {
-            return written.get(key);
-        }
-        KeyValue pair = fetch(key);
-        return pair == null ? null : pair.value();
+        return find(key).orElse(null);
     }
 
     /** Like {@link #findAll(Bytes)}, for a UTF-8 prefix. */
@@ -197,22 +203,17 @@ public final class Stm {
      */
     public SortedMap<Bytes, Bytes> findAll(Bytes prefix) {
         GetResult found = load(prefix, GetOptions.DEFAULT.withPrefix());
-        long revision = isOneMoment() ? snapshot : found.header().revision();
-        prefixes.add(
-                Compare.modRevision(prefix, CompareResult.LESS, revision + 1).withPrefix());
-        if (isolation == Isolation.READ_COMMITTED) {
-            read.keySet().removeIf(key -> key.startsWith(prefix));
-        }
-        for (KeyValue pair : found.pairs()) {
-            if (!read.containsKey(pair.key())) {
-                read.put(pair.key(), pair);
-            }
+        Map<Bytes, Optional<KeyValue>> pairs = detectsConflicts() ? read : new TreeMap<>();
+        found.pairs().forEach(pair -> pairs.putIfAbsent(pair.key(), Optional.of(pair)));
+        if (detectsConflicts()) {
+            long revision = isOneMoment() ? snapshot : found.header().revision();
+            prefixes.add(Compare.modRevision(prefix, CompareResult.LESS, revision + 1)
+                    .withPrefix());
         }
         SortedMap<Bytes, Bytes> all = new TreeMap<>();
-        read.forEach((key, pair) -> all.put(key, pair == null ? null : pair.value()));
-        all.putAll(written);
-        all.entrySet()
-                .removeIf(entry -> entry.getValue() == null || !entry.getKey().startsWith(prefix));
+        pairs.forEach((key, pair) -> pair.ifPresent(present -> all.put(key, present.value())));
+        written.forEach((key, value) -> all.compute(key, (same, old) -> value.orElse(null)));
+        all.keySet().removeIf(key -> !key.startsWith(prefix));
         return all;
     }
 
@@ -240,12 +241,11 @@ public final class Stm {
      * Buffers a put until the commit. This transaction's later reads see the value. A key that exists stays on its
      * lease, unless this transaction has deleted it before.
      *
-     * <p>If the function has not read the key, the commit first looks up whether it exists. A key that the user may not
-     * read gets a plain put, without its lease. Only the default isolation also detects that another client creates
-     * such a key just before the commit.
+     * <p>Keeping the lease needs the permission to read the key. A user who may only write it calls {@link #put(Bytes,
+     * Bytes, long)}.
      */
     public void put(Bytes key, Bytes value) {
-        written.put(key, Objects.requireNonNull(value, "value"));
+        written.put(key, Optional.of(Objects.requireNonNull(value, "value")));
     }
 
     /** Like {@link #put(Bytes, Bytes, long)}, for a UTF-8 key and value. */
@@ -271,7 +271,7 @@ public final class Stm {
 
     /** Buffers a delete until the commit. This transaction's later reads do not find the key. */
     public void delete(Bytes key) {
-        written.put(key, null);
+        written.put(key, Optional.empty());
         leases.put(key, 0L);
     }
 
@@ -307,55 +307,29 @@ public final class Stm {
         return isolation == Isolation.SERIALIZABLE || isolation == Isolation.SERIALIZABLE_SNAPSHOT;
     }
 
+    private boolean detectsConflicts() {
+        return isolation != Isolation.READ_COMMITTED;
+    }
+
+    private boolean isReadOnly() {
+        return written.isEmpty() && added.isEmpty();
+    }
+
+    private Optional<KeyValue> fetch(Bytes key) {
+        return detectsConflicts()
+                ? read.computeIfAbsent(
+                        key, same -> load(key, GetOptions.DEFAULT).findFirst())
+                : load(key, GetOptions.DEFAULT).findFirst();
+    }
+
     private GetResult load(Bytes key, GetOptions options) {
-        GetResult found = await(client.kv().get(key, isOneMoment() ? options.withRevision(snapshot) : options));
+        GetResult found = awaitRead(client.kv().get(key, options.withRevision(readRevision())));
         snapshot = snapshot == 0 ? found.header().revision() : snapshot;
         return found;
     }
 
-    private KeyValue fetch(Bytes key) {
-        if (isolation == Isolation.READ_COMMITTED || !read.containsKey(key)) {
-            read.put(key, load(key, GetOptions.DEFAULT).first());
-        }
-        return read.get(key);
-    }
-
-    /**
-     * Whether each key that is put exists, and so may have a lease to keep. Those that the function has not read are
-     * looked up. The result lacks a key that is in {@link #leases}, or that the user may only write.
-     */
-    private Map<Bytes, Boolean> existence() {
-        Map<Bytes, CompletableFuture<Boolean>> lookups = new TreeMap<>();
-        for (Bytes key : written.keySet()) {
-            if (!leases.containsKey(key)) {
-                lookups.put(
-                        key,
-                        read.containsKey(key) ? CompletableFuture.completedFuture(read.get(key) != null) : exists(key));
-            }
-        }
-        Map<Bytes, Boolean> found = new HashMap<>();
-        lookups.forEach((key, lookup) -> found.compute(key, (same, none) -> await(lookup)));
-        return found;
-    }
-
-    /** Completes with null if the user may not read the key. */
-    private CompletableFuture<Boolean> exists(Bytes key) {
-        return client.kv()
-                .txn()
-                .then(Op.get(key, GetOptions.DEFAULT.withCountOnly()))
-                .commit()
-                .thenApply(result -> result.get(0).count() > 0)
-                .exceptionallyCompose(failure ->
-                        Failures.cause(failure) instanceof SteleException e && e.code() == ErrorCode.PERMISSION_DENIED
-                                ? CompletableFuture.completedFuture(null)
-                                : CompletableFuture.failedFuture(failure));
-    }
-
-    private Op write(Bytes key, Bytes value, boolean isReplaced) {
-        PutOptions options = isReplaced
-                ? PutOptions.DEFAULT.withIgnoreLease()
-                : PutOptions.DEFAULT.withLease(leases.getOrDefault(key, 0L));
-        return value == null ? Op.delete(key) : Op.put(key, value, options);
+    private long readRevision() {
+        return isOneMoment() ? snapshot : 0;
     }
 
     /** Returns false after a conflict. */
@@ -363,66 +337,136 @@ public final class Stm {
         CompletableFuture<Boolean> committed = new CompletableFuture<>();
         settlers.forEach(settler -> settler.accept(committed));
         try {
-            committed.complete(send());
+            committed.complete(isReadOnly() ? areReadsOfOneMoment() : write());
         } finally {
             committed.complete(false);
         }
-        if (!guards.isEmpty() && (!committed.join() || isReadOnly())) {
-            // Without a linearizable get, etcd would compare the keys of a member that may lag.
-            Op get = Op.get(guards.get(0).key(), GetOptions.DEFAULT.withCountOnly());
-            if (!await(client.kv().commit(new Op.Txn(guards, List.of(get), List.of())))
-                    .succeeded()) {
-                throw new RecipeException(RecipeException.Reason.NOT_HELD);
+        if (guards.isEmpty() || (committed.join() && !isReadOnly())) {
+            return committed.join();
+        }
+        // The gets also keep etcd from comparing the keys of a member that lags.
+        List<Op> gets = guards.stream().map(guard -> keysOf(guard, 0)).toList();
+        TxnResult now = await(client.kv().commit(new Op.Txn(guards, gets, List.of())));
+        if (!now.succeeded()) {
+            throw new RecipeException(RecipeException.Reason.NOT_HELD);
+        }
+        return committed.join() && (readRevision() == 0 || didGuardsHoldAtSnapshot(now));
+    }
+
+    /** Only {@link Isolation#REPEATABLE_READS} reads at several revisions and promises that they fit together. */
+    private boolean areReadsOfOneMoment() {
+        return isolation != Isolation.REPEATABLE_READS
+                || prefixes.size() + read.size() + guards.size() <= 1
+                || send(List.of());
+    }
+
+    /**
+     * A guard that holds now held at the snapshot if its keys were the same then. Comparing the reads instead would
+     * limit their number, and a function that reads busy keys under a lock would never end.
+     */
+    private boolean didGuardsHoldAtSnapshot(TxnResult now) {
+        for (int i = 0; i < guards.size(); i++) {
+            Compare guard = guards.get(i);
+            List<KeyValue> pairs = now.get(i).pairs();
+            if (pairs.stream().anyMatch(pair -> pair.modRevision() > snapshot)) {
+                return false;
+            }
+            boolean mayLackAKey = pairs.isEmpty() || !guard.end().isEmpty(); // a deletion leaves no trace
+            if (mayLackAKey
+                    && !lookUp(List.of(keysOf(guard, snapshot))).get(0).pairs().equals(pairs)) {
+                return false;
             }
         }
-        return committed.join();
+        return true;
     }
 
-    private boolean isReadOnly() {
-        return written.isEmpty() && added.isEmpty();
+    private static Op keysOf(Compare guard, long revision) {
+        GetOptions options = GetOptions.DEFAULT.withKeysOnly().withRevision(revision);
+        return Op.get(guard.key(), guard.end().isEmpty() ? options : options.withRange(guard.end()));
     }
 
-    private boolean send() {
-        List<Compare> compares = new ArrayList<>();
-        if (isolation != Isolation.READ_COMMITTED) {
-            compares.addAll(prefixes);
-            read.forEach((key, pair) ->
-                    compares.add(Compare.modRevision(key, CompareResult.EQUAL, pair == null ? 0 : pair.modRevision())));
+    private TxnResult lookUp(List<Op> gets) {
+        return awaitRead(client.kv().commit(new Op.Txn(List.of(), gets, List.of())));
+    }
+
+    /**
+     * A nested put counts as one more operation, and holds its value twice. A commit that is too large for that reads
+     * those keys, so that it needs no nesting.
+     */
+    private boolean write() {
+        try {
+            return send(writes());
+        } catch (SteleException e) {
+            List<Bytes> nested =
+                    written.keySet().stream().filter(this::isNested).toList();
+            if (nested.isEmpty() || !Failures.isTooLarge(e)) {
+                throw e;
+            }
+            GetOptions options = GetOptions.DEFAULT.withKeysOnly().withRevision(readRevision());
+            TxnResult found =
+                    lookUp(nested.stream().map(key -> Op.get(key, options)).toList());
+            for (int i = 0; i < nested.size(); i++) {
+                read.put(nested.get(i), found.get(i).findFirst());
+            }
+            return send(writes());
         }
+    }
+
+    /** Whether the key keeps its lease, and only the server knows whether it exists. */
+    private boolean isNested(Bytes key) {
+        return !leases.containsKey(key) && !read.containsKey(key);
+    }
+
+    private boolean wasFound(Bytes key) {
+        return read.getOrDefault(key, Optional.empty()).isPresent();
+    }
+
+    private List<Op> writes() {
+        List<Op> writes = new ArrayList<>();
+        written.forEach((key, value) -> writes.add(value.isPresent() ? putOf(key, value.get()) : Op.delete(key)));
+        writes.addAll(added);
+        return writes;
+    }
+
+    /** The server refuses to keep the lease of a key that does not exist. */
+    private Op putOf(Bytes key, Bytes value) {
+        Op keeping = Op.put(key, value, PutOptions.DEFAULT.withIgnoreLease());
+        Op setting = Op.put(key, value, PutOptions.DEFAULT.withLease(leases.getOrDefault(key, 0L)));
+        if (isNested(key)) {
+            return Op.txn(List.of(Compare.exists(key)), List.of(keeping), List.of(setting));
+        }
+        return wasFound(key) && !leases.containsKey(key) ? keeping : setting;
+    }
+
+    private boolean send(List<Op> writes) {
+        List<Compare> compares = new ArrayList<>(prefixes);
+        read.forEach((key, pair) -> compares.add(pair.map(Compare::unchanged).orElse(Compare.absent(key))));
         if (isolation == Isolation.SERIALIZABLE_SNAPSHOT && snapshot != 0) {
             written.keySet().stream()
                     .filter(key -> !read.containsKey(key))
                     .forEach(key -> compares.add(Compare.modRevision(key, CompareResult.LESS, snapshot + 1)));
         }
-        if (isReadOnly() && (compares.size() <= 1 || isolation != Isolation.REPEATABLE_READS)) {
-            return true; // the reads came from one revision
-        }
-        Map<Bytes, Boolean> exists = existence();
-        List<Op> writes = new ArrayList<>();
-        written.forEach((key, value) -> {
-            writes.add(write(key, value, exists.getOrDefault(key, false)));
-            boolean isCreated = !exists.getOrDefault(key, true);
-            if (isCreated && isolation == Isolation.SERIALIZABLE_SNAPSHOT && snapshot == 0) {
-                compares.add(Compare.absent(key)); // another client may create it on a lease
-            }
-        });
         compares.addAll(guards);
-        writes.addAll(added);
         Op.Txn txn = new Op.Txn(compares, writes, List.of());
         // A mod revision never comes back. A key that was missing can be missing again.
-        boolean isFenced = !settlers.isEmpty()
-                || (isolation != Isolation.READ_COMMITTED
-                        && written.keySet().stream().anyMatch(key -> read.get(key) != null));
+        boolean isFenced = !settlers.isEmpty() || written.keySet().stream().anyMatch(this::wasFound);
         try {
             return await(
                             isFenced
                                     ? FencedWrite.commitOnce(client, txn)
                                     : client.kv().commit(txn))
                     .succeeded();
+        } catch (ResultCompactedException e) {
+            return e.succeeded(); // only the pairs that an added operation returns are missing
+        }
+    }
+
+    /** A compaction or a restore can take the snapshot away. Of all errors, only that one counts as a conflict. */
+    private <T> T awaitRead(CompletableFuture<T> future) {
+        try {
+            return await(future);
         } catch (SteleException e) {
-            if (ErrorTexts.etcdError(e.getMessage()) == ApiError.KEY_NOT_FOUND && Failures.isNotApplied(e)) {
-                return false; // a key that was to keep its lease has gone
-            }
+            isSnapshotGone |= e.code() == ErrorCode.OUT_OF_RANGE;
             throw e;
         }
     }

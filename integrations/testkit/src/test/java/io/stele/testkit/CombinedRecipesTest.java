@@ -11,11 +11,14 @@ import io.stele.client.ClientContext;
 import io.stele.client.ClientView;
 import io.stele.client.Codec;
 import io.stele.client.CodecException;
+import io.stele.client.Compare;
 import io.stele.client.DeleteOptions;
 import io.stele.client.GetOptions;
 import io.stele.client.Op;
 import io.stele.client.Permission;
+import io.stele.client.PutOptions;
 import io.stele.client.SteleClient;
+import io.stele.client.SteleException;
 import io.stele.client.recipes.LeaderLatch;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.Mutex;
@@ -31,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -161,6 +165,69 @@ final class CombinedRecipesTest {
         assertEquals(lease, client.blocking().get("key").first().lease());
         Stm.commit(client, stm -> stm.put("key", stm.get("key").plus("b"), 0));
         assertEquals(0, client.blocking().get("key").first().lease());
+    }
+
+    @Test
+    void shouldKeepALeaseUpToTheLimitsOfATransaction() {
+        long lease = client.blocking().grant(600).leaseId();
+        Stm.commit(client, stm -> stm.put("k0", "old", lease));
+
+        for (int count : List.of(1, 127, 128)) {
+            Stm.commit(client, stm -> IntStream.range(0, count).forEach(i -> stm.put("k" + i, "of " + count)));
+            assertEquals(Optional.of("of " + count), client.blocking().value("k" + (count - 1)));
+        }
+        for (int length : List.of(900_000, 1_400_000)) { // twice that is too long for Raft, and for gRPC
+            Stm.commit(client, stm -> stm.put("k0", "v".repeat(length)));
+            assertEquals(length, client.blocking().get("k0").first().value().length());
+        }
+
+        assertEquals(lease, client.blocking().get("k0").first().lease());
+        SteleException refusal = assertThrows(
+                SteleException.class,
+                () -> Stm.commit(client, stm -> IntStream.range(0, 129).forEach(i -> stm.put("k" + i, "more"))));
+        assertEquals(SteleException.Reason.TOO_MANY_OPERATIONS, refusal.reason());
+    }
+
+    @Test
+    void shouldTakeNoRefusalForAConflict() {
+        long future = client.blocking().put("key", "value").header().revision() + 1_000_000;
+        List<Consumer<Stm>> refused = List.of(
+                stm -> stm.add(Op.put("none", "value", PutOptions.DEFAULT.withIgnoreLease())),
+                stm -> stm.add(Op.put("none", "", PutOptions.DEFAULT.withIgnoreValue())),
+                stm -> stm.add(Op.get("key", GetOptions.DEFAULT.withRevision(future))),
+                stm -> client.blocking().get("key", GetOptions.DEFAULT.withRevision(future)));
+
+        for (Consumer<Stm> step : refused) {
+            AtomicInteger runs = new AtomicInteger();
+            assertThrows(
+                    SteleException.class,
+                    () -> Stm.commit(client, stm -> {
+                        assertEquals(1, runs.incrementAndGet());
+                        stm.put("key", stm.get("key").plus("!"));
+                        step.accept(stm);
+                    }));
+        }
+        assertEquals(Optional.of("value"), client.blocking().value("key"));
+    }
+
+    @Test
+    void shouldReadOnlyWhatExistedUnderTheCondition() {
+        for (Compare isFinal :
+                List.of(Compare.absent("editing/1"), Compare.absent("editing/").withPrefix())) {
+            List.of("editing/1", "text").forEach(key -> client.blocking().put(key, "draft"));
+
+            String text = Stm.run(client, stm -> {
+                stm.require(isFinal);
+                String seen = stm.find("text", Codec.STRING).orElseThrow();
+                await(client.kv()
+                        .txn()
+                        .then(Op.put("text", "final"), Op.delete("editing/1"))
+                        .commit());
+                return seen;
+            });
+
+            assertEquals("final", text);
+        }
     }
 
     @Test

@@ -4,14 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stele.client.AuthClient;
 import io.stele.client.AuthResult;
-import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
 import io.stele.client.Permission;
 import io.stele.client.SteleClient;
+import io.stele.client.SteleException;
 import io.stele.client.recipes.Stm;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
@@ -65,7 +66,7 @@ class UsersAndRolesTest {
     }
 
     @Test
-    void shouldLetStmPutAKeyThatTheUserMayOnlyWrite(@TempDir Path directory) {
+    void shouldKeepTheLeaseOfAKeyThatTheUserOfStmMayOnlyWrite(@TempDir Path directory) {
         try (EmbeddedStele server = SmallNode.start(directory);
                 SteleClient client = server.connect()) {
             AuthClient auth = client.auth();
@@ -77,18 +78,35 @@ class UsersAndRolesTest {
             auth.grantPermission(
                             "writer", new Permission(Permission.Type.WRITE, "k".getBytes(UTF_8), "l".getBytes(UTF_8)))
                     .join();
+            long lease = client.blocking().grant(600).leaseId();
             auth.enable().join();
-            ClientContext context =
-                    new ClientContext().endpoints(server.endpoints()).connectTimeout(Duration.ofMinutes(1));
-            try (SteleClient writer = SteleClient.connect(context.credentials("writer", "secret"))) {
+            try (SteleClient root = connect(server, "root");
+                    SteleClient writer = connect(server, "writer")) {
                 for (Stm.Isolation isolation : Stm.Isolation.values()) {
                     assertEquals("done", Stm.run(writer, isolation, 1, stm -> {
-                        stm.put(Bytes.of("k"), Bytes.of(isolation.name()));
+                        stm.put("k", isolation.name(), lease);
                         return "done";
                     }));
+                    try {
+                        Stm.run(writer, isolation, 1, stm -> {
+                            stm.put("k", "changed");
+                            return "done";
+                        });
+                        assertNotNull(System.getProperty("etcd.program"), "only an old etcd skips nested permissions");
+                    } catch (SteleException e) {
+                        assertEquals(SteleException.Status.PERMISSION_DENIED, e.status());
+                    }
+                    assertEquals(lease, root.blocking().get("k").first().lease());
                 }
             }
         }
+    }
+
+    private static SteleClient connect(EmbeddedStele server, String user) {
+        return SteleClient.connect(new ClientContext()
+                .endpoints(server.endpoints())
+                .connectTimeout(Duration.ofMinutes(1))
+                .credentials(user, "secret"));
     }
 
     private static void refused(String expected, CompletableFuture<AuthResult> call) {

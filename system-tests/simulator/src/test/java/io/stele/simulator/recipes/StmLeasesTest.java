@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -57,18 +56,25 @@ final class StmLeasesTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldStillPutAsManyKeysAsATransactionCan(Isolation isolation) {
-        Stm.run(owner.client, isolation, stm -> {
-            IntStream.range(0, 128).forEach(i -> stm.put(Bytes.of("k" + i), NEW));
-            return null;
-        });
+    void shouldPutAsManyKeysAsATransactionCan(Isolation isolation) {
+        for (int readCount : List.of(0, 1, 127)) {
+            String prefix = readCount + "/";
+            putOnLease(Bytes.of(prefix + 127));
 
-        assertEquals(128, store.keys.size());
+            Stm.run(owner.client, isolation, 1, stm -> {
+                IntStream.range(0, readCount).forEach(i -> stm.get(prefix + i));
+                IntStream.range(0, 128).forEach(i -> stm.put(prefix + i, NEW));
+                return null;
+            });
+
+            assertEquals(128, store.under(prefix).size());
+            assertStored(prefix + 127, lease);
+        }
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldRunAgainIfTheKeyGoesBeforeTheCommit(Isolation isolation) {
+    void shouldPutAKeyThatGoesBeforeTheCommitWithoutALease(Isolation isolation) {
         putOnLease(KEY);
         AtomicInteger runs = new AtomicInteger();
 
@@ -81,26 +87,27 @@ final class StmLeasesTest {
             return seen;
         });
 
-        assertEquals(2, runs.get());
+        assertEquals(isolation == Isolation.READ_COMMITTED ? 1 : 2, runs.get());
         assertStored("key", 0);
     }
 
-    @Test
-    void shouldKeepTheLeaseOfAKeyThatIsCreatedJustBeforeTheCommit() {
+    @ParameterizedTest
+    @EnumSource
+    void shouldKeepTheLeaseOfAKeyThatIsCreatedBetweenALookupAndTheCommit(Isolation isolation) {
         SimProcess process = new SimProcess(events, store, "stm");
         AtomicInteger replies = new AtomicInteger();
         process.losesReply = length -> {
             if (replies.incrementAndGet() == 1) { // the lookup has not found the key
-                putOnLease(KEY);
+                putOnLease(Bytes.of("k0"));
             }
             return false;
         };
 
-        Stm.run(process.client, stm -> {
-            stm.put(KEY, NEW);
+        Stm.run(process.client, isolation, stm -> {
+            IntStream.range(0, 128).forEach(i -> stm.put("k" + i, NEW));
             return null;
         });
 
-        assertStored("key", lease);
+        assertStored("k0", lease);
     }
 }
