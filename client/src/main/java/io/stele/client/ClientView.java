@@ -1,6 +1,8 @@
 package io.stele.client;
 
 import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
 
 /** Access to the whole key space or to a namespace of it. Recipes accept either. */
 public interface ClientView {
@@ -17,6 +19,28 @@ public interface ClientView {
 
     /** Starts a watch and returns at once. Wait for {@link Watch#created} before writes that it must see. */
     Watch watch(Bytes key, WatchOptions options, WatchListener listener);
+
+    /** Like {@link #watch(Bytes, WatchOptions, Consumer, Consumer)}, for a UTF-8 key. */
+    default Watch watch(String key, WatchOptions options, Consumer<WatchEvents> onEvents, Consumer<WatchEnd> onEnd) {
+        return watch(Bytes.of(key), options, onEvents, onEnd);
+    }
+
+    /** Starts a watch whose {@link WatchListener#onEvents} and {@link WatchListener#onEnd} are these functions. */
+    default Watch watch(Bytes key, WatchOptions options, Consumer<WatchEvents> onEvents, Consumer<WatchEnd> onEnd) {
+        Objects.requireNonNull(onEvents, "onEvents");
+        Objects.requireNonNull(onEnd, "onEnd");
+        return watch(key, options, new WatchListener() {
+            @Override
+            public void onEvents(WatchEvents events) {
+                onEvents.accept(events);
+            }
+
+            @Override
+            public void onEnd(WatchEnd end) {
+                onEnd.accept(end);
+            }
+        });
+    }
 
     /** Like {@link #namespace(Bytes)}, for a UTF-8 prefix. */
     default ClientView namespace(String prefix) {

@@ -52,6 +52,7 @@ public final class Watch implements AutoCloseable {
 
     private final WatchClient client;
     private final CompletableFuture<Long> created;
+    private final CompletableFuture<WatchEnd> ended;
     private volatile long nextRevision;
 
     /** The number of pause requests, from any thread. */
@@ -62,6 +63,7 @@ public final class Watch implements AutoCloseable {
     Watch(WatchClient client, long watchId, Bytes key, WatchOptions options, WatchListener listener) {
         this.client = client;
         created = new GuardedFuture<>(this::inListenerThread);
+        ended = new GuardedFuture<>(this::inListenerThread);
         this.watchId = watchId;
         this.key = key;
         this.options = options;
@@ -76,6 +78,14 @@ public final class Watch implements AutoCloseable {
      */
     public CompletableFuture<Long> created() {
         return created;
+    }
+
+    /**
+     * Completes with the reason when the watch has ended, whatever the cause, and never fails. If the client is closed,
+     * it does not wait for a listener that blocks.
+     */
+    public CompletableFuture<WatchEnd> ended() {
+        return ended;
     }
 
     /** Whether the caller is the thread that delivers this watch's events, and so must not wait for them. */
@@ -281,6 +291,7 @@ public final class Watch implements AutoCloseable {
         }
         state = State.ENDED;
         incomplete.clear();
+        ended.complete(end);
         created.completeExceptionally(failure);
         try {
             if (end.cause() == WatchEnd.Cause.REFUSED) {

@@ -50,7 +50,7 @@ public final class WatchClient implements AutoCloseable {
 
     private long futureCount;
 
-    /** The same watches as {@link #watches}, for other threads. */
+    /** The {@link #watches}, for other threads, and those that the watch thread has yet to take. */
     private final Set<Watch> open = ConcurrentHashMap.newKeySet();
 
     private final Kind kind;
@@ -119,9 +119,8 @@ public final class WatchClient implements AutoCloseable {
         }
         Watch watch = new Watch(this, lastWatchId.incrementAndGet(), key, options, listener);
         watch.restoreCount = timeline.restoreCount();
-        run(watch.created(), () -> {
+        start(watch, () -> {
             watches.put(watch.watchId, watch);
-            open.add(watch);
             if (endIfRestored(watch)) {
                 return;
             }
@@ -132,6 +131,14 @@ public final class WatchClient implements AutoCloseable {
             }
         });
         return watch;
+    }
+
+    /** From here on, closing ends the watch, even if the watch thread never runs the task. */
+    private synchronized void start(Watch watch, Runnable task) {
+        if (!isClosed) {
+            open.add(watch);
+        }
+        run(watch.created(), task);
     }
 
     /** Requests a progress notification for this client's watches. Fails on a timeout or a lost connection. */
@@ -236,6 +243,9 @@ public final class WatchClient implements AutoCloseable {
             context.scheduler.execute(() ->
                     pendingFutures.values().forEach(future -> future.completeExceptionally(CLOSED.toException())));
         }
+        if (!open.isEmpty()) {
+            context.scheduler.execute(() -> open.forEach(watch -> watch.ended().complete(CLOSED)));
+        }
         if (next != null) {
             next.beginClose();
         }
@@ -262,6 +272,7 @@ public final class WatchClient implements AutoCloseable {
         for (Watch watch : new ArrayList<>(watches.values())) {
             end(watch, CLOSED);
         }
+        open.forEach(watch -> end(watch, CLOSED));
     }
 
     private synchronized void run(CompletableFuture<?> result, Runnable task) {

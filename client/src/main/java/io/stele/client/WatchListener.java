@@ -29,15 +29,9 @@ public interface WatchListener {
     /** Precedes {@link #onEnd} if the watch was refused. The exception's status tells refusals apart. */
     default void onRefused(SteleException refusal) {}
 
-    /** The last call. By default, logs a warning if the watch was compacted or refused. */
-    default void onEnd(WatchEnd end) {
-        if (end.cause() == WatchEnd.Cause.COMPACTED || end.cause() == WatchEnd.Cause.REFUSED) {
-            System.getLogger(WatchListener.class.getName())
-                    .log(
-                            System.Logger.Level.WARNING,
-                            "the watch of listener {0} has ended: {1}; override onEnd to handle this",
-                            getClass().getName(),
-                            end.text());
-        }
-    }
+    /**
+     * The last call, whatever has ended the watch: {@link Watch#close}, a compaction, a restore, a refusal, an
+     * exception of this listener, or the closing of the client. To go on, read the keys again and start a new watch.
+     */
+    void onEnd(WatchEnd end);
 }

@@ -30,6 +30,7 @@ public final class WatchPrefix implements WatchListener, AutoCloseable {
     private final Bytes prefix;
     private final PrintStream out;
     private final TreeMap<String, String> copy = new TreeMap<>();
+    private final CompletableFuture<String> stopped = new CompletableFuture<>();
     private Watch watch;
 
     public WatchPrefix(SteleClient client, Bytes prefix, PrintStream out) {
@@ -42,8 +43,9 @@ public final class WatchPrefix implements WatchListener, AutoCloseable {
         String endpoints = args.length > 0 ? args[0] : "127.0.0.1:2379";
         Bytes prefix = Bytes.of(args.length > 1 ? args[1] : "");
         try (SteleClient client = SteleClient.connect(endpoints)) {
-            new WatchPrefix(client, prefix, System.out).follow();
-            new CompletableFuture<Void>().join(); // run until the process is killed
+            WatchPrefix follower = new WatchPrefix(client, prefix, System.out);
+            follower.follow();
+            System.err.println("the copy no longer follows the store: " + follower.stopped.join());
         }
     }
 
@@ -80,7 +82,13 @@ public final class WatchPrefix implements WatchListener, AutoCloseable {
     @Override
     public void onEnd(WatchEnd end) {
         if (end.cause() == WatchEnd.Cause.COMPACTED) {
-            var unused = CompletableFuture.runAsync(this::follow); // the watch thread must not block
+            var unused = CompletableFuture.runAsync(this::follow) // the watch thread must not block
+                    .exceptionally(failure -> {
+                        stopped.complete(failure.getMessage());
+                        return null;
+                    });
+        } else {
+            stopped.complete(end.text());
         }
     }
 

@@ -103,6 +103,27 @@ class ClosingTest {
     }
 
     @Test
+    void shouldShowTheEndOfAWatchWhileAnotherListenerBlocks() {
+        SteleClient client = SteleClient.connect(server.context());
+        CompletableFuture<Void> blocks = new CompletableFuture<>();
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        client.watch("a", WatchOptions.DEFAULT, onEnd(end -> {
+                    blocks.complete(null);
+                    release.join();
+                }))
+                .close();
+        blocks.join();
+        CompletableFuture<WatchEnd> told = new CompletableFuture<>();
+        Watch waiting = client.watch("b", WatchOptions.DEFAULT, events -> {}, told::complete);
+
+        client.close(false);
+
+        assertEquals(WatchEnd.Cause.CLOSED, waiting.ended().join().cause());
+        release.complete(null);
+        assertEquals(waiting.ended().join(), told.join());
+    }
+
+    @Test
     void shouldFailPendingRequestsWhenClosed() {
         server.isMute = true;
         List<CompletableFuture<?>> futures = new ArrayList<>();

@@ -140,7 +140,7 @@ class FailoverTest {
             cluster.leader(2);
             try (SteleClient client = SteleClient.connect(
                     new ClientContext().endpoints(first.endpoint()).cluster(true))) {
-                Watch watch = client.watch().watch("a", events -> {});
+                Watch watch = client.watch("a", WatchOptions.DEFAULT, events -> {}, end -> {});
                 until(client, () -> otherCluster.connectionCount() >= 2 && first.watches.get() > 0);
                 client.kv().put("a", "1").join();
                 watch.close();
@@ -158,7 +158,7 @@ class FailoverTest {
                 new ClientContext().endpoints(first.endpoint()).cluster(true))) {
             until(client, () -> second.puts.get() > 0);
             first.close();
-            client.watch().watch("a", events -> {});
+            client.watch("a", WatchOptions.DEFAULT, events -> {}, end -> {});
             assertTimeoutPreemptively(Duration.ofSeconds(10), () -> until(client, () -> second.watches.get() > 0));
         }
     }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.client.SteleException.Status;
 import io.stele.protocol.HeapBuffer;
 import io.stele.protocol.TimelineMark;
 import io.stele.protocol.codec.MessageHeaderEncoder;
@@ -14,15 +13,23 @@ import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 /** How a watch turns a server's frames into listener calls. */
 final class WatchTest {
     private final List<WatchEvents> batches = new ArrayList<>();
     private final Watch watch =
-            new Watch(null, 1, Bytes.of("a"), WatchOptions.DEFAULT.withPrefix().withFragments(), batches::add);
+            new Watch(null, 1, Bytes.of("a"), WatchOptions.DEFAULT.withPrefix().withFragments(), new WatchListener() {
+                @Override
+                public void onEvents(WatchEvents events) {
+                    batches.add(events);
+                }
+
+                @Override
+                public void onEnd(WatchEnd end) {
+                    throw new AssertionError(end);
+                }
+            });
 
     private void receive(boolean isFragment, WatchEvent... events) {
         watch.onEvents(frame(isFragment, events));
@@ -111,23 +118,5 @@ final class WatchTest {
         assertEquals(List.of("a1+", ""), delivered());
         assertTrue(batches.get(1).events().isEmpty());
         assertEquals(3, watch.nextRevision());
-    }
-
-    @Test
-    void shouldLogAnAbnormalEndByDefault() {
-        List<Level> logged = new ArrayList<>();
-        Logger logger = Logger.getLogger(WatchListener.class.getName());
-        logger.setFilter(record -> {
-            logged.add(record.getLevel());
-            return false;
-        });
-        try {
-            watch.listener.onEnd(new WatchEnd(WatchEnd.Cause.CANCELED, Status.CANCELLED, "closed", 0));
-            WatchEnd compacted = new WatchEnd(WatchEnd.Cause.COMPACTED, Status.OUT_OF_RANGE, WatchClient.COMPACTED, 5);
-            watch.onEnd(compacted, compacted.toException());
-        } finally {
-            logger.setFilter(null);
-        }
-        assertEquals(List.of(Level.WARNING), logged);
     }
 }

@@ -60,7 +60,7 @@ final class ClosingRecipesTest {
     private static final GetOptions PREFIX = GetOptions.DEFAULT.withPrefix();
 
     private enum Recipe {
-        WATCH(view -> view.watch(VALUE, WatchOptions.DEFAULT, events -> {})),
+        WATCH(view -> view.watch(VALUE, WatchOptions.DEFAULT, events -> {}, end -> {})),
         CACHE(view -> PrefixCache.start(view, "cache/", event -> {})),
         DISCOVERY(view -> Discovery.start(view, "service")),
         OBSERVATION(view -> new Election(view, "name").observe(leader -> {})),

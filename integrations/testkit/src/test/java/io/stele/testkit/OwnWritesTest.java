@@ -126,7 +126,7 @@ final class OwnWritesTest {
                 isHolding.set(true);
                 if (areAllWatchesHeldUp) {
                     WatchOptions options = WatchOptions.DEFAULT.withPrefix().withNonBlockingListener();
-                    client.watch(Bytes.of(prefix), options, events -> release.join())
+                    client.watch(Bytes.of(prefix), options, events -> release.join(), end -> {})
                             .created()
                             .join();
                 }

@@ -99,7 +99,7 @@ final class RecipesOnClusterTest {
                 WatchOptions.DEFAULT.withPrefix().withoutDeletions().withStartRevision(revision + 1);
         CompletableFuture<Void> waits = new CompletableFuture<>();
         var unused = waits.thenRun(Thread.currentThread()::interrupt);
-        try (Watch queued = client.watch(Bytes.of("busy/"), newKeys, events -> waits.complete(null))) {
+        try (Watch queued = client.watch(Bytes.of("busy/"), newKeys, events -> waits.complete(null), end -> {})) {
             queued.created().join();
             assertThrows(InterruptedException.class, lock::lockInterruptibly);
         }

@@ -210,7 +210,7 @@ final class SelectorsTest {
         assertTrue(
                 ended.join().text().startsWith(ApiError.INDEX_DROPPED.text()),
                 ended.join().text());
-        Watch unindexed = view.watch(Bytes.of("watch/"), WATCH_WEB, batch -> events.addAll(batch.events()));
+        Watch unindexed = view.watch(Bytes.of("watch/"), WATCH_WEB, batch -> events.addAll(batch.events()), end -> {});
         assertRefused(ApiError.RANGE_NOT_INDEXED, () -> BlockingClient.await(unindexed.created()));
         assertEquals(List.of(), List.copyOf(events));
     }

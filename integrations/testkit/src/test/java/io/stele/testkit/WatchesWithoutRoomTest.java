@@ -3,7 +3,6 @@ package io.stele.testkit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.stele.client.Bytes;
 import io.stele.client.SteleClient;
 import io.stele.client.Watch;
 import io.stele.client.WatchEvent;
@@ -27,7 +26,7 @@ final class WatchesWithoutRoomTest {
     private static List<Watch> fill(SteleClient client) throws Exception {
         List<Watch> watches = new ArrayList<>();
         for (int i = 0; i < 250; i++) {
-            watches.add(client.watch().watch(LONG_KEY, batch -> {}));
+            watches.add(client.watch(LONG_KEY, WatchOptions.DEFAULT, batch -> {}, end -> {}));
         }
         client.watch().requestProgress().get();
         assertFalse(watches.get(watches.size() - 1).created().isDone());
@@ -40,11 +39,11 @@ final class WatchesWithoutRoomTest {
                 SteleClient client = stele.connect()) {
             BlockingQueue<WatchEvent> early = new LinkedBlockingQueue<>();
             BlockingQueue<WatchEvent> late = new LinkedBlockingQueue<>();
-            Watch first = client.watch().watch(LONG_KEY + "1", batch -> early.addAll(batch.events()));
+            Watch first = client.watch(LONG_KEY + "1", WatchOptions.DEFAULT, b -> early.addAll(b.events()), end -> {});
             first.created().get();
             List<Watch> others = fill(client);
             WatchOptions fromStart = WatchOptions.DEFAULT.withStartRevision(1);
-            Watch refused = client.watch().watch(Bytes.of(LONG_KEY + "1"), fromStart, b -> late.addAll(b.events()));
+            Watch refused = client.watch(LONG_KEY + "1", fromStart, b -> late.addAll(b.events()), end -> {});
 
             long revision = client.kv().put(LONG_KEY + "1", "v").get().header().revision();
             assertEquals(revision, early.take().pair().modRevision());

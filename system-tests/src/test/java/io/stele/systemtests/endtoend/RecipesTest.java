@@ -123,7 +123,10 @@ class RecipesTest {
                 List.of(key), client.lease().timeToLive(leaseId, true).join().keys());
         CompletableFuture<Void> gone = new CompletableFuture<>();
         client.watch(
-                key, WatchOptions.DEFAULT.withoutPuts().withStartRevision(revision), events -> gone.complete(null));
+                key,
+                WatchOptions.DEFAULT.withoutPuts().withStartRevision(revision),
+                events -> gone.complete(null),
+                end -> gone.completeExceptionally(end.toException()));
         gone.join();
         assertNull(client.kv().get(key).join().first());
         assertEquals(-1, client.lease().timeToLive(leaseId, false).join().ttl());

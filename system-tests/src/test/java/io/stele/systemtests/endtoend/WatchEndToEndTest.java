@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -211,7 +212,7 @@ final class WatchEndToEndTest {
         CountDownLatch blocking = new CountDownLatch(1);
         CountDownLatch done = new CountDownLatch(1);
         Listener kept = new Listener();
-        WatchListener slow = events -> {
+        Consumer<WatchEvents> slow = events -> {
             blocking.countDown();
             try {
                 done.await();
@@ -220,7 +221,7 @@ final class WatchEndToEndTest {
             }
             kept.onEvents(events);
         };
-        await(client.watch().watch("slow", slow).created());
+        await(client.watch("slow", WatchOptions.DEFAULT, slow, kept::onEnd).created());
         put("slow", "first");
         assertTrue(blocking.await(30, TimeUnit.SECONDS));
         for (int i = 0; i < 40; i++) {
@@ -306,14 +307,18 @@ final class WatchEndToEndTest {
     private void whileTheWatchThreadIsBusy(Task task) throws Exception {
         CountDownLatch busy = new CountDownLatch(1);
         CountDownLatch done = new CountDownLatch(1);
-        Watch other = client.watch().watch("o", events -> {
-            busy.countDown();
-            try {
-                done.await(30, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        });
+        Watch other = client.watch(
+                "o",
+                WatchOptions.DEFAULT,
+                events -> {
+                    busy.countDown();
+                    try {
+                        done.await(30, TimeUnit.SECONDS);
+                    } catch (InterruptedException e) {
+                        throw new AssertionError(e);
+                    }
+                },
+                end -> {});
         await(other.created());
         put("o", "holds the thread of all watches");
         assertTrue(busy.await(30, TimeUnit.SECONDS));
@@ -326,19 +331,23 @@ final class WatchEndToEndTest {
     void shouldResumeWhileThePauseIsStillPending() throws Exception {
         Listener listener = new Listener();
         AtomicReference<Watch> watch = new AtomicReference<>();
-        watch.set(client.watch().watch("p", events -> {
-            if (listener.events.isEmpty()) {
-                watch.get().pause();
-                Thread worker = new Thread(watch.get()::resume);
-                worker.start();
-                try {
-                    worker.join();
-                } catch (InterruptedException e) {
-                    throw new AssertionError(e);
-                }
-            }
-            listener.onEvents(events);
-        }));
+        watch.set(client.watch(
+                "p",
+                WatchOptions.DEFAULT,
+                events -> {
+                    if (listener.events.isEmpty()) {
+                        watch.get().pause();
+                        Thread worker = new Thread(watch.get()::resume);
+                        worker.start();
+                        try {
+                            worker.join();
+                        } catch (InterruptedException e) {
+                            throw new AssertionError(e);
+                        }
+                    }
+                    listener.onEvents(events);
+                },
+                listener::onEnd));
         await(watch.get().created());
         put("p", "1");
         put("p", "2");
@@ -350,8 +359,7 @@ final class WatchEndToEndTest {
     void shouldCompleteAFragmentedRevisionWhoseRestDoesNotMatch() throws Exception {
         BlockingQueue<WatchEvents> batches = new LinkedBlockingQueue<>();
         WatchOptions options = WatchOptions.DEFAULT.withPrefix();
-        await(client.watch()
-                .watch(Bytes.of("a/"), options.withFragments(), batches::add)
+        await(client.watch(Bytes.of("a/"), options.withFragments(), batches::add, end -> {})
                 .created());
         await(client.watch().watch(Bytes.EMPTY, options, new Listener()).created());
         await(writer.kv()
@@ -369,10 +377,14 @@ final class WatchEndToEndTest {
     void shouldDeliverATransactionAsOneBatch() throws Exception {
         List<List<WatchEvent>> batches = new ArrayList<>();
         CountDownLatch got = new CountDownLatch(1);
-        Watch watch = client.watch().watch(Bytes.of("t"), WatchOptions.DEFAULT.withPrefix(), events -> {
-            batches.add(events.events());
-            got.countDown();
-        });
+        Watch watch = client.watch(
+                Bytes.of("t"),
+                WatchOptions.DEFAULT.withPrefix(),
+                events -> {
+                    batches.add(events.events());
+                    got.countDown();
+                },
+                end -> {});
         await(watch.created());
         List<Op> operations = new ArrayList<>();
         for (int i = 0; i < 100; i++) {

@@ -13,6 +13,10 @@ import io.stele.client.PutOptions;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.client.TxnResult;
+import io.stele.client.WatchEnd;
+import io.stele.client.WatchEvent;
+import io.stele.client.WatchEvents;
+import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
 import io.stele.protocol.codec.CompareResult;
 import io.stele.protocol.codec.ErrorCode;
@@ -105,13 +109,21 @@ public final class CheckedLoad {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < WRITERS; i++) {
             int writer = i;
-            client.watch(
-                    counter(writer),
-                    WatchOptions.DEFAULT.withStartRevision(1),
-                    batch -> batch.events()
-                            .forEach(event -> check(
-                                    event.pair().version() == watched.incrementAndGet(writer),
-                                    "watched a gap before " + event)));
+            client.watch(counter(writer), WatchOptions.DEFAULT.withStartRevision(1), new WatchListener() {
+                @Override
+                public void onEvents(WatchEvents batch) {
+                    for (WatchEvent event : batch.events()) {
+                        check(
+                                event.pair().version() == watched.incrementAndGet(writer),
+                                "watched a gap before " + event);
+                    }
+                }
+
+                @Override
+                public void onEnd(WatchEnd end) {
+                    check(isStopping, "its watch has ended: " + end);
+                }
+            });
             threads.add(new Thread(() -> write(writer)));
         }
         threads.forEach(Thread::start);

@@ -120,7 +120,7 @@ final class OverGrpcTest {
         Bytes prefix = Bytes.of("fragment/");
         BlockingQueue<WatchEvents> batches = new LinkedBlockingQueue<>();
         proxy.budgets = () -> 7L * LONG_VALUE.length();
-        client.watch(prefix, WatchOptions.DEFAULT.withPrefix().withPrevious(), batches::add)
+        client.watch(prefix, WatchOptions.DEFAULT.withPrefix().withPrevious(), batches::add, end -> {})
                 .created()
                 .join();
         proxy.budgets = () -> Long.MAX_VALUE;
@@ -140,7 +140,7 @@ final class OverGrpcTest {
         client.watch(prefix, WatchOptions.DEFAULT.withPrefix(), batch -> {
                     released.join();
                     delivered.release(batch.events().size());
-                })
+                }, end -> {})
                 .created()
                 .join();
         for (int i = 0; i < count; i++) {
