@@ -182,16 +182,9 @@ public final class BufferClient {
 
     /** Starts a watch whose events this thread polls. See {@link WatchClient#watch}. */
     public BufferWatch watch(Bytes key, WatchOptions options) {
-        int prefixLength = namespace.prefix().length();
         EventBuffer buffer =
                 new EventBuffer(this::onWatchReady, events, starvedWatches, client.requests, options.startRevision());
-        Watch watch = prefixLength == 0
-                ? client.watch(key, options.withFragments(), buffer)
-                : client.watch(
-                        namespace.key(key, options.range()),
-                        namespace.options(options).withFragments(),
-                        buffer);
-        return new BufferWatch(watch, buffer, prefixLength);
+        return BufferWatch.open(client, namespace, key, options, buffer);
     }
 
     void send(Request request, long token, long timeoutNs) {

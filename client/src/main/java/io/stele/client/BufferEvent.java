@@ -28,6 +28,18 @@ public final class BufferEvent {
         return this;
     }
 
+    /** With a selector, only an event that enters the selection has no previous pair. */
+    WatchEvent copy(boolean hasSelector) {
+        KeyValue current = pair.copy();
+        KeyValue before = hasPrevious() ? previous.copy(current.key()) : null;
+        if (hasSelector && hasEntered()) {
+            before = null;
+        } else if (hasSelector && before == null) {
+            before = new KeyValue(current.key(), Bytes.EMPTY, 0, 0, 0, 0);
+        }
+        return new WatchEvent(isDelete(), current, before);
+    }
+
     /** Whether the key was deleted, or has stopped matching the selector. */
     public boolean isDelete() {
         return event.flags().deleted() || event.flags().left();

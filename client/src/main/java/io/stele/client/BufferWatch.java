@@ -45,6 +45,18 @@ public final class BufferWatch implements AutoCloseable {
         event = new BufferEvent(prefixLength);
     }
 
+    static BufferWatch open(
+            SteleClient client, Namespace namespace, Bytes key, WatchOptions options, EventBuffer buffer) {
+        int prefixLength = namespace.prefix().length();
+        Watch watch = prefixLength == 0
+                ? client.watch(key, options.withFragments(), buffer)
+                : client.watch(
+                        namespace.key(key, options.range()),
+                        namespace.options(options).withFragments(),
+                        buffer);
+        return new BufferWatch(watch, buffer, prefixLength);
+    }
+
     /** See {@link Watch#created}. */
     public CompletableFuture<Long> created() {
         return watch.created();

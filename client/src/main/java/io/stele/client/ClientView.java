@@ -2,6 +2,7 @@ package io.stele.client;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
 /** Access to the whole key space or to a namespace of it. Recipes accept either. */
@@ -40,6 +41,26 @@ public interface ClientView {
                 onEnd.accept(end);
             }
         });
+    }
+
+    /** Like {@link #watchPublisher(Bytes, WatchOptions)}, for a UTF-8 key. */
+    default Flow.Publisher<WatchEvent> watchPublisher(String key, WatchOptions options) {
+        return watchPublisher(Bytes.of(key), options);
+    }
+
+    /**
+     * Returns a publisher that starts a new watch for each subscriber, and closes it when the subscription is canceled.
+     * The watch is created in the background, so give it a start revision if it must see a certain write.
+     *
+     * <p>Events that a subscriber has not requested wait like those of a {@link BufferWatch}. Subscribers are called on
+     * background threads, and one that blocks delays no other.
+     *
+     * <p>The stream never completes. When the watch ends, {@code onError} follows the last event of a revision, with a
+     * {@link SteleException}. Its status is {@code OUT_OF_RANGE} after a compaction or a restore, {@code CANCELLED} if
+     * the client was closed, and otherwise that of the server's refusal.
+     */
+    default Flow.Publisher<WatchEvent> watchPublisher(Bytes key, WatchOptions options) {
+        return WatchSubscription.publisher(this, key, options);
     }
 
     /** Like {@link #namespace(Bytes)}, for a UTF-8 prefix. */

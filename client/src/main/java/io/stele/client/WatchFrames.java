@@ -81,19 +81,11 @@ final class WatchFrames {
         return plain;
     }
 
-    /** With a selector, only an event that enters the selection has no previous pair. */
     private WatchEvents decode(boolean hasSelector) {
         List<WatchEvent> events = new ArrayList<>(eventCount());
         sequence.position(offset(0));
         while (events.size() < eventCount()) {
-            KeyValue pair = event.next(sequence).pair.copy();
-            KeyValue previous = event.hasPrevious() ? event.previous.copy(pair.key()) : null;
-            if (hasSelector && event.hasEntered()) {
-                previous = null;
-            } else if (hasSelector && previous == null) {
-                previous = new KeyValue(pair.key(), Bytes.EMPTY, 0, 0, 0, 0);
-            }
-            events.add(new WatchEvent(event.isDelete(), pair, previous));
+            events.add(event.next(sequence).copy(hasSelector));
         }
         Header from = new Header(server.clusterId(), server.memberId(), head.revision(), head.raftTerm());
         return new WatchEvents(from, events, isFragment());

@@ -19,6 +19,7 @@ import io.stele.client.PutResult;
 import io.stele.client.StatusResult;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
+import io.stele.client.WatchEvent;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchOptions;
 import io.stele.client.recipes.PrefixCache;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -130,6 +132,38 @@ final class OverGrpcTest {
     }
 
     @Test
+    void shouldPublishEventsAndTheEndOfAWatch() {
+        long revision = client.blocking().put("published", "1").header().revision();
+        CompletableFuture<WatchEvent> first = new CompletableFuture<>();
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        client.watchPublisher("published", WatchOptions.DEFAULT.withStartRevision(revision))
+                .subscribe(new Flow.Subscriber<>() {
+                    @Override
+                    public void onSubscribe(Flow.Subscription subscription) {
+                        subscription.request(1);
+                    }
+
+                    @Override
+                    public void onNext(WatchEvent event) {
+                        first.complete(event);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        ended.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onComplete() {
+                        ended.complete(null);
+                    }
+                });
+        assertEquals(revision, first.join().pair().modRevision());
+        client.close();
+        assertEquals(SteleException.Status.CANCELLED, failure(ended).status());
+    }
+
+    @Test
     @Tag("slow")
     void shouldNotReadAheadOfASlowListenerOrHandler(SteleClient direct) throws Exception {
         Bytes prefix = Bytes.of("slow/");
@@ -137,10 +171,14 @@ final class OverGrpcTest {
         long half = (long) count * LONG_VALUE.length() / 2;
         CompletableFuture<Void> released = new CompletableFuture<>();
         Semaphore delivered = new Semaphore(0);
-        client.watch(prefix, WatchOptions.DEFAULT.withPrefix(), batch -> {
-                    released.join();
-                    delivered.release(batch.events().size());
-                }, end -> {})
+        client.watch(
+                        prefix,
+                        WatchOptions.DEFAULT.withPrefix(),
+                        batch -> {
+                            released.join();
+                            delivered.release(batch.events().size());
+                        },
+                        end -> {})
                 .created()
                 .join();
         for (int i = 0; i < count; i++) {
