@@ -125,8 +125,7 @@ public final class TypedKv<T> {
                     : codec.decode(stored.toArray());
             return Objects.requireNonNull(value, "the codec returned null");
         } catch (IOException | RuntimeException e) {
-            throw new CodecException(
-                    "cannot decode the value of key \"" + pair.key() + "\" at revision " + pair.modRevision(), e);
+            throw new CodecException(pair, e);
         }
     }
 

@@ -29,19 +29,26 @@ final class CacheContents {
         }
     }
 
+    /** The version that readers see, and the end of the followed events, none of which is newer than it. */
+    record Published(Version version, ChangeLog position) {}
+
     /** The number of followed pairs on each lease. A pair is counted for at least as long as it is shown. */
     private final Map<Long, Integer> leases = new ConcurrentHashMap<>();
 
     private volatile Version followed;
-    private volatile Version shown;
+    private volatile Published published;
 
     CacheContents(long restoreCount) {
         followed = Version.of(PairTree.EMPTY, 0, restoreCount);
-        shown = followed;
+        published = new Published(followed, new ChangeLog());
     }
 
     Version shown() {
-        return shown;
+        return published.version;
+    }
+
+    Published published() {
+        return published;
     }
 
     Version followed() {
@@ -49,7 +56,7 @@ final class CacheContents {
     }
 
     boolean mayShowLease(long leaseId) {
-        return !shown.tree.equals(followed.tree) || leases.containsKey(leaseId);
+        return !shown().tree.equals(followed.tree) || leases.containsKey(leaseId);
     }
 
     /** Returns the differences from the followed pairs. */
@@ -69,7 +76,7 @@ final class CacheContents {
                         new WatchEvent(true, new KeyValue(previous.key(), Bytes.EMPTY, 0, revision, 0, 0), previous));
             }
         }
-        follow(Version.of(tree, revision, restoreCount), changes);
+        follow(Version.of(tree, revision, restoreCount), changes, published.position);
         return changes;
     }
 
@@ -82,22 +89,27 @@ final class CacheContents {
             changes.add(new WatchEvent(event.isDelete(), pair, find(tree, pair.key())));
             tree = event.isDelete() ? tree.without(pair.key()) : tree.with(pair);
         }
-        follow(followed.next(tree, Math.max(revision, followed.revision())), changes);
+        Version next = followed.next(tree, Math.max(revision, followed.revision()));
+        follow(next, changes, published.position.append(events, next.restoreCount));
         return changes;
     }
 
     /** Does nothing if readers already see a later version. */
     void show(Version version) {
-        if (version.restoreCount > shown.restoreCount
-                || (version.restoreCount == shown.restoreCount && version.revision() >= shown.revision())) {
-            shown = version;
-        }
+        publish(version, published.position);
     }
 
-    private void follow(Version next, List<WatchEvent> changes) {
+    private void publish(Version version, ChangeLog position) {
+        Version shown = shown();
+        boolean isLater = version.restoreCount > shown.restoreCount
+                || (version.restoreCount == shown.restoreCount && version.revision() >= shown.revision());
+        published = new Published(isLater ? version : shown, position);
+    }
+
+    private void follow(Version next, List<WatchEvent> changes, ChangeLog position) {
         changes.forEach(change -> countLease(change.isDelete() ? null : change.pair(), 1));
         followed = next;
-        show(next);
+        publish(next, position);
         changes.forEach(change -> countLease(change.previous(), -1));
     }
 

@@ -60,6 +60,7 @@ final class CacheFollower {
     private final WatchOptions options;
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
     private final CacheContents contents;
+    private final DecodedViews decodedViews;
     private volatile OwnWrites writes;
 
     /** The client's restore count when {@link #writes} was opened. */
@@ -105,6 +106,7 @@ final class CacheFollower {
         reads = new PrefixReads(client, this.prefix, isSingleKey, selector, () -> !waiters.isEmpty());
         writesRestoreCount = client.restoreCount();
         contents = new CacheContents(writesRestoreCount);
+        decodedViews = new DecodedViews(contents, Internals.scheduler(client));
         writes = Internals.trackWrites(client, this.prefix, this::mayHaveLease);
         WatchOptions all =
                 (isSingleKey ? WatchOptions.DEFAULT : WatchOptions.DEFAULT.withPrefix()).withProgressNotify();
@@ -145,6 +147,10 @@ final class CacheFollower {
     Version shown() {
         requireOpen();
         return contents.shown();
+    }
+
+    DecodedViews decodedViews() {
+        return decodedViews;
     }
 
     Version withOwnWrites() {
@@ -321,7 +327,7 @@ final class CacheFollower {
         waiters.forEach(waiter -> Internals.scheduler(client).fail(waiter.reached, cause));
     }
 
-    private void requireOpen() {
+    void requireOpen() {
         if (isClosed) {
             throw closed();
         }
@@ -458,6 +464,7 @@ final class CacheFollower {
         long reached = revision();
         long restoreCount = contents.shown().restoreCount();
         staleness.lacksOwnWrite(reached < missedRevision);
+        decodedViews.onChange();
         if (second != null && !second.isNeededBeside(contents.followed())) {
             closeSecondWatch();
         }

@@ -1,32 +1,35 @@
 package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
+import io.stele.client.CodecException;
 import io.stele.client.KeyValue;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The values of a {@link PrefixCache} as objects. The first read of a value decodes it, and the cache keeps the object
- * until the key changes. All readers share that object, so they must not modify it. If the decoder throws, so do the
- * reads of that value.
+ * The values of a {@link PrefixCache} as objects. Each value is decoded once, in the background or by a read that needs
+ * it sooner. All readers share the object, so they must not modify it.
+ *
+ * <p>If a malformed value is stored, the key keeps its last good one, and the view logs a warning and lists the key in
+ * {@link #failures}. A key is left out if the view has seen no good value since the key's creation or a restore.
  */
 public final class DecodedCache<T> {
     private final CacheFollower cache;
-    private final Function<KeyValue, T> decoder;
-    private final Function<CachedPair, T> toValue;
+    private final DecodedValues values;
+    private final Function<KeyValue, ?> decoder;
 
-    DecodedCache(CacheFollower cache, Function<KeyValue, T> decoder) {
+    DecodedCache(CacheFollower cache, DecodedValues values, Function<KeyValue, ?> decoder) {
         this.cache = cache;
-        this.decoder = Objects.requireNonNull(decoder);
-        toValue = pair -> pair.decode(decoder).orElseThrow();
+        this.values = values;
+        this.decoder = decoder;
     }
 
     /** Like {@link PrefixCache#get(Bytes)}. */
     public Optional<T> get(Bytes key) {
-        CachedPair pair = cache.find(key);
-        return pair == null ? Optional.empty() : pair.decode(decoder);
+        CachedPair shown = cache.find(key);
+        CachedPair good = shown == null ? null : values.find(shown, decoder);
+        return good == null ? Optional.empty() : good.decoded();
     }
 
     /** Like {@link #get(Bytes)}, for a UTF-8 key. */
@@ -36,11 +39,23 @@ public final class DecodedCache<T> {
 
     /** Like {@link PrefixCache#snapshot}. */
     public NavigableMap<Bytes, T> snapshot() {
-        return PairMap.of(cache.withOwnWrites().tree(), toValue);
+        var unused = cache.withOwnWrites();
+        return mapOf(values.current(decoder).good());
     }
 
-    /** Like {@link PrefixCache#peek}. */
+    /** Like {@link PrefixCache#peek}. It waits only for the decoding of changed values. */
     public NavigableMap<Bytes, T> peek() {
-        return PairMap.of(cache.shown().tree(), toValue);
+        cache.requireOpen();
+        return mapOf(values.current(decoder).good());
+    }
+
+    /** Returns the keys whose stored values cannot be decoded, with the reasons. It waits like {@link #snapshot}. */
+    public NavigableMap<Bytes, CodecException> failures() {
+        var unused = cache.withOwnWrites();
+        return mapOf(values.current(decoder).malformed());
+    }
+
+    private static <V> NavigableMap<Bytes, V> mapOf(PairTree tree) {
+        return PairMap.of(tree, pair -> pair.<V>decoded().orElseThrow());
     }
 }

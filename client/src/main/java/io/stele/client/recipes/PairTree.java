@@ -3,6 +3,7 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.KeyValue;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** An immutable, weight-balanced search tree of pairs. A change copies one path, and shares the rest. */
 final class PairTree {
@@ -46,15 +47,20 @@ final class PairTree {
 
     /** Returns null if the key is absent. */
     CachedPair find(Bytes key) {
+        return subtree(key).own;
+    }
+
+    /** Returns the subtree with this key at its root, or the empty tree. */
+    private PairTree subtree(Bytes key) {
         PairTree tree = this;
         while (tree.size > 0) {
             int order = key.compareTo(tree.own.key);
             if (order == 0) {
-                return tree.own;
+                return tree;
             }
             tree = order < 0 ? tree.left : tree.right;
         }
-        return null;
+        return EMPTY;
     }
 
     /** The number of keys below this one, or up to and including it. */
@@ -75,13 +81,32 @@ final class PairTree {
         return index < left.size ? left.at(index) : right.at(index - left.size - 1);
     }
 
-    PairTree with(KeyValue pair) {
+    /** Passes on the pairs that the other tree does not have, in order. It skips the subtrees that the two share. */
+    void forEachNotIn(PairTree other, Consumer<KeyValue> action) {
         if (size == 0) {
-            return new PairTree(EMPTY, new CachedPair(pair), EMPTY);
+            return;
         }
-        int order = pair.key().compareTo(own.key);
+        PairTree twin = other.subtree(own.key);
+        if (!equals(twin)) {
+            left.forEachNotIn(other, action);
+            if (twin.size == 0 || !twin.own.pair().equals(own.pair())) {
+                action.accept(own.pair());
+            }
+            right.forEachNotIn(other, action);
+        }
+    }
+
+    PairTree with(KeyValue pair) {
+        return with(new CachedPair(pair));
+    }
+
+    PairTree with(CachedPair pair) {
+        if (size == 0) {
+            return new PairTree(EMPTY, pair, EMPTY);
+        }
+        int order = pair.key.compareTo(own.key);
         if (order == 0) {
-            return new PairTree(left, new CachedPair(pair), right);
+            return new PairTree(left, pair, right);
         }
         return order < 0 ? balanced(left.with(pair), own, right) : balanced(left, own, right.with(pair));
     }

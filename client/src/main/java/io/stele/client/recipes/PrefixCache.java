@@ -5,6 +5,7 @@ import io.stele.client.ClientView;
 import io.stele.client.Codec;
 import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
+import io.stele.client.KvClient;
 import io.stele.client.WatchEvent;
 import io.stele.client.recipes.CacheContents.Version;
 import java.lang.ref.WeakReference;
@@ -128,15 +129,17 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Returns a view that holds decoded values. Keep it: a pair holds only the object of the view that read it last.
+     * Returns a view that holds decoded values. The first call with a codec decodes all values, and later calls with an
+     * equal one share them. They are kept current for as long as the application refers to the view or the codec.
      */
     public <T> DecodedCache<T> decoded(Codec<T> codec) {
-        return decodedBy(client.kv().typed(codec)::decode);
+        KvClient kv = client.kv();
+        return follower.decodedViews().view(follower, codec, kept -> kv.typed(kept)::decode);
     }
 
-    /** Like {@link #decoded}, for a decoder that needs the whole pair. It must not return null. */
+    /** Like {@link #decoded}, for a decoder that needs the whole pair. It throws if the value is malformed. */
     public <T> DecodedCache<T> decodedBy(Function<KeyValue, T> decoder) {
-        return new DecodedCache<>(follower, decoder);
+        return follower.decodedViews().view(follower, decoder, kept -> kept);
     }
 
     /** Returns the revision that {@link #peek} currently shows. */

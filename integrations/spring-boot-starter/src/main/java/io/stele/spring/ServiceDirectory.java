@@ -51,7 +51,7 @@ final class ServiceDirectory implements SmartInitializingSingleton, AutoCloseabl
     /** A parsed pair. The service is empty if the key names no instance, and the instance if the value is invalid. */
     private record Listed(String service, Optional<ServiceInstance> instance) {}
 
-    /** A cache keeps its decoded values only for one and the same decoder. */
+    /** A cache keeps its decoded values only while one and the same decoder is in use. */
     private final Function<KeyValue, Listed> decoder = this::decode;
 
     private final SteleClient client;

@@ -2,7 +2,6 @@ package io.stele.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.BlockingClient;
@@ -10,7 +9,6 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
 import io.stele.client.ClientView;
 import io.stele.client.Codec;
-import io.stele.client.CodecException;
 import io.stele.client.Compare;
 import io.stele.client.DeleteOptions;
 import io.stele.client.GetOptions;
@@ -238,7 +236,7 @@ final class OwnWritesTest {
                     .join();
             Long first = numbers.get("d/a").orElseThrow();
             client.blocking().put("d/b", "no number");
-            assertThrows(CodecException.class, () -> numbers.get("d/b"));
+            assertEquals(Optional.empty(), numbers.get("d/b"));
             assertSame(first, numbers.snapshot().get(Bytes.of("d/a")));
             client.kv().counter("d/a").increment().join();
             assertEquals(Optional.of(1001L), numbers.get("d/a"));
