@@ -79,6 +79,10 @@ final class CacheFollower {
     /** Null unless a reader needs a revision that {@link #watch} has not reached. */
     private SecondWatch second;
 
+    /** The wait for the first listing. A refusal fails it, and starts another. */
+    private CompletableFuture<Void> loaded = new CompletableFuture<>();
+
+    private boolean isLoaded;
     private boolean isFailing;
 
     private long deniedPauseNs;
@@ -134,6 +138,11 @@ final class CacheFollower {
 
     void onStaleChange(Consumer<Boolean> staleListener) {
         staleness.addListener(staleListener);
+    }
+
+    /** See {@link Discovery#loaded}. */
+    synchronized CompletableFuture<Void> loaded() {
+        return loaded.copy();
     }
 
     boolean isClosed() {
@@ -312,6 +321,9 @@ final class CacheFollower {
         if (watch != null) {
             watch.close();
         }
+        if (!isLoaded) {
+            Internals.scheduler(client).fail(loaded, closed());
+        }
         closeSecondWatch();
         failWaiters(closed());
     }
@@ -391,6 +403,10 @@ final class CacheFollower {
                     prefix,
                     cause.getMessage());
         }
+        if (!isLoaded && !isClosed() && cause instanceof SteleException e && !e.isTransient()) {
+            Internals.scheduler(client).fail(loaded, cause);
+            loaded = new CompletableFuture<>();
+        }
         if (cause instanceof SteleException e && e.code() == ErrorCode.PERMISSION_DENIED) {
             failWaiters(cause);
             deniedPauseNs = Math.min(DENIED_RETRY_NS_MAX, 2 * deniedPauseNs + RETRY_NS);
@@ -427,6 +443,10 @@ final class CacheFollower {
 
         if (!isFailing) { // otherwise the watch may be refused again
             staleness.end();
+        }
+        if (!isLoaded) {
+            isLoaded = true;
+            Internals.scheduler(client).complete(loaded, null);
         }
         return true;
     }

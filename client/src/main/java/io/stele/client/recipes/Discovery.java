@@ -3,8 +3,10 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -15,26 +17,23 @@ public final class Discovery implements AutoCloseable {
     private record Listing(PairTree source, SortedMap<String, Bytes> instances) {}
 
     private final int prefixLength;
-    private final Consumer<SortedMap<String, Bytes>> listener;
-    private final Notifications notifications;
     private final CacheFollower cache;
-    private SortedMap<String, Bytes> reported = Collections.emptySortedMap();
     private volatile Listing listing = new Listing(PairTree.EMPTY, Collections.emptySortedMap());
-    private boolean isReportDue;
-    private boolean isClosed;
 
     private Discovery(ClientView client, String service, Consumer<SortedMap<String, Bytes>> listener) {
         String prefix = service + "/";
         prefixLength = Bytes.of(prefix).length();
-        this.listener = listener;
-        notifications = new Notifications(Internals.scheduler(client), "the discovery of " + service);
-        synchronized (this) {
-            cache = new CacheFollower(client, prefix, event -> onChange(), null);
-            cache.start();
-        }
+        LatestReports<SortedMap<String, Bytes>> reports = new LatestReports<>(
+                Internals.scheduler(client),
+                "the discovery of " + service,
+                Optional.of(listing.instances),
+                this::current,
+                listener);
+        cache = new CacheFollower(client, prefix, event -> reports.onChange(), null);
+        cache.start();
     }
 
-    /** Returns at once. Until the first listing, there are no instances and {@link #isStale} is true. */
+    /** Returns at once. Until it has {@link #loaded}, there are no instances and {@link #isStale} is true. */
     public static Discovery start(ClientView client, String service) {
         return new Discovery(client, service, instances -> {});
     }
@@ -42,6 +41,15 @@ public final class Discovery implements AutoCloseable {
     /** Also reports all instances after each change, on a background thread. Rapid changes are merged. */
     public static Discovery start(ClientView client, String service, Consumer<SortedMap<String, Bytes>> listener) {
         return new Discovery(client, service, listener);
+    }
+
+    /**
+     * Completes when the instances have been listed for the first time, and so waits through an outage. Fails if the
+     * cluster refuses the listing, for example for lack of permission, or if this object or its client is closed first.
+     * After a refusal the discovery keeps trying, and a later call waits for its next attempt.
+     */
+    public CompletableFuture<Void> loaded() {
+        return cache.loaded();
     }
 
     /** Returns the value of each instance, by name. Instances of a service that is nested in this one are left out. */
@@ -73,27 +81,11 @@ public final class Discovery implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        isClosed = true;
         cache.close();
     }
 
-    private synchronized void onChange() {
-        if (!isReportDue) {
-            isReportDue = true;
-            var unused = notifications.send(this::report);
-        }
-    }
-
-    private void report() {
-        SortedMap<String, Bytes> current;
-        synchronized (this) {
-            isReportDue = false;
-            current = isClosed || cache.isClosed() ? reported : instancesOf(cache.shown());
-            if (current.equals(reported)) {
-                return;
-            }
-            reported = current;
-        }
-        listener.accept(current);
+    /** The lock keeps the cache open between the two calls, unless its client is closed. */
+    private synchronized Optional<SortedMap<String, Bytes>> current() {
+        return cache.isClosed() ? Optional.empty() : Optional.of(instancesOf(cache.shown()));
     }
 }

@@ -5,9 +5,13 @@ import io.stele.client.Codec;
 import io.stele.client.CodecException;
 import io.stele.client.TypedKv;
 import io.stele.client.WatchEvent;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * The decoded value of one key, which follows the store. If a malformed value is stored, the setting keeps its last
@@ -22,11 +26,16 @@ public final class Setting<T> implements AutoCloseable {
     private final TypedKv<T> values;
     private final T fallback;
     private final CacheFollower cache;
+    private final Executor executor;
+    private final String subject;
+    private final List<LatestReports<T>> listeners = new CopyOnWriteArrayList<>();
     private volatile State<T> state = new State<>(null, null);
 
     private Setting(ClientView client, String key, Codec<T> codec, T fallback) {
         this.fallback = Objects.requireNonNull(fallback, "fallback");
         values = client.kv().typed(codec);
+        executor = Internals.scheduler(client);
+        subject = "the setting " + key;
         cache = CacheFollower.ofKey(client, key, this::onEvent);
     }
 
@@ -55,6 +64,21 @@ public final class Setting<T> implements AutoCloseable {
         return Objects.requireNonNullElse(state.value, fallback);
     }
 
+    /**
+     * Calls the listener with the current value, and then whenever {@link #get} has changed. Calls are sequential and
+     * run on a background thread, so they may block. Rapid changes are merged.
+     */
+    public void onChange(Consumer<? super T> listener) {
+        LatestReports<T> reports = new LatestReports<>(
+                executor,
+                subject,
+                Optional.empty(),
+                () -> cache.isClosed() ? Optional.empty() : Optional.of(get()),
+                Objects.requireNonNull(listener));
+        listeners.add(reports);
+        reports.onChange();
+    }
+
     /** Returns why the stored value cannot be decoded, for as long as that is so. */
     public Optional<CodecException> failure() {
         return Optional.ofNullable(state.failure);
@@ -74,6 +98,7 @@ public final class Setting<T> implements AutoCloseable {
     private void onEvent(WatchEvent event) {
         try {
             state = new State<>(event.isDelete() ? fallback : values.decode(event.pair()), null);
+            listeners.forEach(LatestReports::onChange);
         } catch (CodecException e) {
             state = new State<>(state.value, e);
             LOG.log(System.Logger.Level.WARNING, "{0}, so the setting ignores it: {1}", e.getMessage(), e.getCause());
