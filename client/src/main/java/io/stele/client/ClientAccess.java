@@ -4,6 +4,7 @@ import io.stele.client.internal.OwnWrites;
 import io.stele.client.internal.RecipeAccess;
 import io.stele.client.internal.Scheduler;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
 /** Lets the recipes call methods of this package that are not public. */
@@ -21,6 +22,18 @@ final class ClientAccess implements RecipeAccess {
     @Override
     public OwnWrites trackWrites(Object view, Object prefix, LongPredicate mayHaveLease) {
         return WriteTracker.open((ClientView) view, (Bytes) prefix, mayHaveLease);
+    }
+
+    @Override
+    public void report(Object view, Object condition, String name, BooleanSupplier holds, CompletableFuture<?> ended) {
+        ClientView client = (ClientView) view;
+        for (RecipeListener listener : client.lease().owner().context.recipeListeners) {
+            CallbackQueue.runLogged(() -> {
+                String fullName = client.kv().prefix().utf8() + name;
+                Runnable onEnded = listener.onStarted((RecipeListener.Condition) condition, fullName, holds);
+                var unused = ended.whenComplete((done, failure) -> CallbackQueue.runLogged(onEnded));
+            });
+        }
     }
 
     @Override

@@ -35,6 +35,7 @@ public final class ClientContext {
     final List<Consumer<ConnectionState>> connectionListeners = new ArrayList<>();
     final List<Consumer<ClusterState>> clusterListeners = new ArrayList<>();
     final List<RequestListener> requestListeners = new ArrayList<>();
+    final List<RecipeListener> recipeListeners = new ArrayList<>();
     final List<Consumer<Supplier<ClientStatistics>>> statisticsReaders = new ArrayList<>();
     List<Endpoint> endpoints = List.of();
     long connectTimeoutNs = CONNECT_TIMEOUT_NS;
@@ -236,6 +237,12 @@ public final class ClientContext {
     /** Adds a listener that receives the outcome and duration of every request. */
     public ClientContext requestListener(RequestListener listener) {
         requestListeners.add(Objects.requireNonNull(listener));
+        return this;
+    }
+
+    /** Adds a listener, such as a metrics library, that learns of the client's latches and caches. */
+    public ClientContext recipeListener(RecipeListener listener) {
+        recipeListeners.add(Objects.requireNonNull(listener));
         return this;
     }
 

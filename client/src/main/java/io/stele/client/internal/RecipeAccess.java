@@ -2,10 +2,11 @@ package io.stele.client.internal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
 /**
- * What the recipes need of a client beyond its API. A {@code ClientView}, a {@code Watch} or a key is passed as an
+ * What the recipes need of a client beyond its API. A {@code ClientView}, a {@code Watch} or the like is passed as an
  * object, because their package depends on this one.
  */
 public interface RecipeAccess {
@@ -31,6 +32,9 @@ public interface RecipeAccess {
      * @param mayHaveLease whether revoking a lease may delete keys of the copy; runs on a network thread
      */
     OwnWrites trackWrites(Object view, Object prefix, LongPredicate mayHaveLease);
+
+    /** Tells the client's recipe listeners of a recipe that runs until {@code ended} completes. */
+    void report(Object view, Object condition, String name, BooleanSupplier holds, CompletableFuture<?> ended);
 
     /** Whether the caller is the thread that delivers the watch's events, and so must not wait for them. */
     boolean inListenerThread(Object watch);

@@ -21,7 +21,9 @@ import java.util.function.Supplier;
  * Publishes a client's metrics to Micrometer, which the application must provide.
  *
  * <p>The timer {@code stele.client.requests} has the tags {@code operation} and {@code code}. The gauge {@code
- * stele.client.connected} is 1 or 0. The other meters are the {@link ClientStatistics}.
+ * stele.client.connected} is 1 or 0. The gauges {@code stele.client.leader} and {@code stele.client.cache.stale} count
+ * the latches that lead and the caches that are stale, by the tag {@code name}. The other meters are the {@link
+ * ClientStatistics}.
  */
 public final class MicrometerMetrics {
     private static final Map<String, Function<ClientStatistics, Number>> GAUGES = Map.of(
@@ -70,6 +72,7 @@ public final class MicrometerMetrics {
                 .tag("code", series.code.name())
                 .register(registry);
         return context.connectionListener(state -> connected.set(state == ConnectionState.CONNECTED ? 1 : 0))
+                .recipeListener(new RecipeGauges(registry, common))
                 .requestListener(
                         (operation, code, durationNs) -> timers.computeIfAbsent(new Series(operation, code), register)
                                 .record(durationNs, TimeUnit.NANOSECONDS));

@@ -6,6 +6,7 @@ import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
 import io.stele.client.Header;
 import io.stele.client.Outcome;
+import io.stele.client.RecipeListener;
 import io.stele.client.SteleException;
 import io.stele.client.Watch;
 import io.stele.client.WatchEnd;
@@ -73,6 +74,7 @@ final class CacheFollower {
     private volatile Thread lister;
 
     private final Staleness staleness;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile Watch watch;
     private Updates updates;
 
@@ -120,16 +122,23 @@ final class CacheFollower {
 
     /** Lists the keys, and then follows them. If that fails, the cache stays empty. */
     CompletableFuture<Void> open() {
+        reportStaleness();
         return load().whenComplete((done, failure) -> {
             if (failure != null) {
                 writes.close();
+                ended.complete(null);
             }
         });
     }
 
     /** Like {@link #open}, but tries until it succeeds. */
     void start() {
+        reportStaleness();
         Internals.scheduler(client).execute(this::reload);
+    }
+
+    private void reportStaleness() {
+        Internals.report(client, RecipeListener.Condition.STALE, prefix.utf8(), this::isStale, ended);
     }
 
     boolean isStale() {
@@ -326,6 +335,7 @@ final class CacheFollower {
         }
         closeSecondWatch();
         failWaiters(closed());
+        ended.complete(null);
     }
 
     private void closeSecondWatch() {

@@ -5,6 +5,7 @@ import io.stele.client.ClientView;
 import io.stele.client.Compare;
 import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
+import io.stele.client.RecipeListener;
 import io.stele.protocol.codec.SortOrder;
 import io.stele.protocol.codec.SortTarget;
 import java.time.Duration;
@@ -135,6 +136,7 @@ public final class LeaderLatch implements AutoCloseable {
     static LeaderLatch start(
             ClientView client, String name, String id, Duration ttl, Listener listener, RestoreWait restoreWait) {
         LeaderLatch latch = new LeaderLatch(client, name, id, ttl, listener, restoreWait);
+        Internals.report(client, RecipeListener.Condition.LEADER, name, latch::isLeader, latch.finished());
         latch.loop.start();
         return latch;
     }

@@ -28,6 +28,7 @@ final class ClientPropertiesTest {
             "callbackExecutor",
             "clusterListener",
             "connectionListener",
+            "recipeListener",
             "requestListener",
             "resources",
             "statisticsReader",
