@@ -12,6 +12,7 @@ import io.stele.perf.load.Schedule;
 import io.stele.perf.load.Supervisor;
 import io.stele.perf.option.Subcommand;
 import io.stele.perf.process.ClusterClients;
+import io.stele.perf.process.Leader;
 import io.stele.perf.process.LocalCluster;
 import io.stele.perf.process.MemberHosts;
 import io.stele.perf.process.ProcessCluster;
@@ -131,7 +132,8 @@ public final class CrashCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        require(members > 0, "--members must be positive");
+        require(members > 0 && rounds > 0, "--members and --rounds must be positive");
+        require(rounds >= faults.size(), "--rounds must be at least the number of --faults, so that each is injected");
         hosts = new MemberHosts(namespaces);
         random = new SplittableRandom(seed);
         List<String> flags = new ArrayList<>(
@@ -211,11 +213,10 @@ public final class CrashCommand extends Subcommand {
 
     /** The member that the fault hits, or -1 for all. */
     private int victim(Fault fault, int round, int leader) {
-        int known = leader < 0 ? random.nextInt(members) : leader;
         return switch (fault) {
-            case KILL, PAUSE, RESTART, CUT, CUT_IN, CUT_OUT -> known;
+            case KILL, PAUSE, RESTART, CUT, CUT_IN, CUT_OUT -> leader;
             case ROLL -> round % members;
-            case ROT, SNAPSHOT -> (known + 1) % members;
+            case ROT, SNAPSHOT -> (leader + 1) % members;
             case COMPACT, GROW -> -1;
         };
     }
@@ -223,17 +224,20 @@ public final class CrashCommand extends Subcommand {
     /** Returns a description of the fault. */
     private String inject(ProcessCluster cluster, SteleClient client, Fault fault, int round)
             throws IOException, InterruptedException {
-        int victim = victim(fault, round, cluster.leader(client));
+        Leader leader = Leader.await(cluster);
+        int victim = victim(fault, round, leader.member());
         String what = fault + (victim < 0 ? " of all members" : " of m" + victim);
         switch (fault) {
             case KILL -> {
                 cluster.node(victim).kill();
                 Thread.sleep(AFTER_KILL_MS); // the other members run without it
+                leader.awaitSuccessor(cluster);
                 cluster.start(victim);
             }
             case PAUSE -> {
                 cluster.node(victim).pause(true);
                 Thread.sleep(PAUSE_MS);
+                leader.awaitSuccessor(cluster);
                 cluster.node(victim).pause(false);
             }
             case RESTART, ROLL -> {
@@ -243,6 +247,7 @@ public final class CrashCommand extends Subcommand {
             case CUT, CUT_IN, CUT_OUT -> {
                 hosts.cut(victim, fault != Fault.CUT_OUT, fault != Fault.CUT_IN);
                 Thread.sleep(PAUSE_MS);
+                leader.awaitSuccessor(cluster);
                 hosts.heal(victim);
             }
             case ROT -> {

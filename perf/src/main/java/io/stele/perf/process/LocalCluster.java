@@ -9,6 +9,9 @@ import java.util.List;
 
 /** A cluster of processes in a scratch directory, with the time that each of its faults stopped writes. */
 public final class LocalCluster implements AutoCloseable {
+    /** A smaller cluster cannot elect a leader while one member is down. */
+    public static final int FAILOVER_MEMBERS_MIN = 3;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int AFTER_KILL_MS = 1_500;
     private static final Bytes FIRST_KEY = Bytes.of("leader-kills");
@@ -43,14 +46,15 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Kills the leader, restarts it after the election, and returns when it serves. */
     public void killLeader() throws IOException, InterruptedException {
-        int leader = Math.max(0, cluster.leader(client));
+        Leader leader = Leader.await(cluster);
         gaps.begin();
-        cluster.node(leader).kill();
+        cluster.node(leader.member()).kill();
         client.kv().put(FIRST_KEY, FIRST_KEY).join();
         gaps.onAcknowledged();
         gaps.end();
+        leader.awaitSuccessor(cluster);
         Thread.sleep(AFTER_KILL_MS);
-        cluster.start(leader);
+        cluster.start(leader.member());
     }
 
     public WriteGaps gaps() {
