@@ -12,6 +12,7 @@ import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.Target;
 import io.stele.perf.load.Watcher;
 import io.stele.perf.option.Usage;
+import io.stele.perf.process.LocalCluster;
 import io.stele.perf.process.ProcessPauses;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Option;
         description = {
             "Measures lease grants and renewals, and checks when the leases expire.",
             "With --members and --kills, it starts a cluster and kills its leader. A new leader restarts all TTLs.",
-            "Exits with 1 if a lease expired early, or more than an election timeout plus one second late."
+            "Exits with 1 if a lease was lost, or expired early or more than an election timeout plus one second late."
         })
 public final class LeaseCheck extends Check {
     private static final int KEY_LENGTH = 21;
@@ -95,7 +96,8 @@ public final class LeaseCheck extends Check {
     @Override
     public void checkOptions(int members) {
         Usage.require(leases > 0 && ttl > 0 && connections > 0 && inFlight > 0, "counts and times must be positive");
-        Usage.require(kills == 0 || members > 1, "--kills needs --members");
+        Usage.between("--kills", kills, 0, Integer.MAX_VALUE);
+        Usage.require(kills == 0 || members >= LocalCluster.FAILOVER_MEMBERS_MIN, "--kills needs 3 or more --members");
     }
 
     @Override
@@ -263,19 +265,15 @@ public final class LeaseCheck extends Check {
         findings.figure(
                 "ended",
                 Figures.count(ledger.endedCount()) + "; seen after their time " + Findings.times(ledger.beyond()));
-        if (!supervisor.isStopped() && ledger.violations().isEmpty()) {
-            findings.figure(
-                    "verified",
-                    "none ended before its time, none outlived it by more than " + grace().toMillis()
-                            + " ms (wanted: an election timeout and 1 s)");
-        }
+        findings.verified("none ended before its time, none outlived it by more than " + grace().toMillis()
+                + " ms (wanted: an election timeout and 1 s)");
         ledger.violations().forEach(findings::violation);
         if (kills == 0 && failed.get() > 0) {
             findings.violation(Figures.count(failed.get()) + " renewals failed");
         }
-        // A generator that was paused or too slow loses leases by itself.
-        if (kills == 0 && ledger.unrenewedCount() > 0 && supervisor.invalid().isEmpty()) {
-            findings.violation(Figures.count(ledger.unrenewedCount()) + " leases were not renewed in time");
+        if (ledger.unrenewedCount() > 0) {
+            findings.violation(Figures.count(ledger.unrenewedCount()) + " leases were not renewed in time"
+                    + (supervisor.invalid().isEmpty() ? "" : ", perhaps because the load generator fell behind"));
         }
     }
 }

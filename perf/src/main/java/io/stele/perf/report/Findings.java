@@ -17,6 +17,7 @@ public final class Findings {
     private final List<Line> figures = new ArrayList<>();
     private final List<Line> violations = new ArrayList<>();
     private final List<Line> invalid = new ArrayList<>();
+    private final List<Line> verified = new ArrayList<>();
     private boolean isStopped;
 
     public void figure(String name, String text) {
@@ -28,6 +29,11 @@ public final class Findings {
         if (times.getTotalCount() > 0) {
             figure(name, Figures.count(times.getTotalCount()) + "; " + times(times));
         }
+    }
+
+    /** What the run has shown. It is printed only if the run is {@linkplain #isClean() clean}. */
+    public void verified(String text) {
+        verified.add(new Line("verified", text));
     }
 
     public void violation(String text) {
@@ -64,7 +70,7 @@ public final class Findings {
 
     public void print(PrintWriter out) {
         int width = figures.stream().mapToInt(line -> line.name.length()).reduce(NAME_LENGTH_MIN, Math::max);
-        Stream.of(figures, violations, invalid)
+        Stream.of(figures, isClean() ? verified : violations, invalid)
                 .flatMap(List::stream)
                 .forEach(line -> out.printf(Locale.ROOT, "%-" + width + "s %s%n", line.name, line.text));
         out.flush();

@@ -12,6 +12,7 @@ import io.stele.perf.load.Watcher;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.option.Usage;
 import io.stele.perf.platform.ServerMemory;
+import io.stele.perf.process.LocalCluster;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
 import io.stele.perf.target.Link;
@@ -53,6 +54,9 @@ public final class WatchCheck extends Check {
     private static final int IN_FLIGHT_MAX = 1024;
     private static final int BULK_IN_FLIGHT = 256;
     private static final int VIOLATIONS_SHOWN = 10;
+
+    /** How often the servers' memory is read during a stall. */
+    private static final int STALL_LOOKS = 20;
 
     /** Puts within this time after a kill are counted separately. */
     private static final int KILL_AFTERMATH_SECONDS = 2;
@@ -128,6 +132,7 @@ public final class WatchCheck extends Check {
 
     private final List<Observer> observers = new ArrayList<>();
     private final CountDownLatch putsEnded = new CountDownLatch(1);
+    private final AtomicLong stallCount = new AtomicLong();
     private final AtomicLong stalledGrowthBytes = new AtomicLong();
     private volatile CompletableFuture<Void> stalled = CompletableFuture.completedFuture(null);
     private volatile long caughtUpNs;
@@ -147,7 +152,15 @@ public final class WatchCheck extends Check {
                 "counts and rates must be positive, and --value-size at least 24");
         Usage.require(
                 stallConnections == 0 || stall.compareTo(stallEvery) < 0, "--stall must be shorter than --stall-every");
-        Usage.require(killEvery.isZero() || members > 1, "--kill-every needs --members");
+        Usage.require(
+                stallConnections == 0 || stallEvery.minus(stall).compareTo(duration) < 0,
+                "no connection would stall: --duration must be longer than --stall-every less --stall");
+        Usage.require(
+                killEvery.isZero() || members >= LocalCluster.FAILOVER_MEMBERS_MIN,
+                "--kill-every needs 3 or more --members");
+        Usage.require(
+                killEvery.isZero() || killEvery.compareTo(duration) < 0,
+                "no leader would be killed: --duration must be longer than --kill-every");
     }
 
     /** The reference watch reads the history of the whole run. */
@@ -197,7 +210,7 @@ public final class WatchCheck extends Check {
     }
 
     private Schedule paced(Duration length) {
-        return Schedule.paced(IN_FLIGHT_MAX, (double) rate, rate * length.toSeconds());
+        return Schedule.paced(IN_FLIGHT_MAX, (double) rate, rate * length.toMillis() / 1000);
     }
 
     private void putUntimed(long count) throws InterruptedException {
@@ -258,21 +271,22 @@ public final class WatchCheck extends Check {
         }
     }
 
-    private boolean putsLast(long seconds) throws InterruptedException {
-        return !putsEnded.await(seconds, TimeUnit.SECONDS);
+    private boolean putsLast(Duration time) throws InterruptedException {
+        return !putsEnded.await(time.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Stops the first connections from reading, all at once. */
     private void stallPeriodically() throws InterruptedException {
-        while (stallConnections > 0 && putsLast(stallEvery.minus(stall).toSeconds())) {
+        while (stallConnections > 0 && putsLast(stallEvery.minus(stall))) {
             // A member that was killed has another process by now.
             List<ServerMemory> memories =
                     subject.endpoints().stream().map(ServerMemory::at).toList();
             long beforeBytes = heldBytes(memories);
             times.stalled(true);
             stalled = new CompletableFuture<>();
+            stallCount.incrementAndGet();
             try {
-                for (int second = 0; second < stall.toSeconds() && putsLast(1); second++) {
+                for (int look = 0; look < STALL_LOOKS && putsLast(stall.dividedBy(STALL_LOOKS)); look++) {
                     stalledGrowthBytes.accumulateAndGet(heldBytes(memories) - beforeBytes, Math::max);
                 }
             } finally {
@@ -290,7 +304,7 @@ public final class WatchCheck extends Check {
     }
 
     private void killPeriodically() throws IOException, InterruptedException {
-        while (killEvery.toSeconds() > 0 && putsLast(killEvery.toSeconds())) {
+        while (!killEvery.isZero() && putsLast(killEvery)) {
             times.killed(true);
             subject.own().killLeader();
             TimeUnit.SECONDS.sleep(KILL_AFTERMATH_SECONDS);
@@ -383,13 +397,21 @@ public final class WatchCheck extends Check {
                         + "; lag of those that never stalled " + Findings.times(takeLag(stallConnections)));
         if (!supervisor.isStopped()) {
             findings.figure("settled", Figures.time(settledNs) + " after the last put");
+            requireFaults(findings);
         }
-        if (!supervisor.isStopped() && verified.isEmpty()) {
-            findings.figure("verified", "every watcher's events are the log's, once and in order");
-        }
+        findings.verified("every watcher's events are the log's, once and in order");
         (verified == null ? checkEach(Observer::violation) : verified).forEach(findings::violation);
         if (puts.failedCount() > 0) {
             findings.violation(Figures.count(puts.failedCount()) + " puts failed");
+        }
+    }
+
+    private void requireFaults(Findings findings) {
+        if (stallConnections > 0 && stallCount.get() == 0) {
+            findings.violation("the puts ended before a connection had stalled");
+        }
+        if (!killEvery.isZero() && subject.own().gaps().count() == 0) {
+            findings.violation("the puts ended before a leader was killed");
         }
     }
 
