@@ -92,7 +92,7 @@ public final class KubernetesCheck extends Check {
     protected void offer() throws InterruptedException {
         memory = closeLater(ServerMemory.at(subject.endpoints().get(0)));
         replay(subject.prefix() + WARM_UP, objects / WARM_UP_PART, 0);
-        if (!supervisor.isStopped()) {
+        if (!supervisor.isStopped() && !run.hasDifferences()) {
             supervisor.endWarmUp();
             memory.reset();
             replay(subject.prefix(), objects, KubernetesRun.leaseCount(objects));

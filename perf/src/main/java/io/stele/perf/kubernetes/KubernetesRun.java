@@ -323,6 +323,10 @@ public final class KubernetesRun implements AutoCloseable {
         });
     }
 
+    boolean hasDifferences() {
+        return !differences.list().isEmpty();
+    }
+
     /** Adds the figures so far, and the differences that have been seen. */
     public synchronized void report(Findings findings) {
         findings.figure("objects", Figures.count(plan.objects()) + " of " + plan.valueLength() + " B");

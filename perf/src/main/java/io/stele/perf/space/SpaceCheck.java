@@ -148,6 +148,9 @@ public final class SpaceCheck extends Check {
                 closeLater(new LoadRunner(subject.target()::connect, connections, new SystemClock(), subject.permit()));
         runner.connect(keys);
         step("load", Phase.load(keys, inFlight, 1));
+        if (DirectoryLength.of(dataDir).bytes() < keyCount * (KEY_LENGTH + valueSize)) {
+            throw new BenchException("--data-dir is not the member's: " + dataDir + " is smaller than the loaded keys");
+        }
         for (int i = 1; i <= overwrites; i++) {
             step("overwrite " + i, Phase.load(keys, inFlight, 1));
             subject.target().store().compact();
