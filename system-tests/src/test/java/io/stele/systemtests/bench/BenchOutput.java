@@ -18,11 +18,16 @@ import java.util.regex.Pattern;
 public record BenchOutput(String text) {
     /** Runs the command in this JVM. It must succeed. */
     public static BenchOutput of(String command) {
+        return of(command, 0);
+    }
+
+    /** Runs the command in this JVM, and expects that exit code. */
+    public static BenchOutput of(String command, int expectedCode) {
         StringWriter text = new StringWriter();
         PrintWriter writer = new PrintWriter(text, true);
         int exitCode = BenchCommand.commandLine(new Console(Targets::open, writer, writer, false))
                 .execute(command.split(" ", -1));
-        assertEquals(0, exitCode, text::toString);
+        assertEquals(expectedCode, exitCode, text::toString);
         return new BenchOutput(text.toString());
     }
 
