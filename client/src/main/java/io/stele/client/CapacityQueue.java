@@ -99,9 +99,9 @@ final class CapacityQueue {
     }
 
     /** Whether the test holds for the deadline of any request that is not held. */
-    boolean anyRequest(Predicate<Deadline> test) {
+    boolean anyRequest(Predicate<Request> test) {
         synchronized (budget) {
-            return Stream.concat(admitted.stream(), arrivals.stream()).anyMatch(request -> test.test(request.deadline));
+            return Stream.concat(admitted.stream(), arrivals.stream()).anyMatch(test);
         }
     }
 

@@ -144,10 +144,10 @@ final class ConnectionSlot implements ConnectionOwner {
     }
 
     /** Whether to dial another member beside a handshake that has stalled for this long. Call under the lock. */
-    boolean needsConnectionSoon(long stalledNs, long nowNs) {
+    boolean needsConnectionSoon(long stalledNs, boolean countsRenewals, long nowNs) {
         return switch (roles.of(connection())) {
             case STOPPING -> true;
-            case NONE -> isDirect || !hasConnected || client.dispatcher.hasLateRequest(stalledNs, nowNs);
+            case NONE -> isDirect || !hasConnected || client.dispatcher.hasLateRequest(stalledNs, countsRenewals, nowNs);
             default -> false;
         };
     }

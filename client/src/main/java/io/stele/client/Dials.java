@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The connections that a {@link ConnectionSlot} is opening. A slow one is never given up or begun again: another
- * endpoint is dialled beside it, and the first to open wins. Guarded by the slot's lock.
+ * The connections that a {@link ConnectionSlot} is opening. A slow one is never begun again. If the client cannot wait
+ * for it, another endpoint is dialled beside it. The first to open wins, and the others are given up, before their
+ * members spend a handshake on them. Guarded by the slot's lock.
  */
 final class Dials {
     private static final RandomBackoff BACKOFF =
@@ -46,11 +47,11 @@ final class Dials {
         }
     }
 
-    /** Dials this endpoint, unless that is under way. Any other connection is closed when it opens. */
+    /** Dials this endpoint, unless that is under way. Any other dial is given up. */
     void dialOnly(Endpoint endpoint) {
         for (MemberConnection other : roles.with(Role.DIALLING)) {
             if (!other.endpoint().equals(endpoint)) {
-                roles.assign(other, Role.NONE);
+                giveUp(other);
             }
         }
         if (roles.with(Role.DIALLING).isEmpty()) {
@@ -83,9 +84,11 @@ final class Dials {
             long limitNs = limitNs();
             long leftNs = limitNs - (nowNs - slow.progressNs());
             // A host that accepts is more often busy than paused, and so are the others. It gets twice the time, and
-            // once it has answered, no request is reason enough for a second dial.
+            // once it has answered, no request is reason enough for a second dial. Keep-alives are none either while
+            // their leases have more time left than has passed, since a whole fleet would dial again for them.
             long stalledNs = slow.isAnswering() ? 0 : (nowNs - slow.progressNs()) / (slow.isAccepted() ? 2 : 1);
-            if (leftNs > 0 || !slot.needsConnectionSoon(stalledNs, nowNs)) {
+            boolean countsRenewals = client.lease().anyEndsWithin(nowNs - slow.progressNs());
+            if (leftNs > 0 || !slot.needsConnectionSoon(stalledNs, countsRenewals, nowNs)) {
                 client.schedule(() -> check(slow), leftNs > 0 ? leftNs : limitNs);
                 return;
             }
@@ -94,10 +97,15 @@ final class Dials {
         }
     }
 
-    /** A connection has opened. The others are closed when they do. */
+    /** A connection has opened. Its dial ends with the others, which does not close it. */
     void onSuccess() {
-        roles.with(Role.DIALLING).forEach(dialled -> roles.assign(dialled, Role.NONE));
+        roles.with(Role.DIALLING).forEach(this::giveUp);
         failureCount = 0;
+    }
+
+    private void giveUp(MemberConnection dialled) {
+        roles.assign(dialled, Role.NONE);
+        dialled.giveUpDial();
     }
 
     /** Returns the number of failures in a row. */

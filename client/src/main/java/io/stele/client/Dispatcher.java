@@ -178,9 +178,13 @@ final class Dispatcher {
     }
 
     /** Whether a request waits for a connection, and its patience is over, counting at most this much of its wait. */
-    boolean hasLateRequest(long waitedNsMax, long nowNs) {
-        return queue.anyRequest(deadline -> Math.min(waitedNsMax, deadline.timeoutNs() - deadline.remainingNs(nowNs))
-                > context.patienceNs(deadline.timeoutNs()));
+    boolean hasLateRequest(long waitedNsMax, boolean countsRenewals, long nowNs) {
+        return queue.anyRequest(request -> {
+            Deadline deadline = request.deadline;
+            long waitedNs = Math.min(waitedNsMax, deadline.timeoutNs() - deadline.remainingNs(nowNs));
+            return waitedNs > context.patienceNs(deadline.timeoutNs())
+                    && (countsRenewals || !request.is(Trait.RENEWAL));
+        });
     }
 
     /** Submits from a later task on a network thread, because the current connection may be closing. */
@@ -247,7 +251,8 @@ final class Dispatcher {
         if (mustWatch || (!queue.isEmpty() && isConnected())) {
             watchDeadlines();
         } else if (!queue.isEmpty()) {
-            boolean isSoon = queue.anyRequest(deadline -> deadline.remainingNs(nowNs) < DISCONNECTED_INTERVAL_NS);
+            boolean isSoon =
+                    queue.anyRequest(request -> request.deadline.remainingNs(nowNs) < DISCONNECTED_INTERVAL_NS);
             watchSlowly(isSoon ? EXPIRY_INTERVAL_NS : DISCONNECTED_INTERVAL_NS);
         }
     }

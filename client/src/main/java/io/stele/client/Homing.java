@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
  * has answered a linearizable read.
  */
 final class Homing implements ConnectionOwner {
-    private static final RandomBackoff BACKOFF =
-            new RandomBackoff(TimeUnit.SECONDS.toNanos(20), TimeUnit.MINUTES.toNanos(1));
+    /** Going home is never urgent, and must not compete with the handshakes of clients that have no member yet. */
+    private static final RandomBackoff INTERVAL =
+            new RandomBackoff(TimeUnit.MINUTES.toNanos(1), TimeUnit.MINUTES.toNanos(1));
 
     private final SteleClient client;
     private final ConnectionSlot[] slots;
@@ -19,9 +20,6 @@ final class Homing implements ConnectionOwner {
 
     /** Whether an attempt is scheduled or under way. */
     private boolean isActive;
-
-    private int attemptCount;
-    private long attemptNs;
 
     Homing(SteleClient client, ConnectionSlot[] slots) {
         this.client = client;
@@ -37,9 +35,7 @@ final class Homing implements ConnectionOwner {
         synchronized (this) {
             if (!isActive) {
                 isActive = true;
-                // A member that the client keeps leaving is not tried more often for having answered.
-                attemptCount = scheduler.nanoTime() - attemptNs > 2 * BACKOFF.lastNs() ? 0 : attemptCount;
-                client.schedule(this::dial, BACKOFF.delayNs(attemptCount++, scheduler));
+                client.schedule(this::dial, INTERVAL.delayNs(0, scheduler));
             }
         }
     }
@@ -60,7 +56,6 @@ final class Homing implements ConnectionOwner {
         Endpoint home = client.endpoints.home();
         boolean isAway = isAway();
         synchronized (this) {
-            attemptNs = scheduler.nanoTime();
             isActive = isAway;
         }
         if (isAway) {

@@ -66,7 +66,14 @@ public sealed class LeaseClient permits NamespacedLease {
 
     /** Renews a lease without blocking the timer thread. A reply that takes longer than the TTL would prove nothing. */
     CompletableFuture<LeaseKeepAliveResult> renew(long leaseId, long ttlNs) {
-        return client.startInternal(keepAliveCall(leaseId), Math.min(ttlNs, client.context.requestTimeoutNs));
+        Call<LeaseKeepAliveResult> call = keepAliveCall(leaseId);
+        call.request.mark(Trait.RENEWAL);
+        return client.startInternal(call, Math.min(ttlNs, client.context.requestTimeoutNs));
+    }
+
+    /** Whether a lease that is kept alive would be lost within this time without a renewal. */
+    boolean anyEndsWithin(long durationNs) {
+        return renewals.anyEndsWithin(durationNs);
     }
 
     Callbacks callbacks() {

@@ -41,6 +41,10 @@ final class LeaseRenewals implements AutoCloseable {
         }
     }
 
+    boolean anyEndsWithin(long durationNs) {
+        return List.copyOf(kept).stream().anyMatch(lease -> lease.remaining().toNanos() <= durationNs);
+    }
+
     void forget(LeaseKeeping keeping) {
         kept.remove(keeping);
     }

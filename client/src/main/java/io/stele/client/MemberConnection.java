@@ -64,6 +64,7 @@ final class MemberConnection implements ServerHandler {
     private final long dialledNs;
     private volatile long handshakeNs;
     private volatile boolean isAnswering;
+    private volatile Runnable giveUp = () -> {};
     private long sendingNs;
     private boolean isRetired;
     private volatile boolean isAbandoned;
@@ -106,6 +107,16 @@ final class MemberConnection implements ServerHandler {
 
     long progressNs() {
         return progressNs;
+    }
+
+    @Override
+    public void onDialling(Runnable task) {
+        giveUp = task;
+    }
+
+    /** Ends the handshake if that is possible. Otherwise the owner still learns that the connection has opened. */
+    void giveUpDial() {
+        giveUp.run();
     }
 
     @Override

@@ -52,6 +52,8 @@ final class Request implements ReplyHandler {
         /** Request listeners and tracers do not see it. */
         UNREPORTED,
         LOGIN,
+        /** One of the periodic keep-alives of a {@link LeaseKeeping}. */
+        RENEWAL,
         /** Its thread has too many results waiting for their callbacks, and is blocked until they have caught up. */
         BEHIND,
         /** It only keeps an earlier write in its deduplication slot from being applied. */

@@ -65,6 +65,11 @@ final class ServerDetection implements ServerHandler {
     }
 
     @Override
+    public void onDialling(Runnable giveUp) {
+        handler.onDialling(giveUp);
+    }
+
+    @Override
     public void onHandshakeProgress(boolean isReceived) {
         handler.onHandshakeProgress(isReceived);
     }

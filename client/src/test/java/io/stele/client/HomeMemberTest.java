@@ -214,6 +214,30 @@ final class HomeMemberTest {
     }
 
     @Test
+    void shouldDialASecondMemberForKeepAlivesOnlyWhenTheLeaseIsAtRisk() {
+        forEachSeed(seed -> {
+            cluster.ttl = 60;
+            SteleClient client = SteleClient.connect(context());
+            leases.add(client.lease().keepAlive(1, why -> {}));
+            Node home = cluster.nodes.get(
+                    (int) cluster.join(client.kv().get("k")).header().memberId() - 1);
+            cluster.park(cluster.random.nextLong(20 * SECOND, 40 * SECOND));
+
+            cluster.nodes.forEach(node -> node.handshakeNs = 15 * SECOND);
+            cluster.disconnect(home);
+            cluster.park(29 * SECOND);
+            assertEquals(2, dialCount(), name);
+
+            cluster.nodes.forEach(node -> node.handshakeNs = 600 * SECOND);
+            cluster.nodes.forEach(cluster::disconnect);
+            cluster.park(SECOND);
+            cluster.nodes.forEach(node -> node.handshakeNs = 0);
+            cluster.park(60 * SECOND);
+            assertNothingWasLost();
+        });
+    }
+
+    @Test
     void shouldLeaveAMemberThatCannotServeInTime() {
         List<Consumer<Node>> faults = List.of(
                 node -> node.isMute = true,

@@ -40,9 +40,6 @@ import java.util.concurrent.CompletableFuture;
 final class ModelCluster implements Scheduler {
     static final long MS = 1_000_000;
 
-    /** Of every lease, in seconds. */
-    static final int TTL = 15;
-
     /** A long frame arrives in pieces of this length. */
     private static final int PIECE_LENGTH = 16 * 1024;
 
@@ -104,6 +101,9 @@ final class ModelCluster implements Scheduler {
     int confirmationCount;
 
     int valueLength;
+
+    /** Of every lease, in seconds. */
+    int ttl = 15;
 
     /** The lengths of the puts, in the order in which they have reached the leader. */
     final List<Integer> putLengths = new ArrayList<>();
@@ -388,7 +388,7 @@ final class ModelCluster implements Scheduler {
                             reply,
                             new LeaseKeepAliveReplyEncoder()
                                     .wrapAndApplyHeader(reply, 0, header)
-                                    .ttl(TTL)
+                                    .ttl(ttl)
                                     .limit());
                 case PutRequestDecoder.TEMPLATE_ID -> {
                     node.putCount++;

@@ -140,6 +140,15 @@ final class ChannelConnection implements ServerConnection, Runnable {
         replyWait = wait;
         channel = value;
         value.config().setRecvByteBufAllocator(receiveBuffers);
+        handler.onDialling(() -> execute(this::giveUp));
+    }
+
+    /** Closes the socket itself, because TLS would first try to say goodbye. */
+    private void giveUp() {
+        if (!isOpen && channel.isOpen()) {
+            reader.onGivenUp();
+            channel.pipeline().firstContext().close();
+        }
     }
 
     ChannelInboundHandler inbound() {

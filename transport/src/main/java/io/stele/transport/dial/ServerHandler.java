@@ -12,6 +12,9 @@ public interface ServerHandler {
         return addresses.get(0);
     }
 
+    /** A socket is about to connect. Any thread may run the task, which closes it unless its handshake is done. */
+    default void onDialling(Runnable giveUp) {}
+
     /** Bytes of the handshake have been sent or received. */
     default void onHandshakeProgress(boolean isReceived) {}
 

@@ -48,6 +48,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
     /** Whether an end before the hello suggests another kind of server, as it does if that just closes the socket. */
     private boolean isRejected = true;
 
+    private boolean isGivenUp;
     private String ending = "the server closed the connection";
 
     ServerReader(ChannelConnection connection, DialerContext context, ServerHandler handler) {
@@ -78,6 +79,11 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** The client ends the handshake, which says nothing about the server. */
+    void onGivenUp() {
+        isGivenUp = true;
+    }
+
     @Override
     public void channelInactive(ChannelHandlerContext channelContext) {
         try {
@@ -93,7 +99,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         if (isTlsFailure) {
             handler.onTlsFailure(text);
         }
-        if (isRejected && !isOpen) {
+        if (isRejected && !isOpen && !isGivenUp) {
             handler.onProtocolRejected();
         }
         connection.end(text);
