@@ -51,6 +51,9 @@ interface ConnectionOwner {
         onSuspect(connection);
     }
 
+    /** The member cannot serve the watches that the connection carries. */
+    default void onWatchesRefused(MemberConnection connection) {}
+
     /** Called regularly while the connection is in use, with the number of the application's new requests. */
     default void onRequests(int count, long nowNs) {}
 

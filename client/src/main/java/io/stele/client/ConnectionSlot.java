@@ -88,6 +88,13 @@ final class ConnectionSlot implements ConnectionOwner {
         return roles.current();
     }
 
+    /** The connection that the slot keeps while the leader changes; null while there is none. */
+    MemberConnection homeConnection() {
+        MemberConnection current = connection();
+        MemberConnection spare = roles.spare();
+        return current == null || spare == null || endpoints.isHome(current.endpoint()) ? current : spare;
+    }
+
     boolean isDirect() {
         return isDirect;
     }
@@ -147,7 +154,8 @@ final class ConnectionSlot implements ConnectionOwner {
     boolean needsConnectionSoon(long stalledNs, boolean countsRenewals, long nowNs) {
         return switch (roles.of(connection())) {
             case STOPPING -> true;
-            case NONE -> isDirect || !hasConnected || client.dispatcher.hasLateRequest(stalledNs, countsRenewals, nowNs);
+            case NONE ->
+                isDirect || !hasConnected || client.dispatcher.hasLateRequest(stalledNs, countsRenewals, nowNs);
             default -> false;
         };
     }
@@ -442,6 +450,17 @@ final class ConnectionSlot implements ConnectionOwner {
         behind.retire();
     }
 
+    /** Such a member has no leader or is behind, so the requests leave with the watches. */
+    @Override
+    public void onWatchesRefused(MemberConnection carrier) {
+        if (roles.of(carrier) == Role.SPARE) {
+            replace(carrier);
+            carrier.retire();
+        } else {
+            onBehind(carrier);
+        }
+    }
+
     // ---- following the leader
 
     /** Called with each reply's Raft term. A new term may have a new leader. */
@@ -578,7 +597,11 @@ final class ConnectionSlot implements ConnectionOwner {
                 roles.assign(home, Role.SPARE);
             }
         }
-        announce(isUsed ? home : null);
+        if (isUsed) {
+            announce(home);
+        } else {
+            client.watch().onRequestsConnected(home.handshakeNs());
+        }
         return true;
     }
 }

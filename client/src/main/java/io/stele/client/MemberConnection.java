@@ -13,6 +13,7 @@ import io.stele.protocol.codec.ErrorReplyDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.ProbeReplyDecoder;
+import io.stele.protocol.codec.WatchEventsDecoder;
 import io.stele.transport.dial.ServerConnection;
 import io.stele.transport.dial.ServerHandler;
 import io.stele.transport.dial.ServerIdentity;
@@ -24,7 +25,7 @@ import org.agrona.DirectBuffer;
 /**
  * One connection to a server: it sends requests, and passes each reply to its handler. {@link PendingRequests} has
  * their slots, {@link RequestTimeouts} and {@link Silence} their times, and {@link UnconfirmedResults} the results that
- * wait.
+ * wait. It may also have {@link CarriedWatches}.
  */
 final class MemberConnection implements ServerHandler {
     final RequestTimeouts timeouts;
@@ -36,6 +37,7 @@ final class MemberConnection implements ServerHandler {
     private final PendingRequests pendings;
     private final Silence silence;
     private final UnconfirmedResults unconfirmed;
+    private final CarriedWatches watches = new CarriedWatches(this);
     private final Runnable releaseResults = this::releaseResults;
     private final ReadFlags readFlags = new ReadFlags();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
@@ -67,6 +69,7 @@ final class MemberConnection implements ServerHandler {
     private volatile Runnable giveUp = () -> {};
     private long sendingNs;
     private boolean isRetired;
+    private boolean isClosed;
     private volatile boolean isAbandoned;
     private boolean isTlsFailure;
 
@@ -78,7 +81,7 @@ final class MemberConnection implements ServerHandler {
         progressNs = dialledNs;
         pendings = new PendingRequests(client.context.inFlightMax);
         silence = new Silence(client.silenceLimitNs(), nanoTime());
-        timeouts = new RequestTimeouts(this, pendings, silence, client.context);
+        timeouts = new RequestTimeouts(this, pendings, silence, client.context, client.traffic);
         unconfirmed = new UnconfirmedResults(this, client.requests);
     }
 
@@ -293,6 +296,36 @@ final class MemberConnection implements ServerHandler {
                 : connection.send(request, offset, length, pending.correlationId, timeoutNs, spentNs, parent);
     }
 
+    /** Sends a request of a {@link WatchLink}. The timeout of the connection's last call must not apply to it. */
+    int sendForWatches(DirectBuffer request, int offset, int length, long correlationId) {
+        int result = credentials.present();
+        return result == SendResult.QUEUED
+                ? connection.send(request, offset, length, correlationId, Long.MAX_VALUE, 0)
+                : result;
+    }
+
+    /** The link learns whether this connection carries it. */
+    void attach(WatchLink link) {
+        connection.execute(() -> {
+            if (isRetired || isClosed) {
+                link.onClosed("the requests have left " + endpoint);
+            } else {
+                watches.attach(link);
+            }
+        });
+    }
+
+    void detach(WatchLink link) {
+        connection.execute(() -> {
+            watches.detach(link);
+            closeIfUnused();
+        });
+    }
+
+    boolean hasRequests() {
+        return pendings.hasRequests();
+    }
+
     void close() {
         ServerConnection current = connection;
         if (current != null) {
@@ -309,7 +342,7 @@ final class MemberConnection implements ServerHandler {
         connection.execute(releaseResults);
     }
 
-    /** Stops taking requests, and closes the connection after the last pending reply. */
+    /** Stops taking requests, and closes the connection after the last pending reply, once its watches have moved. */
     void retire() {
         connection.schedule(this::retireNow, 0);
     }
@@ -323,7 +356,11 @@ final class MemberConnection implements ServerHandler {
 
     private void retireNow() {
         isRetired = true;
-        if (pendings.sentCount() == 0) {
+        closeIfUnused();
+    }
+
+    private void closeIfUnused() {
+        if (isRetired && pendings.sentCount() == 0 && watches.isEmpty()) {
             connection.close();
         }
     }
@@ -339,6 +376,7 @@ final class MemberConnection implements ServerHandler {
     /** Fails the requests that can safely be retried elsewhere, and keeps waiting for the rest. */
     void abandon() {
         isAbandoned = true;
+        watches.endAll("no answer in time from " + endpoint);
         List<Pending> used = pendings.used();
         for (int i = 0; i < used.size(); i++) {
             Pending pending = used.get(i);
@@ -371,6 +409,7 @@ final class MemberConnection implements ServerHandler {
     public void onTimeline(ServerIdentity server) {
         identity = server;
         owner.onTimeline(this);
+        watches.onTimeline(server);
     }
 
     @Override
@@ -380,6 +419,9 @@ final class MemberConnection implements ServerHandler {
 
     @Override
     public void onSent(long correlationId) {
+        if (CarriedWatches.owns(correlationId)) {
+            return;
+        }
         Pending pending = pendings.slot(correlationId);
         assert pending.correlationId == correlationId;
         pendings.onSent(pending, sendingNs);
@@ -391,17 +433,24 @@ final class MemberConnection implements ServerHandler {
 
     @Override
     public void onReply(DirectBuffer buffer, int offset, int length) {
+        long correlationId = ReplySplitter.correlationId(buffer, offset);
+        int templateId = RequestFrame.templateId(buffer, offset);
+        if (CarriedWatches.owns(correlationId, templateId)) {
+            silence.onFrame(templateId == WatchEventsDecoder.TEMPLATE_ID); // replies may be queued behind events
+            watches.onFrame(correlationId, buffer, offset, length);
+            return;
+        }
+        timeouts.onReceived(length);
         owner.onTerm(this, ReplyFields.term(buffer, offset));
         if (ReplyFields.revision(buffer, offset) > revision.get()) {
             revision.lazySet(ReplyFields.revision(buffer, offset));
         }
-        long correlationId = ReplySplitter.correlationId(buffer, offset);
         Pending pending = pendings.slot(correlationId);
         silence.onFrame(pending != null && showsLife(pending));
         if (pending == null || pending.correlationId != correlationId || !pending.isSent) {
             return; // no request has had this ID, or it has timed out or was abandoned
         }
-        if (RequestFrame.templateId(buffer, offset) == ProbeReplyDecoder.TEMPLATE_ID) {
+        if (templateId == ProbeReplyDecoder.TEMPLATE_ID) {
             onRoundTrip(Math.max(1, nanoTime() - pending.sentNs));
         }
         if (!(pending.handler instanceof Request call) || accepts(pending, call, buffer, offset, length)) {
@@ -557,6 +606,7 @@ final class MemberConnection implements ServerHandler {
         if (silence.endRead()) {
             heard();
         }
+        watches.onRead();
         client.onRepliesRead();
     }
 
@@ -567,6 +617,9 @@ final class MemberConnection implements ServerHandler {
 
     @Override
     public void onUnsent(long correlationId) {
+        if (CarriedWatches.owns(correlationId)) {
+            return;
+        }
         Pending pending = pendings.slot(correlationId);
         ReplyHandler handler = pending.handler;
         long token = pending.token;
@@ -591,6 +644,8 @@ final class MemberConnection implements ServerHandler {
     public void onClosed(String text) {
         // Detach the connection first, so that the retries below do not pick it again.
         owner.closed(this, text);
+        isClosed = true;
+        watches.endAll(text);
         List<Pending> used = pendings.used();
         for (int i = 0; i < used.size(); i++) {
             if (used.get(i).isSent) {
@@ -626,8 +681,6 @@ final class MemberConnection implements ServerHandler {
     private void done(Pending pending) {
         unconfirmed.forget(pending);
         pendings.release(pending);
-        if (isRetired && pendings.sentCount() == 0) {
-            connection.close();
-        }
+        closeIfUnused();
     }
 }

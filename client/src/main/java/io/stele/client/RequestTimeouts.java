@@ -23,6 +23,7 @@ final class RequestTimeouts implements ReplyHandler {
     private final Scheduler scheduler;
     private final long timeoutNs;
     private final ClientContext context;
+    private final Traffic traffic;
     private final Runnable sweep = this::sweep;
     private boolean isSweeping;
     private long sweptNs;
@@ -36,7 +37,16 @@ final class RequestTimeouts implements ReplyHandler {
     /** The application's new requests since the last sweep, without retries and keep-alives. */
     private int requestCount;
 
-    RequestTimeouts(MemberConnection connection, PendingRequests pendings, Silence silence, ClientContext context) {
+    /** Of the requests and replies since the last sweep. */
+    private long byteCount;
+
+    RequestTimeouts(
+            MemberConnection connection,
+            PendingRequests pendings,
+            Silence silence,
+            ClientContext context,
+            Traffic traffic) {
+        this.traffic = traffic;
         this.connection = connection;
         this.pendings = pendings;
         this.silence = silence;
@@ -46,6 +56,7 @@ final class RequestTimeouts implements ReplyHandler {
     }
 
     void onSent(Pending pending, long nowNs) {
+        byteCount += pending.length;
         pending.deadlineNs = pending.handler instanceof Request call ? call.deadline.atNs() : nowNs + timeoutNs;
         if (pending.handler instanceof Request call
                 ? call.attempts.isFirst() && !call.is(Request.Trait.PRIORITY)
@@ -60,6 +71,10 @@ final class RequestTimeouts implements ReplyHandler {
             sweptNs = nowNs;
             connection.schedule(sweep, SWEEP_INTERVAL_NS);
         }
+    }
+
+    void onReceived(int length) {
+        byteCount += length;
     }
 
     void onWritten() {
@@ -96,6 +111,8 @@ final class RequestTimeouts implements ReplyHandler {
 
         connection.owner().onRequests(requestCount, nowNs);
         requestCount = 0;
+        traffic.add(byteCount, nowNs);
+        byteCount = 0;
 
         isSweeping = pendings.sentCount() > 0;
         if (isSweeping) {

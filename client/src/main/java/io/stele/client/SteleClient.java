@@ -70,6 +70,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final LeaderMonitor leaderMonitor;
     final RequestPool requests;
     final Headers headers = new Headers();
+    final Traffic traffic;
 
     private final KvClient kv = new KvClient(this);
     private final LeaseClient lease = new LeaseClient(this);
@@ -128,6 +129,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private SteleClient(ClientContext context, SteleClient parent) {
         this.context = context;
         requests = new RequestPool(this, context);
+        traffic = new Traffic(context.scheduler.nanoTime());
         releases = new Releases(context.scheduler);
         shutdown = new Shutdown("stele-client-close", this::end, context.threads);
         lastFailure = context.endpoints.get(0) + ": no answer in time";
@@ -411,6 +413,17 @@ public final class SteleClient implements ClientView, AutoCloseable {
         endpoints.dial(connector, connection.endpoint(), connection);
     }
 
+    /** The connection with which the watches belong; null if the requests have none. */
+    MemberConnection homeConnection() {
+        for (ConnectionSlot connectionSlot : connectionSlots) {
+            MemberConnection home = connectionSlot.homeConnection();
+            if (home != null) {
+                return home;
+            }
+        }
+        return null;
+    }
+
     void onRepliesRead() {
         callbacks.queue().flush();
         dispatcher.queue.drain();
@@ -446,6 +459,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         if (failureCount >= context.endpoints.size() && !endpoints.hasUntriedAddress()) {
             firstOpen.completeExceptionally(new IllegalStateException(cannotConnect()));
         }
+        watch.onRequestsFailed();
     }
 
     // ---- for calls

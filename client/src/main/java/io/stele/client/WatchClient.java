@@ -8,6 +8,7 @@ import io.stele.protocol.codec.ErrorCode;
 import io.stele.transport.dial.DialerContext;
 import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,10 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Creates watches. They share a connection and a thread, separate from those of other requests.
+ * Creates watches. Their listeners share a thread, separate from those of other requests. The watches of a light client
+ * travel on its connection for requests. With heavy traffic or a listener that is far behind, they move to their own.
  *
  * <p>After a connection failure, watches resume on another member without losing or repeating events.
  */
@@ -28,9 +31,13 @@ public final class WatchClient implements AutoCloseable {
     private static final WatchEnd CLOSED = new WatchEnd(WatchEnd.Cause.CLOSED, Status.CANCELLED, SteleClient.CLOSED, 0);
     private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How long watches stay off a connection for requests whose member has failed only them. */
+    private static final long AVOID_NS = TimeUnit.MINUTES.toNanos(1);
+
     private static final System.Logger LOG = System.getLogger(WatchClient.class.getName());
 
-    /** Each kind of watch has a connection and a thread of its own, so a listener that blocks delays no other kind. */
+    /** Each kind of watch has a thread of its own, so a listener that blocks delays no other kind. */
     private enum Kind {
         LISTENED,
         NON_BLOCKING,
@@ -59,34 +66,41 @@ public final class WatchClient implements AutoCloseable {
     private final WatchClient next;
 
     private final Shutdown shutdown;
-    private final AtomicLong lastWatchId = new AtomicLong();
+
+    /** Shared by all kinds, because their watches can be on one connection. */
+    private final AtomicLong lastWatchId;
+
     /** Created with the first watch. */
     private Connector connector;
 
     private volatile boolean isClosed;
 
-    /** Where the watches are served, if they could move from there; otherwise null. */
+    /** Where the watches are served, if only {@link Homing} could move them from there; otherwise null. */
     private volatile Endpoint servedAt;
-
-    /** Whether the watches have lost their connection, and dial once the requests have one. */
-    private volatile boolean awaitsRequests;
 
     // Used only by the watch thread:
     private final Long2ObjectHashMap<Watch> watches = new Long2ObjectHashMap<>();
     private final List<CompletableFuture<WatchProgress>> unsentProgressRequests = new ArrayList<>();
     private WatchConnection connection;
-    /** A connection to the home member, which takes the watches over once it is open; or null. */
+    /** A connection in a better place, which takes the watches over once it is open; or null. */
     private WatchConnection successor;
+
+    /** Whether the watches have no connection, and get one once the requests have. */
+    private boolean awaitsRequests;
+
+    private MemberConnection avoided;
+    private long avoidedNs;
 
     private Endpoint lostEndpoint;
     private int failureCount;
     private String lastTlsFailure;
 
     WatchClient(SteleClient client) {
-        this(client, Kind.LISTENED);
+        this(client, Kind.LISTENED, new AtomicLong());
     }
 
-    private WatchClient(SteleClient client, Kind kind) {
+    private WatchClient(SteleClient client, Kind kind, AtomicLong lastWatchId) {
+        this.lastWatchId = lastWatchId;
         this.client = client;
         this.kind = kind;
         timeline = client.timeline();
@@ -94,8 +108,8 @@ public final class WatchClient implements AutoCloseable {
         context = client.context;
         endpoints = client.endpoints;
         next = switch (kind) {
-            case LISTENED -> new WatchClient(client, Kind.NON_BLOCKING);
-            case NON_BLOCKING -> new WatchClient(client, Kind.POLLED);
+            case LISTENED -> new WatchClient(client, Kind.NON_BLOCKING, lastWatchId);
+            case NON_BLOCKING -> new WatchClient(client, Kind.POLLED, lastWatchId);
             case POLLED -> null;
         };
         shutdown = new Shutdown("stele-watch-close", this::end, context.threads);
@@ -198,14 +212,19 @@ public final class WatchClient implements AutoCloseable {
         runUnlessClosed(() -> {
             if (watch.state == Watch.State.PAUSED) {
                 watch.state = Watch.State.ABSENT;
-                watches.remove(watch.watchId);
-                watch.watchId = lastWatchId.incrementAndGet();
-                watches.put(watch.watchId, watch);
+                renumber(watch);
                 if (connection != null && connection.isOpen()) {
                     connection.create(watch);
                 }
             }
         });
+    }
+
+    /** Frames for the watch's earlier ID may still be on their way. */
+    private void renumber(Watch watch) {
+        watches.remove(watch.watchId);
+        watch.watchId = lastWatchId.incrementAndGet();
+        watches.put(watch.watchId, watch);
     }
 
     void cancel(Watch watch) {
@@ -269,6 +288,9 @@ public final class WatchClient implements AutoCloseable {
     private void end() {
         connector.close();
         // The watch thread has ended, so this thread may use its state.
+        Stream.of(connection, successor)
+                .filter(left -> left != null && left.carrier() != null)
+                .forEach(WatchConnection::close);
         for (Watch watch : new ArrayList<>(watches.values())) {
             end(watch, CLOSED);
         }
@@ -336,15 +358,27 @@ public final class WatchClient implements AutoCloseable {
         return current != null && !open.isEmpty() && !endpoints.isHome(current);
     }
 
-    /**
-     * The longer that handshake took, the more clients are dialling, and the further their watches spread out in time.
-     */
+    /** The requests have another connection, whose handshake took this long. */
     synchronized void onRequestsConnected(long handshakeNs) {
-        if (awaitsRequests && !isClosed) {
-            connector.schedule(this::redial, context.scheduler.random(handshakeNs, 3 * handshakeNs + 1));
+        if (connector != null) {
+            runUnlessClosed(() -> followRequests(handshakeNs));
         }
         if (next != null) {
             next.onRequestsConnected(handshakeNs);
+        }
+    }
+
+    /** The requests have lost their connection, or could not open one. */
+    synchronized void onRequestsFailed() {
+        if (connector != null) {
+            runUnlessClosed(() -> {
+                if (awaitsRequests) {
+                    reportDisconnection();
+                }
+            });
+        }
+        if (next != null) {
+            next.onRequestsFailed();
         }
     }
 
@@ -353,8 +387,7 @@ public final class WatchClient implements AutoCloseable {
         if (isThisKindAway()) {
             runUnlessClosed(() -> {
                 if (successor == null && servedAt != null) {
-                    successor = new WatchConnection(this, home);
-                    endpoints.dial(connector, home, successor);
+                    successor = dialAlone(home);
                 }
             });
         }
@@ -369,32 +402,111 @@ public final class WatchClient implements AutoCloseable {
         if (isClosed) {
             return; // the thread still runs its queued tasks while it shuts down
         }
-        Endpoint endpoint = endpoints.forWatches(lostEndpoint, failureCount <= 1);
-        connection = new WatchConnection(this, endpoint);
-        endpoints.dial(connector, endpoint, connection);
+        MemberConnection home = client.homeConnection();
+        awaitsRequests = home == null; // requests connect first, because leases depend on them
+        if (home != null) {
+            connection =
+                    mayShare(home) ? attachTo(home) : dialAlone(endpoints.forWatches(lostEndpoint, failureCount <= 1));
+        }
+    }
+
+    /** Polled watches make no garbage, and a client that always follows the leader would bring its watches there. */
+    private boolean mayShare(MemberConnection home) {
+        long nowNs = context.scheduler.nanoTime();
+        return kind != Kind.POLLED
+                && !home.isEtcd()
+                && !(context.isCluster() && context.alwaysFollowsLeader())
+                && !client.traffic.isHeavy(nowNs)
+                && (home != avoided || nowNs - avoidedNs > AVOID_NS);
+    }
+
+    private WatchConnection attachTo(MemberConnection carrier) {
+        WatchConnection attached = new WatchConnection(this, carrier.endpoint());
+        attached.attachTo(carrier, connector);
+        return attached;
+    }
+
+    private WatchConnection dialAlone(Endpoint endpoint) {
+        WatchConnection dialled = new WatchConnection(this, endpoint);
+        endpoints.dial(connector, endpoint, dialled);
+        return dialled;
+    }
+
+    /** The longer the requests' handshake took, the more clients are dialling, and the further a dial is put off. */
+    private void followRequests(long handshakeNs) {
+        MemberConnection home = client.homeConnection();
+        if (!awaitsRequests) {
+            relocate();
+        } else if (home != null && (mayShare(home) || lostEndpoint == null)) {
+            redial();
+        } else {
+            connector.schedule(this::redial, context.scheduler.random(handshakeNs, 3 * handshakeNs + 1));
+        }
+    }
+
+    /** Begins to move watches that are served onto the requests' connection or off it, if that is where they belong. */
+    private void relocate() {
+        MemberConnection home = client.homeConnection();
+        if (isClosed || home == null || successor != null || connection == null || !connection.isOpen()) {
+            return;
+        }
+        if (mayShare(home)) {
+            successor = connection.carrier() == home ? null : attachTo(home);
+        } else if (connection.carrier() != null) {
+            successor = dialAlone(home.endpoint());
+        }
+    }
+
+    void onEventBytes(int length) {
+        if (kind != Kind.POLLED && client.traffic.add(length, context.scheduler.nanoTime())) {
+            relocate();
+        }
+    }
+
+    /** The watch resumes on a socket of its own, which a slow listener can hold back. */
+    void onDropped(long watchId) {
+        Watch watch = find(watchId);
+        if (watch != null) {
+            watch.onLost();
+            client.traffic.fill(context.scheduler.nanoTime());
+            relocate();
+        }
     }
 
     void opened(WatchConnection opened) {
+        timeline.onOtherServer(opened.server());
         if (opened == connection) {
             startWatches(opened);
-        } else if (opened == successor) {
-            connection.requestBookmark();
-        } else {
+        } else if (opened != successor) {
             opened.close();
+        } else if (!hasWatches() && connection.isIdle()) {
+            handOver();
+        } else {
+            connection.requestBookmark();
+            if (connection.carrier() != null) { // the requests may have left a member that hangs
+                connector.schedule(() -> handOverTo(opened), WatchConnection.CHECK_INTERVAL_NS);
+            }
         }
     }
 
     private void startWatches(WatchConnection opened) {
-        if (failureCount > 0) {
+        if (failureCount > 0 && opened.carrier() == null) {
             timeline.verify();
         }
-        for (Watch watch : new ArrayList<>(watches.values())) {
-            if (!endIfRestored(watch) && watch.state == Watch.State.ABSENT) {
-                opened.create(watch);
-            }
-        }
+        createAbsent();
         unsentProgressRequests.forEach(opened::progress);
         unsentProgressRequests.clear();
+    }
+
+    private void createAbsent() {
+        List<Watch> all = new ArrayList<>(watches.values());
+        all.sort(Comparator.comparingLong(watch -> watch.watchId));
+        for (Watch watch : all) {
+            if (!endIfRestored(watch) && watch.state == Watch.State.ABSENT) {
+                renumber(watch);
+                connection.create(watch);
+            }
+        }
     }
 
     boolean isCurrent(WatchConnection source) {
@@ -449,8 +561,16 @@ public final class WatchClient implements AutoCloseable {
     }
 
     void closed(WatchConnection closed, String text) {
-        successor = closed == successor ? null : successor;
-        if (closed != connection || isClosed) {
+        if (isClosed || client.dispatcher.isClosed) {
+            return;
+        }
+        if (closed == successor) {
+            successor = null;
+            if (connection.carrier() != null) {
+                createAbsent(); // dropped watches have waited for it
+            }
+        }
+        if (closed != connection) {
             return;
         }
         LOG.log(System.Logger.Level.DEBUG, "watches lost their connection: {0}", text);
@@ -463,22 +583,56 @@ public final class WatchClient implements AutoCloseable {
         }
         failureCount++;
         endpoints.addressFailed(closed.endpoint(), closed.address());
-        for (Watch watch : new ArrayList<>(watches.values())) {
-            guarded(watch, watch::onDisconnected);
-        }
+        reportDisconnection();
         connector.schedule(this::redial, Dials.delayNs(failureCount, endpoints.count(), context.scheduler));
     }
 
-    /** Requests connect first, because leases depend on them. */
+    private void reportDisconnection() {
+        for (Watch watch : new ArrayList<>(watches.values())) {
+            guarded(watch, watch::onDisconnected);
+        }
+    }
+
     private void redial() {
-        awaitsRequests = connection == null && (hasWatches() || !unsentProgressRequests.isEmpty());
-        if (awaitsRequests && client.dispatcher.isConnected()) {
-            awaitsRequests = false;
+        awaitsRequests = false;
+        if (connection == null && (hasWatches() || !unsentProgressRequests.isEmpty())) {
             dial();
         }
     }
 
-    /** Fails over from a member that cannot serve watches at present. */
+    /** The member cannot serve watches at present. If the client has other members, its requests leave too. */
+    void onUnserved(WatchConnection left, String text) {
+        MemberConnection carrier = left.carrier();
+        if (carrier != null && carrier.owner().watchesSilence()) {
+            carrier.owner().onWatchesRefused(carrier);
+            leave(left, text);
+        } else {
+            leaveAlone(left, text);
+        }
+    }
+
+    /** Not even a ping was answered. The requests leave too, unless some are pending and may wait for longer. */
+    void onSilent(WatchConnection left) {
+        String text = "the member stopped responding";
+        MemberConnection carrier = left.carrier();
+        if (carrier != null
+                && (!carrier.hasRequests() || (carrier.owner().watchesSilence() && !context.hasAnswerTimeout))) {
+            carrier.owner().leave(carrier);
+            leave(left, text);
+        } else {
+            leaveAlone(left, text);
+        }
+    }
+
+    /** Looks for another member, although the requests stay. */
+    void leaveAlone(WatchConnection left, String text) {
+        if (left.carrier() != null) {
+            avoided = left.carrier();
+            avoidedNs = context.scheduler.nanoTime();
+        }
+        leave(left, text);
+    }
+
     void leave(WatchConnection left, String text) {
         if (left == connection) {
             closed(left, text);
@@ -544,11 +698,22 @@ public final class WatchClient implements AutoCloseable {
      * would end one that resumed further back.
      */
     void onSynced() {
-        if (successor == null || !successor.isOpen()) {
-            servedAt = connection.endpoint();
-            client.homing.check();
+        if (successor != null && successor.isOpen()) {
+            handOver();
             return;
         }
+        relocate();
+        servedAt = successor == null && connection.carrier() == null ? connection.endpoint() : null;
+        client.homing.check();
+    }
+
+    private void handOverTo(WatchConnection opened) {
+        if (opened == successor) {
+            handOver();
+        }
+    }
+
+    private void handOver() {
         WatchConnection left = connection;
         connection = successor;
         successor = null;

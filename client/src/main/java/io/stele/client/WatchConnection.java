@@ -2,6 +2,7 @@ package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.SteleException.Status;
+import io.stele.client.internal.EventLoop;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
 import io.stele.protocol.HeapBuffer;
@@ -30,7 +31,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * One connection for all watches of a client. It runs entirely on its network thread.
+ * Speaks for the watches of a {@link WatchClient} to one member, on a socket of their own or on a {@link WatchLink}. It
+ * runs entirely on the watch thread.
  *
  * <p>While there are watches, it has one keep-alive. That pings the server, which is left if nothing arrives until the
  * next one. It also requests the watches' progress, or an idle watch would resume at an old revision after a failover.
@@ -40,7 +42,7 @@ final class WatchConnection implements ServerHandler {
     private static final int IN_FLIGHT_MAX = 256;
 
     /** A lost member is noticed within two of these, and a cache promises eight seconds. */
-    private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(3500);
+    static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(3500);
 
     /** The link to etcd needs several progress requests in that time, to find a stream that hangs behind a proxy. */
     private static final long ETCD_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1500);
@@ -91,6 +93,10 @@ final class WatchConnection implements ServerHandler {
     private final WatchProgressReplyDecoder progress = new WatchProgressReplyDecoder();
     private final ErrorReplyDecoder error = new ErrorReplyDecoder();
     private ServerConnection connection;
+
+    /** Null if the watches have a socket of their own. */
+    private WatchLink link;
+
     private volatile InetAddress address;
     private ServerIdentity server;
     private ConnectionToken credentials;
@@ -108,8 +114,26 @@ final class WatchConnection implements ServerHandler {
         this.endpoint = endpoint;
     }
 
+    /** Opens this connection within one for requests, instead of being dialled. */
+    void attachTo(MemberConnection carrier, EventLoop watchThread) {
+        address = carrier.address();
+        link = new WatchLink(carrier, watchThread, this);
+        connection = link;
+        carrier.attach(link);
+    }
+
+    /** Null if the watches have a socket of their own. */
+    MemberConnection carrier() {
+        return link == null ? null : link.carrier();
+    }
+
     boolean isOpen() {
         return server != null && !isClosed;
+    }
+
+    /** Whether no request awaits its reply. */
+    boolean isIdle() {
+        return inFlight.isEmpty() && queued.isEmpty();
     }
 
     Endpoint endpoint() {
@@ -222,10 +246,12 @@ final class WatchConnection implements ServerHandler {
     @Override
     public void onConnected(ServerConnection value, ServerIdentity identity) {
         connection = value;
-        if (client.isOtherTimeline(identity)) {
+        // A carrier names its timeline before it serves a watch, and has the token anyway.
+        if (!(link != null && identity.timeline().isPending()) && client.isOtherTimeline(identity)) {
             value.close();
             return;
         }
+        lastCorrelationId = link == null ? 0 : link.firstCorrelationId();
         server = identity;
         credentials = new ConnectionToken(client.authenticator(), value);
 
@@ -258,6 +284,17 @@ final class WatchConnection implements ServerHandler {
         inFlight.values().forEach(request -> request.onLost(text));
         queued.forEach(request -> request.onLost(text));
         client.closed(this, text);
+    }
+
+    void fail(String text) {
+        client.leave(this, text);
+    }
+
+    /** The link has cancelled the watch, because the listeners are too far behind. */
+    void onDropped(long watchId) {
+        if (client.isCurrent(this)) {
+            client.onDropped(watchId);
+        }
     }
 
     void verifyTimeline() {
@@ -303,6 +340,7 @@ final class WatchConnection implements ServerHandler {
     }
 
     private void onEvents(DirectBuffer buffer, int offset, int length) {
+        client.onEventBytes(length);
         frames.wrap(buffer, offset, length, server);
         client.timeline().onRevision(server, ReplyFields.revision(buffer, offset));
         for (int i = 0; i < frames.watchCount(); i++) {
@@ -355,7 +393,7 @@ final class WatchConnection implements ServerHandler {
             client.onRefused(watch, refused(Status.FAILED_PRECONDITION, reason));
         } else if (isPushed && !Authenticator.isDenial(reason)) {
             watch.onLost();
-            client.leave(this, reason); // another member may be able to serve it
+            client.onUnserved(this, reason); // another member may be able to serve it
         } else {
             boolean isDenied = ErrorTexts.etcdError(reason) == ApiError.PERMISSION_DENIED;
             Status status = isDenied ? Status.PERMISSION_DENIED : Status.INVALID_ARGUMENT;
@@ -386,8 +424,9 @@ final class WatchConnection implements ServerHandler {
         if (request instanceof WatchBookmark bookmark) {
             client.guarded(bookmark.watch, () -> bookmark.watch.onProgress(upTo));
         }
-        // etcd may report an older revision than the watches have reached.
-        if (progress.synced() != 0 && inFlight.isEmpty() && queued.isEmpty() && !LinkConnection.isEtcd(connection)) {
+        // etcd may report an older revision than the watches have reached. Watches that catch up must leave a carrier.
+        boolean mayMove = link != null || (progress.synced() != 0 && !LinkConnection.isEtcd(connection));
+        if (mayMove && isIdle()) {
             client.onSynced();
         }
     }
@@ -408,7 +447,7 @@ final class WatchConnection implements ServerHandler {
             request.onLost(text);
         }
         if (needsOtherMember) {
-            client.leave(this, text);
+            client.onUnserved(this, text);
         } else if (request instanceof Create create && create.isAwaited()) {
             if (isFull) {
                 awaitRoom(create, text);
@@ -421,7 +460,7 @@ final class WatchConnection implements ServerHandler {
     /** Tries another member, unless that would interrupt watches that this one serves. */
     private void awaitRoom(Create create, String text) {
         if (!hasCreated) {
-            client.leave(this, text);
+            client.leaveAlone(this, text);
             return;
         }
         if (awaitingRoom.isEmpty()) {
@@ -468,9 +507,10 @@ final class WatchConnection implements ServerHandler {
         // A slow listener may have kept this thread from reading the connection.
         boolean wasBlocked = client.scheduler().nanoTime() - checkedNs > checkIntervalNs() * 3 / 2;
         boolean isEtcd = LinkConnection.isEtcd(connection);
+        hasHeard |= link != null && link.takeRead();
         silentCount = hasHeard ? 0 : silentCount + 1;
         if (silentCount >= (isEtcd ? ETCD_SILENT_CHECKS_MAX : 1) && !wasBlocked) {
-            client.leave(this, "the member stopped responding");
+            client.onSilent(this);
             return;
         }
         if (!isEtcd || !hasHeard) {

@@ -103,8 +103,7 @@ public final class WatchOptions {
 
     /**
      * Promises that the listener never blocks. Such watches, which include those of the recipes, share a separate
-     * connection and thread, so other listeners cannot delay them. {@link WatchClient#requestProgress} does not cover
-     * them.
+     * thread, so other listeners cannot delay them. {@link WatchClient#requestProgress} does not cover them.
      */
     public WatchOptions withNonBlockingListener() {
         WatchOptions copy = copy();

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.internal.Network;
@@ -27,16 +28,30 @@ import io.stele.protocol.codec.PutRequestDecoder;
 import io.stele.protocol.codec.RangeReplyDecoder;
 import io.stele.protocol.codec.RangeReplyEncoder;
 import io.stele.protocol.codec.RangeRequestDecoder;
+import io.stele.protocol.codec.WatchCancelRequestDecoder;
+import io.stele.protocol.codec.WatchCanceledReplyEncoder;
+import io.stele.protocol.codec.WatchCreateRequestDecoder;
+import io.stele.protocol.codec.WatchCreatedReplyEncoder;
+import io.stele.protocol.codec.WatchEventEncoder;
+import io.stele.protocol.codec.WatchEventsEncoder;
+import io.stele.protocol.codec.WatchProgressReplyEncoder;
+import io.stele.protocol.codec.WatchProgressRequestDecoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Members in virtual time, which have only a term and a revision. A read returns its revision, and one value. */
+/**
+ * Members in virtual time, which have only a term and a revision. A read returns its revision, and one value. Every
+ * watch gets one event for each revision.
+ */
 final class ModelCluster implements Scheduler {
     static final long MS = 1_000_000;
 
@@ -151,6 +166,7 @@ final class ModelCluster implements Scheduler {
         nodes.stream()
                 .filter(node -> !node.lags && node.term == leader.term)
                 .forEach(node -> node.revision = leader.revision);
+        wires.forEach(Wire::sendEvents);
     }
 
     /** A bare quorum elects this member. The others, which may include the old leader, do not learn of it. */
@@ -189,6 +205,17 @@ final class ModelCluster implements Scheduler {
 
     long connectionCount(Node node) {
         return wires.stream().filter(wire -> wire.node == node).count();
+    }
+
+    /** The watches that the members have. */
+    int watchCount() {
+        return wires.stream().mapToInt(wire -> wire.watches.size()).sum();
+    }
+
+    /** The member has no leader, and ends its watches. */
+    void cutOff(Node node) {
+        node.isCutOff = true;
+        wires.stream().filter(wire -> wire.node == node).forEach(Wire::endWatches);
     }
 
     /** The connections stay open, but carry nothing any more. */
@@ -253,6 +280,8 @@ final class ModelCluster implements Scheduler {
     }
 
     private final class Sockets implements Network {
+        private final List<Wire> own = new ArrayList<>();
+
         @Override
         public void open(String host, int port, boolean isTls, Receiver receiver) {
             Node node = nodes.get(port - 1);
@@ -264,6 +293,7 @@ final class ModelCluster implements Scheduler {
             after(2 * node.delayNs + node.handshakeNs, () -> {
                 Wire wire = new Wire(node, receiver);
                 wires.add(wire);
+                own.add(wire);
                 receiver.onOpen(wire, wire.identity());
             });
         }
@@ -285,7 +315,7 @@ final class ModelCluster implements Scheduler {
 
         @Override
         public void close() {
-            nodes.forEach(ModelCluster.this::disconnect);
+            own.forEach(Wire::close);
         }
     }
 
@@ -293,6 +323,10 @@ final class ModelCluster implements Scheduler {
         private final Node node;
         private final Network.Receiver receiver;
         private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+
+        /** The next revision of each watch. */
+        private final Map<Long, Long> watches = new TreeMap<>();
+
         private long requestNs;
         private long replyNs;
         private long busyNs;
@@ -413,8 +447,85 @@ final class ModelCluster implements Scheduler {
                                     .wrapAndApplyHeader(reply, 0, header)
                                     .limit());
                 }
+                case WatchCreateRequestDecoder.TEMPLATE_ID -> createWatch(request, reply);
+                case WatchCancelRequestDecoder.TEMPLATE_ID -> {
+                    long watchId = new WatchCancelRequestDecoder()
+                            .wrapAndApplyHeader(request, 0, new MessageHeaderDecoder())
+                            .watchId();
+                    watches.remove(watchId);
+                    yield canceled(reply, watchId, "");
+                }
+                case WatchProgressRequestDecoder.TEMPLATE_ID -> {
+                    sendEvents();
+                    yield new WatchProgressReplyEncoder()
+                            .wrapAndApplyHeader(reply, 0, header)
+                            .synced((short) 1)
+                            .limit();
+                }
                 default -> throw new AssertionError("unexpected request");
             };
+        }
+
+        private int createWatch(HeapBuffer request, HeapBuffer reply) {
+            if (node.isCutOff) {
+                return error(reply, ApiError.NO_LEADER);
+            }
+            var create = new WatchCreateRequestDecoder().wrapAndApplyHeader(request, 0, new MessageHeaderDecoder());
+            long first = create.startRevision() == 0 ? node.revision + 1 : create.startRevision();
+            assertNull(watches.put(create.watchId(), first), "the watch ID is in use");
+            after(0, this::sendEvents);
+            return new WatchCreatedReplyEncoder()
+                    .wrapAndApplyHeader(reply, 0, header)
+                    .watchId(create.watchId())
+                    .limit();
+        }
+
+        private int canceled(HeapBuffer reply, long watchId, String reason) {
+            return new WatchCanceledReplyEncoder()
+                    .wrapAndApplyHeader(reply, 0, header)
+                    .watchId(watchId)
+                    .reason(reason)
+                    .limit();
+        }
+
+        void endWatches() {
+            for (long watchId : watches.keySet()) {
+                HeapBuffer frame = new HeapBuffer();
+                transmit(frame, canceled(frame, watchId, ApiError.NO_LEADER.text()));
+            }
+            watches.clear();
+        }
+
+        /** Watches at the same revision share a frame. */
+        void sendEvents() {
+            while (!watches.isEmpty() && !isForgotten && !node.isMute) {
+                long revision = Collections.min(watches.values());
+                if (revision > node.revision) {
+                    return;
+                }
+                ByteBuffer ids =
+                        ByteBuffer.allocate(Long.BYTES * watches.size()).order(ByteOrder.LITTLE_ENDIAN);
+                watches.forEach((watchId, next) -> {
+                    if (next == revision) {
+                        ids.putLong(watchId);
+                    }
+                });
+                watches.replaceAll((watchId, next) -> Math.max(next, revision + 1));
+                HeapBuffer frame = new HeapBuffer();
+                int offset = new WatchEventsEncoder()
+                        .wrapAndApplyHeader(frame, 0, header)
+                        .revision(revision)
+                        .eventCount(1)
+                        .putWatchIds(ids.array(), 0, ids.position())
+                        .limit();
+                int length = new WatchEventEncoder()
+                        .wrapAndApplyHeader(frame, offset, header)
+                        .modRevision(revision)
+                        .putKey(new byte[1], 0, 1)
+                        .putValue(new byte[valueLength], 0, valueLength)
+                        .limit();
+                transmit(frame, length);
+            }
         }
 
         private int probe(HeapBuffer reply) {

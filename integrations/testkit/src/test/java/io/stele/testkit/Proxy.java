@@ -20,6 +20,8 @@ final class Proxy implements AutoCloseable {
 
     private final AtomicLong byteCount = new AtomicLong();
 
+    private final AtomicLong acceptedCount = new AtomicLong();
+
     /** 0 while connections are refused. */
     private int targetPort;
 
@@ -48,6 +50,10 @@ final class Proxy implements AutoCloseable {
     /** The bytes that have arrived from either side. */
     long byteCount() {
         return byteCount.get();
+    }
+
+    long acceptedCount() {
+        return acceptedCount.get();
     }
 
     synchronized void forwardTo(String target) {
@@ -146,6 +152,7 @@ final class Proxy implements AutoCloseable {
     }
 
     private synchronized void link(Socket client) throws IOException {
+        acceptedCount.incrementAndGet();
         Socket server = null;
         try {
             server = targetPort == 0 ? null : new Socket(LOOPBACK, targetPort);
