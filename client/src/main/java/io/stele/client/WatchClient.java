@@ -127,8 +127,8 @@ public final class WatchClient implements AutoCloseable {
 
     /** Starts a watch and returns at once. Wait for {@link Watch#created} before writes that it must see. */
     public Watch watch(Bytes key, WatchOptions options, WatchListener listener) {
-        Kind wanted = options.nonBlocking() ? Kind.NON_BLOCKING : Kind.LISTENED;
-        if (kind != (listener instanceof EventBuffer ? Kind.POLLED : wanted)) {
+        Kind otherwise = listener instanceof EventBuffer ? Kind.POLLED : Kind.LISTENED;
+        if (kind != (options.nonBlocking() ? Kind.NON_BLOCKING : otherwise)) {
             return next.watch(key, options, listener);
         }
         Watch watch = new Watch(this, lastWatchId.incrementAndGet(), key, options, listener);

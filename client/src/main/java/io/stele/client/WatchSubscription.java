@@ -76,7 +76,7 @@ final class WatchSubscription implements Flow.Subscription {
                 client.requests,
                 options.startRevision());
         try {
-            watch = BufferWatch.open(client, namespace, key, options, buffer);
+            watch = BufferWatch.open(client, namespace, key, options.withNonBlockingListener(), buffer);
         } catch (IllegalArgumentException | IllegalStateException e) {
             abort = e;
         }
