@@ -98,7 +98,7 @@ public final class OutlinedReply implements SlicedRead {
 
     private void measure(ReplyEncoder reply) {
         reply.measure(lengths);
-        long rowCount = 0;
+        long stepsEnd = scan.stepCount() + rowsPerSlice;
         do {
             addHeadsWithoutSource();
             if (!hasSource) {
@@ -116,10 +116,10 @@ public final class OutlinedReply implements SlicedRead {
             if (!scan.isDone()) {
                 break;
             }
-            rowCount += 1 + scan.rowsSeen();
+            stepsEnd--;
             completeHead();
             openNextSource();
-        } while (goesOn(rowCount));
+        } while (goesOn(stepsEnd));
         reply.measure(null);
     }
 
@@ -150,7 +150,7 @@ public final class OutlinedReply implements SlicedRead {
         }
         hasBegun = true;
         int emptyLength = reply.length();
-        long rowCount = 0;
+        long stepsEnd = scan.stepCount() + rowsPerSlice;
         do {
             reply.append(outline, headsBegin, headsEnd - headsBegin);
             headsBegin = headsEnd;
@@ -164,9 +164,9 @@ public final class OutlinedReply implements SlicedRead {
             if (!scan.isDone()) {
                 break;
             }
-            rowCount += 1 + scan.rowsSeen();
+            stepsEnd--;
             openNextSource();
-        } while (!hasSource || (reply.length() < bytes && goesOn(rowCount)));
+        } while (!hasSource || (reply.length() < bytes && goesOn(stepsEnd)));
         reply.partial(!isDone);
         if (!isDone && reply.length() == emptyLength) {
             reply.cancel(0);
@@ -174,8 +174,8 @@ public final class OutlinedReply implements SlicedRead {
     }
 
     /** While the store is cold, each source gets a dry run before it is read. */
-    private boolean goesOn(long rowCount) {
-        return !hasSource || (rowCount < rowsPerSlice && !space.prefetcher.dryRun.isCold());
+    private boolean goesOn(long stepsEnd) {
+        return !hasSource || (scan.stepCount() < stepsEnd && !space.prefetcher.dryRun.isCold());
     }
 
     private boolean step(ReplyEncoder reply, int bytes) {

@@ -22,6 +22,7 @@ public final class PageCounts {
     private final ExpandableArrayBuffer gapKeys = new ExpandableArrayBuffer();
     private final KeyRange gap = new KeyRange();
     private int nextReplaced;
+    private long stepCount;
 
     /** The rest of a list, after the last page that this member has served. */
     private static final class Page {
@@ -34,6 +35,11 @@ public final class PageCounts {
     public PageCounts(KeySpace space) {
         this.space = space;
         cursor = new RowCursor(space);
+    }
+
+    /** The rows that all counts have read. */
+    long stepCount() {
+        return stepCount;
     }
 
     /** {@code count}: the keys of the range from {@code from} on. */
@@ -80,6 +86,7 @@ public final class PageCounts {
         long count = 0;
         for (int steps = 0; steps <= rowsMax; steps += 1 + cursor.skippedCount()) {
             int result = cursor.next(rowsMax - steps, true);
+            stepCount += 1 + cursor.skippedCount();
             if (result != RowCursor.ROW) {
                 return result == RowCursor.END ? count : -1;
             }

@@ -31,6 +31,7 @@ final class RangeCounter {
     private long rowCount;
 
     private boolean hasTombstone;
+    private long stepCount;
 
     RangeCounter(KeySpace space, MachineLimits limits, boolean prefersShortScan) {
         this.space = space;
@@ -38,6 +39,11 @@ final class RangeCounter {
         tombstoneCursor = space.tombstones.cursor();
         changesMax = limits.countedChangesMax();
         revisionCursor = space.revisions.cursor();
+    }
+
+    /** The tombstones and changes that all counts have read. */
+    long stepCount() {
+        return stepCount;
     }
 
     /** The number of keys, or -1 if they have to be scanned. A single key is not counted here. */
@@ -71,6 +77,7 @@ final class RangeCounter {
             Slice key = tombstoneCursor.key();
             boolean isInRange = range.isBeforeEnd(key.buffer(), key.offset(), key.length());
             rowCount += isInRange ? 1 : 0;
+            stepCount++;
             hasTombstone = isInRange && tombstoneCursor.next();
         }
         return prefersShortScan && rowCount < changeCount;
@@ -86,6 +93,7 @@ final class RangeCounter {
                 return -1;
             }
             bytes += VersionSummary.header(revisionCursor, content).slice.length();
+            stepCount++;
             boolean created = content.version() == 1;
             if ((created || content.isTombstone())
                     && range.contains(content.buffer(), content.keyOffset(), content.keyLength())) {

@@ -90,6 +90,7 @@ public final class RangeScan implements SlicedRead {
     private int sortedPosition;
     private long foundLeft;
     private int frameRows;
+    private long stepCount;
 
     public RangeScan(KeySpace space, MachineLimits limits, SortBudget sortBudget, PageCounts pageCounts) {
         this.pageCounts = pageCounts;
@@ -136,7 +137,6 @@ public final class RangeScan implements SlicedRead {
     boolean openFound(long pairCount) {
         if (pairs.found.isComplete()) {
             foundLeft = pairCount;
-            rowsSeen = pairCount;
             suspended = false;
             state = State.FOUND;
         }
@@ -289,8 +289,9 @@ public final class RangeScan implements SlicedRead {
         return more;
     }
 
-    long rowsSeen() {
-        return rowsSeen;
+    /** Rises with the {@link Steps} that it takes to count, find, sort and deliver rows. */
+    long stepCount() {
+        return stepCount + counter.stepCount() + (pageCounts == null ? 0 : pageCounts.stepCount());
     }
 
     /** Sets the callback that recycles the scan when it is closed. */
@@ -404,8 +405,9 @@ public final class RangeScan implements SlicedRead {
     }
 
     private void deliver(ReplyEncoder reply, int bytesEnd, int rows) {
-        for (int seen = 0; seen < rows && reply.length() < bytesEnd; seen++) {
-            int result = cursor.next(rows - seen, more || query.countOnly);
+        long stepsEnd = stepCount + rows;
+        for (int seen = 0; stepCount < stepsEnd && reply.length() < bytesEnd; seen++) {
+            int result = nextRow(stepsEnd, more || query.countOnly);
             if (result == RowCursor.PAUSED) {
                 break;
             }
@@ -419,6 +421,12 @@ public final class RangeScan implements SlicedRead {
             }
         }
         suspend();
+    }
+
+    private int nextRow(long stepsEnd, boolean onlyCounts) {
+        int result = cursor.next((int) (stepsEnd - stepCount), onlyCounts);
+        stepCount += cursor.skippedCount() + (result == RowCursor.ROW ? Steps.ofKey(cursor.keyLength()) : 0);
+        return result;
     }
 
     /** Returns true when no further row will be delivered. */
@@ -467,6 +475,7 @@ public final class RangeScan implements SlicedRead {
         for (int seen = 0; foundLeft > 0 && seen < rows && reply.length() < bytesEnd; seen++) {
             pairs.writeFound(reply, hasOwnFrames);
             foundLeft--;
+            stepCount++;
             frameRows++;
             if (space.prefetcher.shouldEndSlice(seen + 1)) {
                 break;
@@ -479,10 +488,11 @@ public final class RangeScan implements SlicedRead {
 
     private boolean collect(int rows) {
         long wanted = query.sortedRowsWanted();
-        for (int seen = 0; seen < rows; seen++) {
+        long stepsEnd = stepCount + rows;
+        while (stepCount < stepsEnd) {
             // Once enough rows are collected, the rest of the range is read only to count its keys.
             boolean isFull = sortedRows.count() >= wanted;
-            int result = isFull && knownCount >= 0 ? RowCursor.END : cursor.next(rows - seen);
+            int result = isFull && knownCount >= 0 ? RowCursor.END : nextRow(stepsEnd, false);
             if (result == RowCursor.END) {
                 finishCollecting();
                 return true;
@@ -510,7 +520,13 @@ public final class RangeScan implements SlicedRead {
     }
 
     private void sort(ReplyEncoder reply, int bytesEnd, int steps) {
-        if (state == State.SORTING && sortedRows.sort(steps)) {
+        if (state != State.SORTING) {
+            return;
+        }
+        long before = sortedRows.stepCount();
+        boolean isSorted = sortedRows.sort(steps);
+        stepCount += sortedRows.stepCount() - before;
+        if (isSorted) {
             state = State.SORTED;
             if (!space.prefetcher.dryRun.isCold()) { // or else after a dry run
                 deliverSorted(reply, bytesEnd, steps);
@@ -525,6 +541,7 @@ public final class RangeScan implements SlicedRead {
             long main = sortedRows.main(sortedPosition);
             int sub = sortedRows.sub(sortedPosition);
             sortedPosition++;
+            stepCount++;
             frameRows++;
             if (query.keysOnly) {
                 held.modRevision = main;

@@ -54,6 +54,7 @@ public final class SortedRows {
     private int left;
     private int right;
     private int to;
+    private long stepCount;
 
     public SortedRows(KeySpace space) {
         this.space = space;
@@ -94,12 +95,17 @@ public final class SortedRows {
         order(SortTarget.MOD.value(), false, count);
     }
 
-    /** Sorts for at most {@code steps} comparisons; true when the rows are in order. */
+    /** The comparisons so far, and the {@link Steps} of the values that they have read. */
+    long stepCount() {
+        return stepCount;
+    }
+
+    /** Sorts for about this many steps; true when the rows are in order. */
     public boolean sort(int steps) {
         if (byValue && width < count) {
             content(0, reference); // the store may have changed since the last call
         }
-        int stepsLeft = steps;
+        long stepsEnd = stepCount + steps;
         while (width < count) {
             if (from >= count) {
                 MutableDirectBuffer sorted = spare;
@@ -110,8 +116,7 @@ public final class SortedRows {
                 beginMerge();
                 continue;
             }
-            stepsLeft = merge(stepsLeft);
-            if (stepsLeft == 0) {
+            if (!merge(stepsEnd)) {
                 return false;
             }
             from += 2 * width;
@@ -144,21 +149,20 @@ public final class SortedRows {
         to = from;
     }
 
-    /** Continues merging the two runs at {@code from}; returns the unused steps, or 0 if it may be unfinished. */
-    private int merge(int steps) {
+    /** Continues merging the two runs at {@code from}; true when they are merged. */
+    private boolean merge(long stepsEnd) {
         int runLength = Math.min(width, wanted);
         int leftEnd = Math.min(count, from + runLength);
         int rightEnd = Math.min(count, from + width + runLength);
         int end = Math.min(count, from + Math.min(2 * width, wanted));
-        int stepsLeft = steps;
-        while (to < end && stepsLeft > 0) {
+        while (to < end && stepCount < stepsEnd) {
             boolean takeLeft =
                     right >= rightEnd || (left < leftEnd && isFirst(row(left) * ROW_LENGTH, row(right) * ROW_LENGTH));
             spare.putInt(to * Integer.BYTES, row(takeLeft ? left++ : right++));
             to++;
-            stepsLeft--;
+            stepCount++;
         }
-        return to < end ? 0 : Math.max(1, stepsLeft);
+        return to == end;
     }
 
     /** Whether the row at offset {@code a} stays before the one at {@code b}. */
@@ -199,7 +203,9 @@ public final class SortedRows {
     }
 
     private RevisionView content(int row, RevisionView into) {
-        return space.content(rows.getLong(row), rows.getInt(row + SUB), into);
+        space.content(rows.getLong(row), rows.getInt(row + SUB), into);
+        stepCount += Steps.ofValue(into.valueLength());
+        return into;
     }
 
     /** Of two values that agree before the column {@code first}. */
