@@ -1,10 +1,12 @@
 package io.stele.machine;
 
 import io.stele.machine.cluster.AlarmRules;
-import io.stele.machine.kv.LookupCount;
 import io.stele.machine.kv.Operations;
 import io.stele.machine.kv.RemovalCount;
+import io.stele.machine.kv.TxnEstimate;
 import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.record.MachineLimits;
+import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.request.RequestType;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.Crc32cAlgebra;
@@ -18,14 +20,18 @@ public final class AdmissionQueries {
     private final Operations operations;
     private final RequestValidator validator;
     private final RemovalCount removals;
-    private final LookupCount lookups;
+    private final TxnEstimate estimate;
+    private final MachineLimits limits;
+    private final MachineMetadata metadata;
     private final MessageSequence sequence = new MessageSequence();
 
     AdmissionQueries(StateParts state) {
         alarmRules = state.alarmRules;
         operations = state.operations;
         removals = new RemovalCount(state.space, state.leases);
-        lookups = new LookupCount(state.space);
+        estimate = new TxnEstimate(state.space);
+        limits = state.limits;
+        metadata = state.metadata;
         validator = new RequestValidator(
                 state.limits, KeyDescriptor.keyLengthMax(state.store.keyLengthMax()), state.leases);
     }
@@ -46,9 +52,21 @@ public final class AdmissionQueries {
         return removals.of(request, offset, length);
     }
 
-    /** Keys that a transaction may look at, in the current state. */
-    public long lookupCount(DirectBuffer request, int offset, int length) {
-        return lookups.of(request, offset, length);
+    /** The estimated work of applying a transaction in the current state, as a multiple of the limit for one. */
+    public double txnCost(DirectBuffer request, int offset, int length) {
+        boolean readsWholeRanges =
+                !isBounded() && SessionTable.concerns(RequestType.TXN, sequence.first(request, offset, length));
+        long rangeStepsMax = readsWholeRanges ? Long.MAX_VALUE : limits.scanRowsPerSlice();
+        return (double) estimate.of(request, offset, length, rangeStepsMax) / limits.txnStepsMax();
+    }
+
+    /** Whether a transaction must not be proposed, because its apply would not refuse it for its cost. */
+    public boolean isTooCostly(DirectBuffer request, int offset, int length) {
+        return !isBounded() && txnCost(request, offset, length) > 1;
+    }
+
+    private boolean isBounded() {
+        return metadata.featureLevel() >= FeatureLevel.BOUNDED_TXNS;
     }
 
     /** Whether a change of this entry's bytes would be found in the checksum of the value that it stores. */

@@ -13,11 +13,13 @@ import io.stele.machine.follow.FollowOperations;
 import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.Compactor;
 import io.stele.machine.kv.KeySpace;
+import io.stele.machine.kv.OperationCounts;
 import io.stele.machine.kv.Operations;
 import io.stele.machine.kv.OutlinedReply;
 import io.stele.machine.kv.RangeScan;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.Txn;
+import io.stele.machine.kv.TxnRanges.Rule;
 import io.stele.machine.kv.YieldHook;
 import io.stele.machine.lease.LeaseOperations;
 import io.stele.machine.record.MachineLimits;
@@ -54,6 +56,7 @@ final class Commands {
     private final SessionTable sessions;
     private final AlarmRules alarmRules;
     private final Operations operations;
+    private final OperationCounts counts;
     private final Txn txn;
     private final RangeScan txnScan;
     private final TokenTable tokens;
@@ -88,6 +91,7 @@ final class Commands {
         sessions = state.sessions;
         alarmRules = state.alarmRules;
         operations = state.operations;
+        counts = state.counts;
         txn = state.txn;
         txnScan = state.txnScan;
         tokens = state.tokens;
@@ -235,7 +239,7 @@ final class Commands {
         switch (type) {
             case PUT -> executePut(reply);
             case DELETE_RANGE -> operations.deleteRange(sequence, reply, false);
-            case TXN -> request.executeTxn(sequence.messageOffset(), length, yieldHook, reply);
+            case TXN -> executeTxn(length, reply);
             case COMPACT -> executeCompact(reply);
             case LEASE_GRANT -> leaseOperations.grant(sequence, logIndex, reply);
             case LEASE_REVOKE -> leaseOperations.revoke(sequence, reply);
@@ -338,6 +342,20 @@ final class Commands {
         } else {
             request.fail(error, request.correlationId(), reply);
         }
+    }
+
+    private void executeTxn(int length, ReplyEncoder reply) {
+        boolean isBounded = metadata.featureLevel() >= FeatureLevel.BOUNDED_TXNS;
+        long stepsMax = isBounded ? limits.txnStepsMax() : Long.MAX_VALUE;
+        ApiError error = txn.prepare(sequence.buffer(), sequence.messageOffset(), length, stepsMax, yieldHook);
+        if (error != null) {
+            request.fail(error, txn.correlationId(), reply);
+            return;
+        }
+        Rule ofSession = isBounded ? Rule.PREDICTED : Rule.WHOLE;
+        boolean isStored = SessionTable.concerns(RequestType.TXN, sequence);
+        txn.execute(sequence.messageOffset(), isStored ? ofSession : Rule.MEASURED, reply);
+        counts.txns++;
     }
 
     private void executeCompact(ReplyEncoder reply) {

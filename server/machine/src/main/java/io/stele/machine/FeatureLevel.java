@@ -46,6 +46,9 @@ public final class FeatureLevel {
     /** The state records whether the cluster began as a new one, and the sizes of its members' disks. */
     public static final int HISTORY_BUDGET = 8;
 
+    /** A transaction is refused when it is applied if it costs too much, and a session stores no costly range. */
+    public static final int BOUNDED_TXNS = 8;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

@@ -8,6 +8,7 @@ import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.CutValues;
 import io.stele.machine.kv.HistoryReader;
 import io.stele.machine.kv.KeySpace;
+import io.stele.machine.kv.OperationCounts;
 import io.stele.machine.kv.OutlinedReply;
 import io.stele.machine.kv.PageCounts;
 import io.stele.machine.kv.PointReads;
@@ -15,8 +16,10 @@ import io.stele.machine.kv.RangeQuery;
 import io.stele.machine.kv.RangeScan;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
+import io.stele.machine.kv.SlicedTxn;
 import io.stele.machine.kv.SortBudget;
 import io.stele.machine.kv.Txn;
+import io.stele.machine.kv.TxnRanges;
 import io.stele.machine.kv.YieldHook;
 import io.stele.machine.lease.LeaseOperations;
 import io.stele.machine.record.MachineLimits;
@@ -55,6 +58,7 @@ public final class Reads {
     private final List<RangeScan> openScans = new ArrayList<>();
     private final List<RangeScan> spareScans = new ArrayList<>();
     private final Consumer<RangeScan> takeBack = this::release;
+    private final OperationCounts counts;
     private final Txn txn;
     private final RangeScan dryRunScan;
     private final RangeQuery pointQuery = new RangeQuery();
@@ -65,8 +69,9 @@ public final class Reads {
         points = new PointReads(state.space);
         pageCounts = new PageCounts(state.space);
         RangeScan txnScan = new RangeScan(state.space, state.limits, state.txnSortBudget, pageCounts);
-        txn = new Txn(state.space, state.leases, state.operations, txnScan, points);
-        request = new CurrentRequest(state, txn);
+        txn = new Txn(state.space, state.leases, state.operations, state.limits, txnScan, points);
+        request = new CurrentRequest(state);
+        counts = state.counts;
         sequence = request.sequence;
         limits = state.limits;
         space = state.space;
@@ -83,7 +88,7 @@ public final class Reads {
 
     /**
      * Answers a read. If the reply holds only the first slice, returns the continuation, which the caller must close.
-     * If the reply is {@linkplain ReplyEncoder#isCut cut}, the caller has to {@link #expand} it.
+     * If the reply, or its last slice, is {@linkplain ReplyEncoder#isCut cut}, the caller has to {@link #expand} it.
      */
     public SlicedRead read(DirectBuffer buffer, int offset, int length, int sliceBytes, ReplyEncoder reply) {
         return read(Principal.ANONYMOUS, buffer, offset, length, sliceBytes, reply);
@@ -100,8 +105,7 @@ public final class Reads {
                 return readRange(sliceBytes, reply);
             }
             case TXN -> {
-                request.executeTxn(offset, length, YieldHook.NONE, reply);
-                reply.finish(request.correlationId(), space.revision());
+                return readTxn(buffer, offset, length, reply);
             }
             case LEASE_TIME_TO_LIVE -> leaseOperations.readTimeToLive(sequence, -1, reply);
             case LEASE_LEASES -> {
@@ -213,6 +217,22 @@ public final class Reads {
     /** Retains compacted history from the revision that the supplier returns. */
     public void historyHold(LongSupplier oldestWanted) {
         historyHold = oldestWanted;
+    }
+
+    /** Most transactions are short, so each is first tried in one piece. */
+    private SlicedRead readTxn(DirectBuffer buffer, int offset, int length, ReplyEncoder reply) {
+        ApiError error = txn.prepare(buffer, offset, length, limits.scanRowsPerSlice(), YieldHook.NONE);
+        if (error != null && error != ApiError.TOO_MANY_OPERATIONS) {
+            request.fail(error, txn.correlationId(), reply);
+            return null;
+        }
+        counts.txns++;
+        if (error != null) {
+            return new SlicedTxn(space, buffer, offset, length, limits.scanRowsPerSlice(), holdHistory()::release);
+        }
+        txn.execute(offset, TxnRanges.Rule.MEASURED, reply);
+        reply.finish(txn.correlationId(), space.revision());
+        return null;
     }
 
     private SlicedRead readRange(int sliceBytes, ReplyEncoder reply) {

@@ -80,7 +80,7 @@ final class StateParts {
         // A transaction's reply is stored, so it must not depend on other reads on this member.
         txnSortBudget = new SortBudget(limits.sortedRowsMax());
         txnScan = new RangeScan(space, limits, txnSortBudget, null);
-        txn = new Txn(space, leases, operations, txnScan, null);
+        txn = new Txn(space, leases, operations, limits, txnScan, null);
         compactor = new Compactor(store, space, metadata);
         follow = new FollowOperations(
                 store,

@@ -147,8 +147,9 @@ public final class MachineFixture implements AutoCloseable {
         return machine.checks().removalCount(requests.buffer(), 0, requests.encode(request, ++correlationId));
     }
 
-    public long lookupCount(Request request) {
-        return machine.checks().lookupCount(requests.buffer(), 0, requests.encode(request, ++correlationId));
+    public long txnSteps(Request request) {
+        int length = requests.encode(request, ++correlationId);
+        return Math.round(machine.checks().txnCost(requests.buffer(), 0, length) * limits.txnStepsMax());
     }
 
     Route path(Request request) {
@@ -196,6 +197,10 @@ public final class MachineFixture implements AutoCloseable {
         Reply reply = null;
         boolean more = true;
         while (more) {
+            if (encoder.isCut()) {
+                reply = wholeReply();
+                break;
+            }
             if (encoder.length() > 0) {
                 reply = replies.decode(encoder.buffer(), 0, encoder.length());
                 assertEquals(correlationId, replies.correlationId());

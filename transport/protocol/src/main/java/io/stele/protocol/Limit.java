@@ -10,7 +10,7 @@ public enum Limit {
     REQUEST_ELEMENTS("request-elements", "the request has too many messages, list entries or JSON values"),
     TXN_OPERATIONS("txn-operations", "a transaction has more operations than --max-txn-ops"),
     TXN_NESTING("txn-nesting", "transactions are nested more than 8 deep"),
-    TXN_KEYS("txn-keys", "a transaction would examine more than 50,000,000 keys"),
+    TXN_KEYS("txn-keys", "a transaction in the log would examine more than 1,000,000 keys, or too many values"),
     LEASES("leases", "the cluster has 4,000,000 leases"),
     SESSIONS("sessions", "the table of deduplication sessions has no place for another one of this user"),
     TOKENS("tokens", "the table of simple tokens has no place for another one of this user"),

@@ -52,6 +52,21 @@ public final class RangeQuery {
         return this;
     }
 
+    /** Becomes a query for all keys of a range, in their order. The range must stay as it is. */
+    void wrapKeys(KeyRange keys, boolean omitsValues) {
+        range.wrap(keys.buffer(), keys.keyOffset(), keys.keyLength(), keys.endOffset(), keys.endLength());
+        revision = 0;
+        pairLimit = Long.MAX_VALUE;
+        minModRevision = 0;
+        maxModRevision = 0;
+        minCreateRevision = 0;
+        maxCreateRevision = 0;
+        sortOrder = SortOrder.NONE.value();
+        sortTarget = SortTarget.KEY.value();
+        keysOnly = omitsValues;
+        countOnly = false;
+    }
+
     public KeyRange range() {
         return range;
     }
@@ -96,6 +111,14 @@ public final class RangeQuery {
     long sortedRowsWanted() {
         boolean limitFirst = sortOrder == SortOrder.NONE.value() && !hasFilters();
         return limitFirst && pairLimit != Long.MAX_VALUE ? pairLimit + 1 : Long.MAX_VALUE;
+    }
+
+    /** The rows that it reads at most, at the newest revision, of a range with this many keys. */
+    long rowsRead(long keyCount) {
+        if (countOnly) {
+            return 0; // the branches hold the count
+        }
+        return hasFilters() || isSorted() ? keyCount : Math.min(keyCount, pairLimit);
     }
 
     /** Since etcd 3.7, a keys-only range omits the lease unless it is sorted by value. */

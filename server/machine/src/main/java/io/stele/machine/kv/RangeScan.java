@@ -364,8 +364,11 @@ public final class RangeScan implements SlicedRead {
         }
     }
 
-    /** Writes the range that the sequence is on as one part of a transaction's reply, until that reply is cut. */
-    void runNested(MessageSequence request, ReplyEncoder reply, YieldHook yieldHook) {
+    /**
+     * Writes the range that the sequence is on as one part of a transaction's reply, until that reply is cut. It cuts
+     * the reply itself if it is unfinished when its {@link #stepCount} reaches {@code stepsEnd}.
+     */
+    void runNested(MessageSequence request, ReplyEncoder reply, long stepsEnd, YieldHook yieldHook) {
         int at = reply.beginRange(0, headerRevision, true);
         reply.sources.addRange(at, request, revision, query.revision <= 0 ? space.changeCount() : changeCount);
         isNested = true;
@@ -374,6 +377,9 @@ public final class RangeScan implements SlicedRead {
             if (!step(reply, BYTES_PER_YIELD, ROWS_PER_YIELD)) {
                 reply.abandon(TOO_MANY_TO_SORT);
                 return;
+            }
+            if (state != State.DONE && stepCount() >= stepsEnd) {
+                reply.cut();
             }
             yieldHook.run();
         }

@@ -111,6 +111,8 @@ public final class ReplyEncoder {
     /** Why the reply cannot be built; null if it can. */
     private String failure;
 
+    private ApiError writtenError;
+
     /** While not null, items are added to this and not written. */
     private ReplyLengths measured;
 
@@ -128,6 +130,7 @@ public final class ReplyEncoder {
         position = 0;
         isCut = false;
         failure = null;
+        writtenError = null;
         measured = null;
         sources.clear();
         longValues.clear();
@@ -181,6 +184,12 @@ public final class ReplyEncoder {
                 .more(error == ApiError.OVERLOADED)
                 .learner(error == ApiError.REPLICA_BEHIND || error == ApiError.FOLLOWS_ETCD)
                 .succeeded(error == ApiError.FOLLOWS_ETCD);
+        writtenError = error;
+    }
+
+    /** Whether the reply is this error, without a detail. */
+    public boolean is(ApiError error) {
+        return writtenError == error;
     }
 
     /** Replaces the reply so far with an error whose text ends with a detail. */

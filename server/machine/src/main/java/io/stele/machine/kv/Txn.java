@@ -1,8 +1,8 @@
 package io.stele.machine.kv;
 
-import io.stele.machine.record.Bytes;
 import io.stele.machine.record.KeyDescriptor;
 import io.stele.machine.record.KeyRecord;
+import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.MessageSequence;
@@ -13,7 +13,6 @@ import io.stele.protocol.codec.PutFlagsDecoder;
 import io.stele.protocol.codec.PutRequestDecoder;
 import io.stele.protocol.codec.RangeRequestDecoder;
 import io.stele.protocol.codec.TxnRequestDecoder;
-import io.stele.protocol.view.CompareView;
 import io.stele.protocol.view.PutView;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
@@ -24,22 +23,19 @@ import org.agrona.DirectBuffer;
  * Executes a transaction in three passes over its messages. The first evaluates the comparisons of the outer
  * transaction and of the nested ones that will run, all against the prior state, to find the path. The second checks
  * that path for errors. The third applies it and cannot fail.
+ *
+ * <p>The first two passes change nothing, and give up after a number of {@link Steps}.
  */
 public final class Txn {
     private final KeySpace space;
     private final LeaseTable leases;
     private final Operations operations;
-    private final RangeScan scan;
-
-    /** Null for the transactions of log entries. */
-    private final PointReads points;
-
+    private final TxnRanges ranges;
     private final MessageSequence sequence = new MessageSequence();
     private final TxnRequestDecoder txn = new TxnRequestDecoder();
-    private final CompareView compare = new CompareView();
+    private final Comparison comparison;
     private final PutView put = new PutView();
     private final RangeRequestDecoder range = new RangeRequestDecoder();
-    private final KeyRange compareRange = new KeyRange();
     private final Cursor compareCursor;
     private final KeyRecord record = new KeyRecord();
     private final RevisionView content = new RevisionView();
@@ -51,14 +47,23 @@ public final class Txn {
     private int pathPosition;
     private DirectBuffer buffer;
     private long correlationId;
+    private long stepsBefore;
+    private long stepsMax;
     private YieldHook yieldHook = YieldHook.NONE;
 
-    public Txn(KeySpace space, LeaseTable leases, Operations operations, RangeScan scan, PointReads points) {
-        this.points = points;
+    /** {@code points} is null for the transactions of log entries. */
+    public Txn(
+            KeySpace space,
+            LeaseTable leases,
+            Operations operations,
+            MachineLimits limits,
+            RangeScan scan,
+            PointReads points) {
         this.space = space;
         this.leases = leases;
         this.operations = operations;
-        this.scan = scan;
+        ranges = new TxnRanges(space, limits, scan, points);
+        comparison = new Comparison(space);
         compareCursor = space.keys.cursor();
     }
 
@@ -67,10 +72,11 @@ public final class Txn {
     }
 
     /**
-     * Decodes the request, finds the path and checks it. Returns the error, or null. The yield hook is called
-     * throughout, because comparisons and ranges may read millions of keys.
+     * Decodes the request, finds the path and checks it. Returns the error, or null. The error is
+     * {@code TOO_MANY_OPERATIONS} if that takes more than {@code steps}. The yield hook is called throughout.
      */
-    public ApiError prepare(DirectBuffer request, int offset, int length, YieldHook newYieldHook) {
+    public ApiError prepare(DirectBuffer request, int offset, int length, long steps, YieldHook newYieldHook) {
+        limitSteps(steps);
         yieldHook = newYieldHook;
         buffer = request;
         sequence.wrap(request, offset, length);
@@ -79,6 +85,9 @@ public final class Txn {
         correlationId = txn.correlationId();
         pathLength = 0;
         evaluate();
+        if (isTooCostly()) {
+            return ApiError.TOO_MANY_OPERATIONS;
+        }
         sequence.position(offset);
         sequence.next();
         pathPosition = 0;
@@ -86,7 +95,8 @@ public final class Txn {
     }
 
     /** Executes the prepared transaction. The reply may be null. */
-    public void execute(int offset, ReplyEncoder reply) {
+    public void execute(int offset, TxnRanges.Rule rule, ReplyEncoder reply) {
+        ranges.begin(rule);
         sequence.position(offset);
         sequence.next();
         pathPosition = 0;
@@ -98,6 +108,8 @@ public final class Txn {
 
     /** In a dry run: what the transaction reads. Where a comparison cannot be evaluated yet, it is taken to hold. */
     public void fetch(DirectBuffer request, int offset, int length, boolean hasReply) {
+        limitSteps(Long.MAX_VALUE); // the prefetcher has its own limit
+        ranges.begin(TxnRanges.Rule.MEASURED);
         yieldHook = YieldHook.NONE;
         buffer = request;
         sequence.wrap(request, offset, length).next();
@@ -130,16 +142,16 @@ public final class Txn {
     }
 
     private void fetchCompare() {
-        decodeCompare();
+        comparison.wrap(sequence);
+        KeyRange keys = comparison.range;
         Prefetcher prefetcher = space.prefetcher;
-        boolean readsValues = compare.target() == CompareTarget.VALUE;
-        int keyOffset = compareRange.keyOffset();
-        if (compareRange.isSingleKey()) {
-            prefetcher.key(buffer, keyOffset, compareRange.keyLength(), space.revision(), readsValues);
+        boolean readsValues = comparison.target() == CompareTarget.VALUE;
+        if (keys.isSingleKey()) {
+            prefetcher.key(buffer, keys.keyOffset(), keys.keyLength(), space.revision(), readsValues);
         } else if (readsValues) {
-            prefetcher.values(compareRange, Integer.MAX_VALUE, Integer.MAX_VALUE);
+            prefetcher.values(keys, Integer.MAX_VALUE, Integer.MAX_VALUE);
         } else {
-            prefetcher.liveKeys(compareRange, buffer, keyOffset, compareRange.keyLength(), (key, newest) -> true);
+            prefetcher.liveKeys(keys, buffer, keys.keyOffset(), keys.keyLength(), (key, newest) -> true);
         }
     }
 
@@ -149,12 +161,7 @@ public final class Txn {
         } else if (sequence.templateId() == DeleteRangeRequestDecoder.TEMPLATE_ID) {
             operations.fetchDeleteRange(sequence, hasReply);
         } else if (hasReply) {
-            scan.query().wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-            if (isPointRead()) {
-                points.fetch(scan.query());
-            } else {
-                scan.fetchWhole();
-            }
+            ranges.fetch(sequence);
         }
     }
 
@@ -205,17 +212,19 @@ public final class Txn {
         return null;
     }
 
-    /** In a transaction, only revision 0 means "newest". A negative revision counts as compacted. */
     private ApiError checkRange() {
-        sequence.decode(range);
-        long revision = range.revision();
-        if (revision == 0) {
+        return revisionError(sequence.decode(range).revision(), space.revision(), space.compactRevision());
+    }
+
+    /** In a transaction, only revision 0 means "newest". A negative revision counts as compacted. */
+    static ApiError revisionError(long wanted, long newest, long compactRevision) {
+        if (wanted == 0) {
             return null;
         }
-        if (revision > space.revision()) {
+        if (wanted > newest) {
             return ApiError.FUTURE_REVISION;
         }
-        return revision < space.compactRevision() ? ApiError.COMPACTED : null;
+        return wanted < compactRevision ? ApiError.COMPACTED : null;
     }
 
     private ApiError checkPut() {
@@ -224,6 +233,14 @@ public final class Txn {
         if (flags.ignoreValue() || flags.ignoreLease()) {
             if (!space.find(buffer, put.key().offset(), put.key().length(), record)) {
                 return ApiError.KEY_NOT_FOUND;
+            }
+        }
+        if (flags.ignoreValue()) { // it reads the stored value and writes it again, however short the request is
+            int length = space.content(record.modRevision, record.modSubRevision, content)
+                    .valueLength();
+            stepsMax -= 2L * Steps.ofValue(length);
+            if (isTooCostly()) {
+                return ApiError.TOO_MANY_OPERATIONS;
             }
         }
         return put.lease() != 0 && !leases.exists(put.lease()) ? ApiError.LEASE_NOT_FOUND : null;
@@ -254,108 +271,48 @@ public final class Txn {
 
     /** A range changes nothing, so it is skipped on members where no client waits for it. */
     private void executeRange(ReplyEncoder reply) {
-        if (reply == null) {
-            return;
-        }
-        scan.query().wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        if (isPointRead()) {
-            executePointRead(scan.query(), reply);
-            return;
-        }
-        ApiError error = scan.open();
-        if (error != null) {
-            throw new IllegalStateException("range was checked before: " + error);
-        }
-        scan.runNested(sequence, reply, yieldHook);
-        scan.close();
-    }
-
-    private boolean isPointRead() {
-        return points != null && scan.query().range().isSingleKey();
-    }
-
-    private void executePointRead(RangeQuery query, ReplyEncoder reply) {
-        int at = reply.beginRange(0, space.revision(), true);
-        reply.sources.addRange(at, sequence, query.revisionOr(space.revision()), KeySpace.ALL_CHANGES);
-        if (reply.takesPair()) {
-            points.read(query, at, reply);
-        } else {
-            reply.endRange(at, 0, -1, false, false); // counted when the outline is expanded
+        if (reply != null) {
+            ranges.execute(sequence, reply, yieldHook);
         }
     }
 
-    private void decodeCompare() {
-        compare.wrap(sequence);
-        compareRange.wrap(compare.key(), compare.rangeEnd());
-    }
-
+    /** The result means nothing if the transaction {@linkplain #isTooCostly has become too costly}. */
     private boolean holds() {
-        decodeCompare();
-        int keyOffset = compareRange.keyOffset();
-        int keyLength = compareRange.keyLength();
-        if (compareRange.isSingleKey()) {
-            return space.findCompared(buffer, keyOffset, keyLength, record) ? holdsForRecord() : holdsForNothing();
+        if (isTooCostly()) {
+            return false;
         }
-        if (compareRange.isEmptyRange() || !compareCursor.seek(buffer, keyOffset, keyLength)) {
-            return holdsForNothing();
+        comparison.wrap(sequence);
+        KeyRange keys = comparison.range;
+        if (keys.isSingleKey()) {
+            return space.findCompared(buffer, keys.keyOffset(), keys.keyLength(), record)
+                    ? comparison.holdsFor(record, keys.keyLength())
+                    : comparison.holdsForNothing();
         }
         boolean any = false;
-        boolean on = true;
+        boolean on = !keys.isEmptyRange() && compareCursor.seek(buffer, keys.keyOffset(), keys.keyLength());
         while (on) {
             Slice key = compareCursor.key();
-            if (!compareRange.isBeforeEnd(key.buffer(), key.offset(), key.length())) {
+            if (!keys.isBeforeEnd(key.buffer(), key.offset(), key.length())) {
                 break;
             }
             any = true;
             KeyDescriptor.decode(compareCursor.value(), record);
-            if (!holdsForRecord()) {
+            if (!comparison.holdsFor(record, key.length()) || isTooCostly()) {
                 return false;
             }
             yieldHook.run();
             on = compareCursor.next();
         }
-        return any || holdsForNothing();
+        return any || comparison.holdsForNothing();
     }
 
-    /** Compares an absent key: its numbers count as 0, and every value comparison fails. */
-    private boolean holdsForNothing() {
-        if (compare.target() == CompareTarget.VALUE) {
-            return false;
-        }
-        record.createRevision = 0;
-        record.modRevision = 0;
-        record.version = 0;
-        record.lease = 0;
-        return holdsForRecord();
+    private void limitSteps(long count) {
+        stepsMax = count;
+        stepsBefore = comparison.stepCount();
     }
 
-    private boolean holdsForRecord() {
-        int order = switch (compare.target()) {
-            case VALUE -> compareValue();
-            case VERSION -> Long.compare(record.version, compare.number());
-            case CREATE -> Long.compare(record.createRevision, compare.number());
-            case MOD -> Long.compare(record.modRevision, compare.number());
-            case LEASE -> Long.compare(record.lease, compare.number());
-            case NULL_VAL, SBE_UNKNOWN -> 0; // as in etcd, an unknown target compares as equal
-        };
-        return switch (compare.result()) {
-            case EQUAL -> order == 0;
-            case NOT_EQUAL -> order != 0;
-            case GREATER -> order > 0;
-            case LESS -> order < 0;
-            case NULL_VAL, SBE_UNKNOWN -> true; // as in etcd, an unknown relation always holds
-        };
-    }
-
-    private int compareValue() {
-        space.content(record.modRevision, record.modSubRevision, content);
-        return Bytes.compare(
-                content.buffer(),
-                content.valueOffset(),
-                content.valueLength(),
-                buffer,
-                compare.value().offset(),
-                compare.value().length());
+    private boolean isTooCostly() {
+        return comparison.stepCount() - stepsBefore > stepsMax;
     }
 
     private void decodeTxn() {

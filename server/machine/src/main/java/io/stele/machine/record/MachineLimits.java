@@ -19,8 +19,12 @@ public final class MachineLimits {
     /** A slice of a long reply ends with the item that reaches this length. */
     public static final int SLICE_LENGTH = 128 * 1024;
 
+    /** The part of a transaction's steps that its ranges may take while it is applied, for a session: about a slice. */
+    private static final int STORED_RANGE_FRACTION = 256;
+
     private int requestLengthMax = 1536 * 1024;
     private int txnOperationsMax = 128;
+    private long txnStepsMax = 1_000_000;
     private int sessionsMax = 1024;
     private int sessionCapacity = 2_000_000;
     private long replyCapacity = 256L * 1024 * 1024;
@@ -49,6 +53,15 @@ public final class MachineLimits {
     /** Compares, or operations of one branch, of a transaction: etcd's {@code --max-txn-ops}. */
     public MachineLimits txnOperationsMax(int operations) {
         txnOperationsMax = operations;
+        return this;
+    }
+
+    /**
+     * The steps that a transaction in the log may take for its comparisons, and for the values that its puts keep. A
+     * short key takes one, and a short value 15 more. Must be the same on all members, because it affects apply.
+     */
+    public MachineLimits txnStepsMax(long steps) {
+        txnStepsMax = steps;
         return this;
     }
 
@@ -124,7 +137,7 @@ public final class MachineLimits {
         return this;
     }
 
-    /** Rows that one slice of a range looks at, whether it delivers them or not. */
+    /** Rows that one slice of a range or a comparison looks at, whether it delivers them or not. */
     public MachineLimits scanRowsPerSlice(int rows) {
         scanRowsPerSlice = rows;
         return this;
@@ -203,6 +216,15 @@ public final class MachineLimits {
 
     public int txnOperationsMax() {
         return txnOperationsMax;
+    }
+
+    public long txnStepsMax() {
+        return txnStepsMax;
+    }
+
+    /** The rows that the ranges of a transaction may read if a session is to store its whole reply. */
+    public long storedRangeRowsMax() {
+        return txnStepsMax / STORED_RANGE_FRACTION;
     }
 
     public int sessionsMax() {

@@ -43,14 +43,16 @@ final class RemovalCountTest {
         Request.Range some = new Request.Range("k", "l", 0, 3, 0, 0, 0, 0, 0, 0, false, false, false);
         assertEquals(1, fixture.removalCount(new Request.OpenSession(1)), "a client opens a session before it deletes");
         Request.Txn inner = new Request.Txn(List.of(all), List.of(some), List.of(Request.sorted("k", "l", 3, 1, 1)));
-        assertEquals(23, fixture.lookupCount(inner));
-        assertEquals(34, fixture.lookupCount(new Request.Txn(List.of(all, one), List.of(inner), List.of())));
+        assertEquals(23, fixture.txnSteps(inner));
+        assertEquals(33, fixture.txnSteps(new Request.Txn(List.of(all, one), List.of(inner), List.of())));
         Request.Range count = new Request.Range("k", "l", 0, 0, 0, 0, 0, 0, 0, 0, false, true, false);
-        assertEquals(1, fixture.lookupCount(Request.txn(count)));
+        assertEquals(0, fixture.txnSteps(Request.txn(count)));
         long before = fixture.machine().revision();
         fixture.ask(Request.delete("k1"));
         Request.Range old = new Request.Range("k", "l", before, 3, 0, 0, 0, 0, 0, 0, false, false, false);
-        assertEquals(10, fixture.lookupCount(Request.txn(old)));
+        assertEquals(10, fixture.txnSteps(Request.txn(old)));
+        Request.Compare values = new Request.Compare("k", "l", 3, 0, 0, "v");
+        assertEquals(9 * 16, fixture.txnSteps(new Request.Txn(List.of(values), List.of(), List.of())));
     }
 
     @Test

@@ -127,6 +127,8 @@ public final class Responder {
         ErrorCode outcome = outcome(reply.buffer(), 0, reply.length());
         if (outcome == ErrorCode.RESOURCE_EXHAUSTED) {
             onRefusedByApply(request.type());
+        } else if (reply.is(ApiError.TOO_MANY_OPERATIONS)) {
+            limits.onReached(Limit.TXN_KEYS);
         }
         request.notifyListener(outcome, reply.buffer(), 0);
         meter.onReply(request, nowNs - replyBeganNs, reply.length(), true, nowNs);

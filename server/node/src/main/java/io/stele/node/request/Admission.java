@@ -4,7 +4,6 @@ import io.stele.consensus.RaftStatus;
 import io.stele.machine.auth.Principal;
 import io.stele.machine.request.RequestType;
 import io.stele.machine.request.Route;
-import io.stele.machine.request.RouteRule;
 import io.stele.machine.request.Router;
 import io.stele.node.envelope.Envelope;
 import io.stele.node.envelope.Origin;
@@ -16,9 +15,6 @@ import org.agrona.collections.LongHashSet;
 
 /** Decides from the request table whether this member accepts a request, and how it is routed. */
 final class Admission {
-    /** Keys that a read-only transaction may look at between two heartbeats. */
-    private static final int LOCAL_LOOKUPS_MAX = 10_000;
-
     private final RaftStatus raft;
     private final StateView state;
     private final int requestBytesMax;
@@ -111,18 +107,12 @@ final class Admission {
         return !raft.membership().isLearner(raft.memberId()) || (replica.isReplica() && !replica.isBehind());
     }
 
-    /** A long read-only transaction is proposed, because only an apply yields to heartbeats. */
     Route route(Envelope request) {
         if (request.type() == RequestType.SELECT_WATCH
                 && !state.machine().indexes().covers(request.buffer(), request.offset(), request.length())) {
             return Route.READ_INDEX; // the index may have been created in an entry that this member has not applied
         }
-        Route route = tableRoute(request);
-        boolean isLongRead = route != Route.PROPOSE
-                && request.type().routeRule() == RouteRule.BY_TXN_OPERATIONS
-                && state.machine().checks().lookupCount(request.buffer(), request.offset(), request.length())
-                        > LOCAL_LOOKUPS_MAX;
-        return isLongRead ? Route.PROPOSE : route;
+        return tableRoute(request);
     }
 
     /** Whether a local read has asked to see all that this member knows to be committed, and would not yet. */

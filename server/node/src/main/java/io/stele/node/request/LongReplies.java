@@ -45,9 +45,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Accounts take turns, and so do the native connections of each. A call of the gateway has its own
  * {@link ReplyPace} and its own turn.
  *
- * <p>The state machine cuts the reply to a write or a transaction when it gets long, and leaves an outline, which is
- * expanded from the history. A leader sends the outline to the follower that forwarded the request, so a slow client
- * holds back nothing on other members.
+ * <p>The state machine cuts the reply to a write or a transaction when it gets long or costly, and leaves an outline,
+ * which is expanded from the history. A leader sends the outline to the follower that forwarded the request, so a slow
+ * client holds back nothing on other members.
  *
  * <p>Of a range's long values the node finds only the places. The connection's I/O thread copies and verifies them.
  *
@@ -440,6 +440,11 @@ final class LongReplies {
         }
         ReplyEncoder slice = beginSlice(reply.recipient.connectionId(), reply.recipient.pace());
         boolean hasMore = reply.source().next(slice, bytes) || reply.continuesAfterValues();
+        if (slice.isCut()) { // a transaction has evaluated its comparisons, and leaves its ranges to an outline
+            remove(turn, reply);
+            complete(reply.request(), false, nowNs);
+            return 1;
+        }
         long grownBytes = countSortedRows();
         reply.sortedBytes += grownBytes;
         boolean isSortRefused = state.machine().reads().takeSortRefusal();

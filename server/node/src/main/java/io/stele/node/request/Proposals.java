@@ -32,12 +32,6 @@ import org.agrona.MutableDirectBuffer;
 
 /** The leader's write path: checks alarms, disk space and quota, and proposes the request. */
 final class Proposals {
-    /** Keys that a proposed transaction may look at: several seconds in which no member serves other requests. */
-    private static final long LOOKUPS_MAX = 50_000_000;
-
-    /** The fewest bytes that a comparison or a range takes in a transaction. */
-    private static final int LOOKUP_LENGTH_MIN = 16;
-
     private final MessageHeaderDecoder grantHeader = new MessageHeaderDecoder();
     private final LeaseGrantRequestDecoder grant = new LeaseGrantRequestDecoder();
     private final LeaseGrantRequestEncoder completedGrant = new LeaseGrantRequestEncoder();
@@ -183,9 +177,7 @@ final class Proposals {
         int offset = request.offset();
         int length = request.length();
         MachineView machine = state.machine();
-        if (request.type() == RequestType.TXN
-                && length / LOOKUP_LENGTH_MIN * machine.keyCount() > LOOKUPS_MAX
-                && machine.checks().lookupCount(buffer, offset, length) > LOOKUPS_MAX) {
+        if (request.type() == RequestType.TXN && machine.checks().isTooCostly(buffer, offset, length)) {
             responder.limits().onReached(Limit.TXN_KEYS);
             return ApiError.TOO_MANY_OPERATIONS;
         }
