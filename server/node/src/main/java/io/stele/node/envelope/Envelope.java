@@ -65,6 +65,7 @@ public final class Envelope {
     private Account addressAccount;
     private long addressHash;
     private long placeInLog;
+    private double txnCost;
     private boolean isValidated;
     private TraceParent parentSpan;
     private TraceParent span;
@@ -81,6 +82,7 @@ public final class Envelope {
         account = null;
         addressAccount = null;
         addressHash = 0;
+        txnCost = 0;
         isValidated = false;
         correlationId = ReplySplitter.correlationId(request, at);
         buffer = request;
@@ -199,6 +201,15 @@ public final class Envelope {
 
     public long placeInLog() {
         return placeInLog;
+    }
+
+    /** Sets the estimated work of a proposed transaction, as a part of what one may take. */
+    public void txnCost(double value) {
+        txnCost = value;
+    }
+
+    public double txnCost() {
+        return txnCost;
     }
 
     public Envelope listener(ReplyListener value) {

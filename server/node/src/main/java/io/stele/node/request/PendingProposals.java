@@ -17,6 +17,7 @@ final class PendingProposals {
 
     private final long[] diskWaitAtCommitNs;
     private long commitLatencyNs;
+    private double txnCost;
     private long progressNs;
     private long head;
     private long tail;
@@ -41,6 +42,11 @@ final class PendingProposals {
         return (int) (tail - head);
     }
 
+    /** The sum of the proposals' {@link Envelope#txnCost}. */
+    double txnCost() {
+        return txnCost;
+    }
+
     boolean isFull() {
         return count() > mask;
     }
@@ -55,6 +61,7 @@ final class PendingProposals {
         terms[slot] = term;
         proposedNs[slot] = nowNs;
         requests[slot] = request.keepHead();
+        txnCost += request.txnCost();
     }
 
     void onDurable(long logIndex, long nowNs) {
@@ -139,6 +146,7 @@ final class PendingProposals {
     private Envelope take(long position) {
         Envelope request = requests[slot(position)];
         requests[slot(position)] = null;
+        txnCost = head == tail ? 0 : txnCost - request.txnCost();
         if (request.stage() == Stage.APPLY) {
             request.reassign(Stage.DISK, diskWaitNs - diskWaitAtCommitNs[slot(position)]);
         }

@@ -118,6 +118,9 @@ final class Proposals {
         }
         long result = append(request);
         if (result > 0) {
+            if (request.type() == RequestType.TXN) {
+                request.txnCost(state.machine().checks().txnCost(request.buffer(), request.offset(), request.length()));
+            }
             window.onProposed(request);
             pending.add(result, raft.term(), request, nowNs);
         } else if (result == ProposeResult.TRANSFERRING) {

@@ -27,6 +27,9 @@ final class WriteWindow {
     /** The applies that may wait besides those on their way to a quorum: a few duty cycles, and CoDel's target. */
     private static final long APPLY_BACKLOG_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** Recent applies do not foretell a burst of costly transactions, so their estimates close the window too. */
+    private static final double TXN_COST_MAX = 0.25;
+
     private final RaftStatus raft;
     private final PendingProposals pending;
     private final long tickNs;
@@ -70,6 +73,7 @@ final class WriteWindow {
         long count = unappliedCount() - COUNT_MIN;
         boolean isFull = count >= Math.min(countMax, RaftSetup.PENDING_MAX - RESERVED_COUNT)
                 || count * applyNs > applyHorizonNs()
+                || pending.txnCost() >= TXN_COST_MAX
                 || (count >= 0 && pending.oldestAgeNs(nowNs) > replyTimeoutNs())
                 || raft.uncommittedBytes() > RaftSetup.UNCOMMITTED_BYTES_MAX;
         return pending.isFull() || (isFull && !request.isUrgent());
