@@ -33,8 +33,8 @@
  *       holder's requests are refused. A connection that sends under 16 KB in 30 s is closed.
  *   <li>Open calls and watch streams, the requests of paused streams, the decoded size of requests that a call keeps,
  *       and HTTP headers with their tokens: The link's {@code ClientBudget}. The largest holder's new call is refused.
- *   <li>Requests waiting for the node, with their tokens: One share and half of the reserve. Refused. The node stops
- *       admitting at 64 MB of uncommitted proposals.
+ *   <li>Requests waiting for the node, with their tokens: One share and half of the reserve. Refused, first the writes
+ *       of a client that the node holds back ({@code HeldWriters}).
  *   <li>Unanswered requests on a stream: 1,000. The stream is not read.
  * </ul>
  *

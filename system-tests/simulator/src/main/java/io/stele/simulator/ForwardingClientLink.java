@@ -4,6 +4,7 @@ import io.stele.protocol.TimelineMark;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
+import io.stele.transport.client.HeldWriters;
 import io.stele.transport.client.IoReader;
 import org.agrona.DirectBuffer;
 
@@ -43,6 +44,11 @@ public class ForwardingClientLink implements ClientLink {
     @Override
     public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
         return link.send(connectionId, buffer, offset, length);
+    }
+
+    @Override
+    public void holdBack(HeldWriters writers) {
+        link.holdBack(writers);
     }
 
     @Override

@@ -51,6 +51,17 @@ public record Caller(
         return RequestFrame.templateId(request, offset) == LeaseKeepAliveRequestDecoder.TEMPLATE_ID || isProbe();
     }
 
+    /** What names its user, if it has one: the token, or else the name in the certificate. */
+    public String credentials() {
+        return token.isEmpty() ? certificateName : token;
+    }
+
+    /** Its address without the port. */
+    public String host() {
+        int colon = address.lastIndexOf(':');
+        return colon < 0 ? address : address.substring(0, colon);
+    }
+
     /** This caller with another token; this instance if the token is the same. */
     public Caller withToken(String value) {
         return token.equals(value)

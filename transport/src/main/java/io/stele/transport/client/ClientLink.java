@@ -103,12 +103,10 @@ public interface ClientLink extends AutoCloseable {
     }
 
     /**
-     * While true, the link takes only keep-alives and the member's own probes. Other requests wait as they do when the
-     * node does not poll. Returns false if the link cannot tell them apart.
+     * From now on, the writes of these clients wait as they do when the node does not poll. So do the requests behind
+     * such a write on a socket. The requests that the link has taken already are still delivered.
      */
-    default boolean holdBack(boolean value) {
-        return false;
-    }
+    default void holdBack(HeldWriters writers) {}
 
     /** While true, a client must authenticate before the link buffers a long request from it. */
     default void requireAuthentication(boolean value) {}

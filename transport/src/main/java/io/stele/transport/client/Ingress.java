@@ -65,10 +65,8 @@ final class Ingress implements MessageHandler {
     private final long longFrameBytesMax;
     private final ByteBufAllocator allocator;
 
-    private volatile boolean isHoldingBack;
-
-    /** Whether an event has found no room since the last {@link #mayTakeMore}. */
-    private volatile boolean wasFull;
+    private final AtomicLong retryCount = new AtomicLong();
+    private volatile HeldWriters heldWriters = HeldWriters.NONE;
 
     // The polling thread owns the rest.
     private final Long2ObjectHashMap<Caller> callers = new Long2ObjectHashMap<>();
@@ -110,24 +108,22 @@ final class Ingress implements MessageHandler {
     }
 
     /** See {@link ClientLink#holdBack}. Polling thread. */
-    void holdBack(boolean value) {
-        if (isHoldingBack != value) {
-            isHoldingBack = value;
-        }
+    void holdBack(HeldWriters writers) {
+        heldWriters = writers;
+        retryCount.incrementAndGet();
     }
 
     /** Whether the request has to wait although the ring may have room. */
     boolean holdsBack(Caller sender, DirectBuffer frame, int offset) {
-        return isHoldingBack && !sender.isUrgent(frame, offset);
+        return heldWriters.holdsBack(sender, frame, offset);
     }
 
-    /** Whether an event that was not taken may be taken now. Polling thread. */
-    boolean mayTakeMore() {
-        boolean hadNoRoom = wasFull;
-        if (hadNoRoom) {
-            wasFull = false;
-        }
-        return hadNoRoom || !isHoldingBack;
+    /**
+     * Rises when an event finds no room, and when the held writers change. An event that was not taken is worth
+     * offering again after a poll, but only if this has risen since before it was last offered.
+     */
+    long retryCount() {
+        return retryCount.get();
     }
 
     /** Frees the ring and the frames that still wait. Call it after all threads have stopped using it. */
@@ -144,7 +140,7 @@ final class Ingress implements MessageHandler {
     boolean offer(int type, long connectionId) {
         int index = ring.tryClaim(type, RECORD_HEADER_LENGTH);
         if (index < 0) {
-            wasFull = true;
+            retryCount.incrementAndGet();
             return false;
         }
         ring.buffer().putLong(index, connectionId);
@@ -167,7 +163,7 @@ final class Ingress implements MessageHandler {
             int length,
             DirectBuffer tail) {
         if (newCaller != null && callerBytes.get() > CALLER_BYTES_MAX) {
-            wasFull = true;
+            retryCount.incrementAndGet();
             return false;
         }
         if (RECORD_HEADER_LENGTH + length + tail.capacity() <= ring.maxMsgLength()) {
@@ -177,6 +173,7 @@ final class Ingress implements MessageHandler {
         int frameLength = length + tail.capacity();
         if (longFrameBytes.getAndAdd(frameLength) >= longFrameBytesMax) {
             longFrameBytes.addAndGet(-frameLength);
+            retryCount.incrementAndGet();
             return false;
         }
         LongFrame copy = allocate(frameLength);
@@ -221,7 +218,7 @@ final class Ingress implements MessageHandler {
             DirectBuffer tail) {
         int index = ring.tryClaim(REQUEST, RECORD_HEADER_LENGTH + length + tail.capacity());
         if (index < 0) {
-            wasFull = true;
+            retryCount.incrementAndGet();
             return false;
         }
         long attachmentId = NO_ATTACHMENT;

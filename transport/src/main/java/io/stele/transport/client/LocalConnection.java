@@ -107,6 +107,11 @@ public final class LocalConnection implements Recipient, IoReader.Client {
         return SendResult.QUEUED;
     }
 
+    /** Whether the node would not take the request now even if its queue had room. */
+    public boolean holdsBack(Caller caller, DirectBuffer request, int offset) {
+        return link.ingress().holdsBack(caller, request, offset);
+    }
+
     private boolean enqueue(
             Caller caller,
             long nowNs,

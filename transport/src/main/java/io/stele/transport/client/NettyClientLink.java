@@ -207,10 +207,9 @@ public final class NettyClientLink implements ClientLink, LocalLink {
             driver.poll();
         }
         int count = ingress.poll(handler, limit);
-        if (ingress.mayTakeMore()) {
-            for (NetworkLoop loop : loops) {
-                loop.unblockIngress();
-            }
+        long retryCount = ingress.retryCount();
+        for (NetworkLoop loop : loops) {
+            loop.unblockIngress(retryCount);
         }
         return isServedByPoller() ? count + loops[0].takeReadCount() : count;
     }
@@ -256,9 +255,8 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     @Override
-    public boolean holdBack(boolean value) {
-        ingress.holdBack(value);
-        return true;
+    public void holdBack(HeldWriters writers) {
+        ingress.holdBack(writers);
     }
 
     @Override

@@ -50,6 +50,9 @@ final class NetworkLoop implements Runnable {
     /** Set by the side that found a queue full. The other side wakes it when there is capacity. */
     private final AtomicBoolean isIngressBlocked = new AtomicBoolean();
 
+    /** The {@link Ingress#retryCount} before the blocked connections last tried again. */
+    private volatile long retriedCount;
+
     private final AtomicBoolean isReplyQueueBlocked = new AtomicBoolean();
     /** Written by the network thread. */
     private final AtomicLong flushedBytes = new AtomicLong();
@@ -155,9 +158,9 @@ final class NetworkLoop implements Runnable {
         isReplyQueueBlocked.set(true);
     }
 
-    /** Lets blocked connections retry, after the node has drained the ring. */
-    void unblockIngress() {
-        if (isIngressBlocked.get()) {
+    /** Lets blocked connections retry after the node has drained the ring, unless nothing has changed for them. */
+    void unblockIngress(long retryCount) {
+        if (isIngressBlocked.get() && retriedCount != retryCount) {
             wake();
         }
     }
@@ -169,6 +172,9 @@ final class NetworkLoop implements Runnable {
         scheduled.begin();
         isTurnDue = false;
         boolean wasIngressBlocked = isIngressBlocked.get() && isIngressBlocked.getAndSet(false);
+        if (wasIngressBlocked) {
+            retriedCount = link.ingress().retryCount();
+        }
         boolean isDrained = false;
         try {
             replyQueue.drain();

@@ -8,9 +8,11 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.stele.protocol.Requests;
 import io.stele.protocol.codec.LeaseKeepAliveRequestEncoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.RangeRequestEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -101,17 +103,26 @@ class IngressTest {
     }
 
     @Test
-    void shouldHoldBackAllButKeepAlivesAndProbes() {
+    void shouldHoldBackOnlyTheWritesOfTheHeldClients() {
         Requests.put(buffer, 0, 1, "key", new byte[1]);
-        ingress.holdBack(true);
+        Caller heavy = new Caller("heavy", "", "10.0.0.1:1", false);
+        long retryCount = ingress.retryCount();
+        ingress.holdBack(new HeldWriters(Set.of("heavy"), Set.of("10.0.0.2")));
 
+        assertTrue(ingress.retryCount() > retryCount);
+        assertTrue(ingress.holdsBack(heavy, buffer, 0));
+        assertTrue(ingress.holdsBack(new Caller("", "heavy", "10.0.0.3:1", false), buffer, 0));
+        assertTrue(ingress.holdsBack(new Caller("", "", "10.0.0.2:7", false), buffer, 0));
+        assertFalse(ingress.holdsBack(heavy.withToken("light"), buffer, 0));
+        assertFalse(ingress.holdsBack(new Caller("light", "heavy", "10.0.0.20:1", false), buffer, 0));
+
+        ingress.holdBack(HeldWriters.ALL);
         assertTrue(ingress.holdsBack(Caller.ANONYMOUS, buffer, 0));
         assertFalse(ingress.holdsBack(Caller.PROBE, buffer, 0));
         new LeaseKeepAliveRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-        assertFalse(ingress.holdsBack(Caller.ANONYMOUS, buffer, 0));
-        assertFalse(ingress.mayTakeMore());
-        ingress.holdBack(false);
-        assertTrue(ingress.mayTakeMore());
+        assertFalse(ingress.holdsBack(heavy, buffer, 0));
+        new RangeRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        assertFalse(ingress.holdsBack(heavy, buffer, 0));
     }
 
     @Test

@@ -102,7 +102,7 @@ class PausedConnectionTest {
     void shouldTellTheNodeHowLongARequestHasWaitedInTheSocket() throws InterruptedException {
         long beganNs = System.nanoTime();
         Client client = clientWithUnansweredRequest();
-        link.holdBack(true);
+        link.holdBack(HeldWriters.ALL);
         answerWritesUntilBusy(client.send(1), 1);
         long sentNs = System.nanoTime();
         client.send(1);
@@ -119,7 +119,7 @@ class PausedConnectionTest {
     @Test
     void shouldNotSendBusyToAClientThatCanMoveItsOnlyRequest() {
         Client heavy = clientWithUnansweredRequest();
-        link.holdBack(true);
+        link.holdBack(HeldWriters.ALL);
         Client light = new Client().send(1);
 
         answerWritesUntilBusy(heavy.send(1), 3);
@@ -131,7 +131,7 @@ class PausedConnectionTest {
     @Test
     void shouldNotSendBusyWhileNoWriteIsAnswered() {
         Client client = clientWithUnansweredRequest();
-        link.holdBack(true);
+        link.holdBack(HeldWriters.ALL);
         client.send(1);
         // The first Busy shows that the connection is paused. Each report may cause one, and further sweeps none.
         answerWritesUntilBusy(client, 1);
@@ -153,7 +153,7 @@ class PausedConnectionTest {
         SocketPeer peer = new SocketPeer(link.ports()[0]);
         peer.write(SocketPeer.hello(1 << 20));
         assertNotNull(peer.receive());
-        link.holdBack(true);
+        link.holdBack(HeldWriters.ALL);
         byte[] frame = SocketPeer.framed(put, 0, putLength);
         peer.write(ByteBuffer.allocate(2 * frame.length).put(frame).put(frame).array());
 
@@ -200,7 +200,7 @@ class PausedConnectionTest {
                 throw new AssertionError("the connection has ended");
             }
         };
-        link.holdBack(false);
+        link.holdBack(HeldWriters.NONE);
         while (received.size() < count) {
             link.poll(node, count);
             LockSupport.parkNanos(MILLISECONDS.toNanos(1));

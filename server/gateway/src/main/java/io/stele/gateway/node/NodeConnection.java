@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.stele.protocol.ApiError;
+import io.stele.protocol.Budget;
 import io.stele.protocol.Limit;
 import io.stele.protocol.LimitLog;
 import io.stele.protocol.MessageSequence;
@@ -23,6 +24,7 @@ import io.stele.protocol.codec.RangeReplyDecoder;
 import io.stele.protocol.codec.SnapshotReplyDecoder;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientBudget;
+import io.stele.transport.client.HeldWriters;
 import io.stele.transport.client.LocalConnection;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.client.LocalLink;
@@ -32,7 +34,9 @@ import io.stele.transport.client.SharedBytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
@@ -43,8 +47,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * An in-memory connection to the node, which matches replies to requests by correlation ID. Not thread-safe.
  *
- * <p>While the node's queue is full, requests wait here in order, as far as their memory account allows.
- * Keep-alives and health checks wait apart, and go first.
+ * <p>While the node's queue is full, requests wait here, as far as their memory account allows. Keep-alives and health
+ * checks go first, and reads next. The node may hold back one client's writes for long, so each caller's writes wait in
+ * their own order, and the callers take turns.
  */
 public final class NodeConnection implements LocalHandler {
     private static final System.Logger LOG = System.getLogger(NodeConnection.class.getName());
@@ -83,8 +88,12 @@ public final class NodeConnection implements LocalHandler {
     private final MemoryAccount budget;
     private final LimitLog limits;
     private final Long2ObjectHashMap<Pending> pending = new Long2ObjectHashMap<>();
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
     private final ArrayDeque<Waiting> urgent = new ArrayDeque<>(0);
+    private final ArrayDeque<Waiting> reads = new ArrayDeque<>(0);
+
+    /** By caller, without its trace. No queue is empty. */
+    private final Map<Caller, ArrayDeque<Waiting>> writes = new LinkedHashMap<>();
+
     private final MessageSequence sequence = new MessageSequence();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ErrorReplyDecoder error = new ErrorReplyDecoder();
@@ -170,18 +179,38 @@ public final class NodeConnection implements LocalHandler {
         if (call.pace != null) {
             connection.pace(correlationId, call.pace);
         }
-        ArrayDeque<Waiting> queue = caller.isUrgent(buffer, 0) ? urgent : waiting;
-        if (!queue.isEmpty() || !trySend(call, buffer, length, tail)) {
-            if (!hold(queue, call, buffer, length, tail)) {
-                connection.unpace(correlationId);
-                limits.onReached(Limit.GATEWAY_QUEUE);
-                handler.onFailure(pushes == NO_PUSHES ? BUSY : BUSY_FOR_WATCHES);
-                return 0;
-            }
+        if (!sendOrHold(call, buffer, length, tail)) {
+            connection.unpace(correlationId);
+            limits.onReached(Limit.GATEWAY_QUEUE);
+            handler.onFailure(pushes == NO_PUSHES ? BUSY : BUSY_FOR_WATCHES);
+            return 0;
         }
         pending.put(correlationId, call);
         connection.flush();
         return correlationId;
+    }
+
+    /** False if the request has to wait, and there is no memory for that. */
+    private boolean sendOrHold(Pending call, DirectBuffer head, int length, DirectBuffer tail) {
+        if (!HeldWriters.isWrite(call.caller, head, 0)) {
+            ArrayDeque<Waiting> queue = call.caller.isUrgent(head, 0) ? urgent : reads;
+            return (queue.isEmpty() && trySend(call, head, length, tail)) || hold(queue, call, head, length, tail);
+        }
+        ArrayDeque<Waiting> ahead = writes.isEmpty() ? null : writes.get(call.caller.withTrace(null));
+        if (ahead == null && trySend(call, head, length, tail)) {
+            return true;
+        }
+        // Held writers leave memory for the other clients, whose requests wait only while the node's queue is full.
+        if (connection.holdsBack(call.caller, head, 0)
+                && Budget.room(budget.bytes(), budget.limitBytes() - budget.bytes()) <= 0) {
+            return false;
+        }
+        ArrayDeque<Waiting> queue = ahead == null ? new ArrayDeque<>(1) : ahead;
+        boolean isHeld = hold(queue, call, head, length, tail);
+        if (isHeld && ahead == null) {
+            keepWrites(queue);
+        }
+        return isHeld;
     }
 
     private boolean trySend(Pending call, DirectBuffer head, int length, DirectBuffer tail) {
@@ -240,8 +269,8 @@ public final class NodeConnection implements LocalHandler {
     }
 
     private void sendWaiting() {
-        if (sendAll(urgent)) {
-            sendAll(waiting);
+        if (sendAll(urgent) && sendAll(reads)) {
+            sendWrites();
         }
         connection.flush();
     }
@@ -249,14 +278,44 @@ public final class NodeConnection implements LocalHandler {
     /** Returns false if the node's queue is full again. */
     private boolean sendAll(ArrayDeque<Waiting> queue) {
         while (!queue.isEmpty()) {
-            Waiting next = queue.peek();
-            view.wrap(next.bytes.memoryAddress(), next.bytes.readableBytes());
-            if (!trySend(next.call, view, view.capacity(), NO_TAIL)) {
+            if (!sendFirst(queue)) {
                 return false;
             }
-            forgetFirst(queue);
         }
         return true;
+    }
+
+    /** Sends a write of each caller in turn. The first caller whose write is not taken will be the first next time. */
+    private void sendWrites() {
+        ArrayDeque<ArrayDeque<Waiting>> turns = new ArrayDeque<>(writes.values());
+        writes.clear();
+        try {
+            while (!turns.isEmpty()) {
+                boolean isSent = sendFirst(turns.peek());
+                ArrayDeque<Waiting> queue = turns.poll();
+                if (!isSent) {
+                    keepWrites(queue);
+                } else if (!queue.isEmpty()) {
+                    turns.add(queue);
+                }
+            }
+        } finally { // a send fails if there is no memory for its copy
+            turns.forEach(this::keepWrites);
+        }
+    }
+
+    private void keepWrites(ArrayDeque<Waiting> queue) {
+        writes.put(queue.element().call.caller.withTrace(null), queue);
+    }
+
+    private boolean sendFirst(ArrayDeque<Waiting> queue) {
+        Waiting first = queue.peek();
+        view.wrap(first.bytes.memoryAddress(), first.bytes.readableBytes());
+        boolean isSent = trySend(first.call, view, view.capacity(), NO_TAIL);
+        if (isSent) {
+            forgetFirst(queue);
+        }
+        return isSent;
     }
 
     /** Lets the node send this many more bytes of a paced reply. */
@@ -278,10 +337,8 @@ public final class NodeConnection implements LocalHandler {
         CancelRequestEncoder cancel = new CancelRequestEncoder()
                 .wrapAndApplyHeader(new ExpandableArrayBuffer(32), 0, new MessageHeaderEncoder());
         cancel.correlationId(correlationId);
-        if (waiting.isEmpty() && trySend(call, cancel.buffer(), cancel.limit(), NO_TAIL)) {
+        if (sendOrHold(call, cancel.buffer(), cancel.limit(), NO_TAIL)) {
             connection.flush();
-        } else {
-            var unused = hold(waiting, call, cancel.buffer(), cancel.limit(), NO_TAIL);
         }
     }
 
@@ -324,10 +381,15 @@ public final class NodeConnection implements LocalHandler {
     }
 
     private void dropWaiting() {
-        for (ArrayDeque<Waiting> queue : List.of(urgent, waiting)) {
-            while (!queue.isEmpty()) {
-                forgetFirst(queue);
-            }
+        dropAll(urgent);
+        dropAll(reads);
+        writes.values().forEach(this::dropAll);
+        writes.clear();
+    }
+
+    private void dropAll(ArrayDeque<Waiting> queue) {
+        while (!queue.isEmpty()) {
+            forgetFirst(queue);
         }
     }
 

@@ -2,6 +2,7 @@ package io.stele.gateway.node;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -11,20 +12,25 @@ import io.stele.gateway.port.Budgets;
 import io.stele.gateway.service.PlayedMember;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.ReplySplitter;
+import io.stele.protocol.RequestFrame;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.protocol.codec.ErrorReplyEncoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.PutRequestDecoder;
+import io.stele.protocol.codec.StatusRequestDecoder;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientLinkContext;
+import io.stele.transport.client.HeldWriters;
 import io.stele.transport.client.MemoryAccount;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -162,6 +168,76 @@ class NodeConnectionTest extends PlayedMember {
             assertArrayEquals(value(i, lengthMax), value);
             assertEquals(frames.get(i).length, put.limit());
         }
+    }
+
+    /** The heavy client sends more than may wait, and the long puts of the light one find the node's queue full. */
+    @Test
+    void shouldSendOtherRequestsPastTheWritesOfAClientThatIsHeldBack() throws Exception {
+        Caller heavy = new Caller("heavy", "", "10.0.0.1:1", false);
+        Caller light = heavy.withToken("light");
+        link.holdBack(new HeldWriters(Set.of("heavy"), Set.of()));
+        List<String> heavyKeys = new ArrayList<>();
+        for (int i = 0; i < 70; i++) {
+            if (put(heavy, "heavy " + i)) {
+                heavyKeys.add("heavy " + i);
+            }
+        }
+        assertTrue(heavyKeys.size() > 50 && heavyKeys.size() < 64, heavyKeys.size() + " puts of 1 MiB wait");
+        List<String> lightKeys =
+                IntStream.range(0, 18).mapToObj(i -> "light " + i).toList();
+        for (String key : lightKeys) {
+            assertTrue(put(light, key), key);
+        }
+        assertEquals(lightKeys, takePuts(lightKeys.size()));
+
+        thread.submit(() -> connection.call(heavy, new RequestWriter().status(), NO_REPLY))
+                .sync();
+        assertEquals(StatusRequestDecoder.TEMPLATE_ID, RequestFrame.templateId(takeRequest(), 0));
+
+        link.holdBack(HeldWriters.NONE);
+        assertEquals(heavyKeys, takePuts(heavyKeys.size()));
+    }
+
+    /** Returns whether the put was accepted. */
+    private boolean put(Caller caller, String key) throws Exception {
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(UnsafeByteOperations.unsafeWrap(new byte[1 << 20]))
+                .build();
+        ReplyHandler handler = new ReplyHandler() {
+            @Override
+            public void onReply(MessageSequence reply) {
+                throw new AssertionError("the node does not reply");
+            }
+
+            @Override
+            public void onFailure(Status status) {
+                results.add(key + " " + status.getDescription());
+            }
+        };
+        long correlationId = thread.submit(
+                        () -> connection.call(caller, new RequestWriter().putHead(put), put.getValue(), handler))
+                .get();
+        assertEquals(correlationId == 0, results.contains(key + " etcdserver: too many requests"));
+        return correlationId != 0;
+    }
+
+    private List<String> takePuts(int count) {
+        List<String> keys = new ArrayList<>();
+        while (keys.size() < count) {
+            var put = new PutRequestDecoder().wrapAndApplyHeader(takeRequest(), 0, new MessageHeaderDecoder());
+            byte[] key = new byte[put.keyLength()];
+            put.getKey(key, 0, key.length);
+            keys.add(new String(key, StandardCharsets.UTF_8));
+        }
+        return keys;
+    }
+
+    private DirectBuffer takeRequest() {
+        while (frames.isEmpty()) {
+            link.poll(this, 10);
+        }
+        return new UnsafeBuffer(frames.remove(0));
     }
 
     private static byte[] value(int number, int lengthMax) {

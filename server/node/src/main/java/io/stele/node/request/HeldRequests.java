@@ -7,6 +7,7 @@ import io.stele.node.envelope.Responder;
 import io.stele.node.envelope.Stage;
 import io.stele.node.member.Peers;
 import io.stele.protocol.ApiError;
+import io.stele.transport.client.HeldWriters;
 import io.stele.transport.client.MemoryAccount;
 import java.util.function.Consumer;
 
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
  *
  * <pre>
  *   no leader is known        they wait for the election, as in etcd; requests that do not fit are refused
- *   the write window is full  they wait; when their line is full too, the node applies back pressure to clients
+ *   the write window is full  they wait; the clients with the largest {@link Backlogs} get back pressure
  *   the leader link is full   likewise
  *   a long request is ahead   likewise
  *   the checkpoint is behind  likewise
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
  * while the writes ahead of it are answered.
  */
 final class HeldRequests {
-    /** Heap bytes of the requests of this member's clients in one line, not counting the last one added. */
+    /** Heap bytes of the requests of this member's clients at which a line is full. */
     static final int BYTES_MAX = 16 * 1024 * 1024;
 
     /** What the requests of a line wait for. */
@@ -40,19 +41,21 @@ final class HeldRequests {
         CAPACITY
     }
 
-    private static final class Line {
+    private final class Line {
         private final MemoryAccount account = new MemoryAccount(Long.MAX_VALUE);
         private final FairQueue requests = new FairQueue(account);
         private long forwardedBytes;
         private Wait wait = Wait.LEADER;
 
-        boolean isFullForClients() {
-            return account.bytes() - forwardedBytes >= BYTES_MAX;
+        long clientBytes() {
+            return account.bytes() - forwardedBytes;
         }
 
         Envelope counted(Envelope request, int sign) {
             if (request.origin() == Origin.FORWARDED) {
                 forwardedBytes += (long) sign * request.footprint();
+            } else {
+                backlogs.count(request, sign);
             }
             return request;
         }
@@ -61,6 +64,7 @@ final class HeldRequests {
     private final RaftStatus raft;
     private final Peers peers;
     private final WriteWindow window;
+    private final Backlogs backlogs;
     private final Responder responder;
     private final Consumer<Envelope> resubmit;
     private final LeaderlessErrors leaderless;
@@ -73,10 +77,17 @@ final class HeldRequests {
     private long answeredCount;
     private long progressNs;
 
-    HeldRequests(RaftStatus raft, Peers peers, WriteWindow window, Responder responder, Consumer<Envelope> resubmit) {
+    HeldRequests(
+            RaftStatus raft,
+            Peers peers,
+            WriteWindow window,
+            Backlogs backlogs,
+            Responder responder,
+            Consumer<Envelope> resubmit) {
         this.raft = raft;
         this.peers = peers;
         this.window = window;
+        this.backlogs = backlogs;
         this.responder = responder;
         this.resubmit = resubmit;
         leaderless = new LeaderlessErrors(responder);
@@ -88,7 +99,7 @@ final class HeldRequests {
 
     /** Holds the request, or fails it with {@code ifFull}. */
     void hold(Envelope request, ApiError ifFull, long nowNs) {
-        if (!fits(request) && !raft.isTransferring()) {
+        if (!fits(request) && (!raft.isTransferring() || evadesBackPressure(request))) {
             responder.fail(request, ifFull);
         } else {
             keep(request, nowNs);
@@ -102,12 +113,20 @@ final class HeldRequests {
                 || (request.origin() == Origin.FORWARDED
                         ? line.forwardedBytes
                                 < (long) raft.membership().memberIds().length * ForwardedRequests.BYTES_MAX
-                        : !line.isFullForClients());
+                        : line.clientBytes() < BYTES_MAX);
+    }
+
+    /** The link holds back no read and no keep-alive, so those are refused where it holds back all writes. */
+    private boolean evadesBackPressure(Envelope request) {
+        return request.origin() == Origin.CLIENT
+                && request != retried
+                && lineOf(request).clientBytes() >= Backlogs.BYTES_MAX
+                && !HeldWriters.isWrite(request.caller(), request.buffer(), request.offset());
     }
 
     /** Holds a request for which the link to the leader, or its log, has no capacity. */
     void holdBackPressured(Envelope request, long nowNs) {
-        if (request.origin() == Origin.FORWARDED && !fits(request)) {
+        if (request.origin() == Origin.FORWARDED ? !fits(request) : evadesBackPressure(request)) {
             responder.fail(request, ApiError.TOO_MANY_REQUESTS); // a full line stops clients, but not followers
         } else {
             lineOf(request).wait = Wait.CAPACITY;
@@ -124,7 +143,8 @@ final class HeldRequests {
     /** Removes a request that its client has cancelled; null if it is not here. */
     Envelope remove(long connectionId, long correlationId) {
         Envelope found = urgent.requests.remove(connectionId, correlationId);
-        return found == null ? ordinary.requests.remove(connectionId, correlationId) : found;
+        found = found == null ? ordinary.requests.remove(connectionId, correlationId) : found;
+        return found == null ? null : lineOf(found).counted(found, -1);
     }
 
     /** Whether requests wait for capacity or for a long request, so that this one has to queue behind them. */
@@ -141,18 +161,9 @@ final class HeldRequests {
         return !ordinary.requests.isEmpty();
     }
 
-    /** Whether the clients have to keep their requests. */
-    boolean isFull() {
-        return stopsClients(ordinary) || stopsClients(urgent);
-    }
-
-    /** Likewise for urgent ones. */
-    boolean isFullForUrgent() {
-        return stopsClients(urgent);
-    }
-
-    private boolean stopsClients(Line line) {
-        return line.isFullForClients() && (line.wait != Wait.LEADER || raft.isTransferring());
+    /** Whether requests are held here even if their line is full, so that their clients have to be slowed. */
+    boolean isBackPressured() {
+        return ordinary.wait != Wait.LEADER || urgent.wait != Wait.LEADER || raft.isTransferring();
     }
 
     /** The log or the leader has answered one of this member's writes. */

@@ -74,6 +74,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final ViewPublisher views;
     private final IoThreadReads ioThreads;
     private final WriteWindow window;
+    private final Backlogs backlogs;
     private final HeldRequests held;
 
     /** Administrative changes can wait for seconds under a healthy leader, and must not delay other requests. */
@@ -134,8 +135,9 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         responder.meter(usage);
         reads = new LinearizableReads(config.bootId());
         window = new WriteWindow(raft, pending, config);
-        held = new HeldRequests(raft, peers, window, responder, this::submit);
-        heldChanges = new HeldRequests(raft, peers, window, responder, this::submit);
+        backlogs = new Backlogs(clients::holdBack);
+        held = new HeldRequests(raft, peers, window, backlogs, responder, this::submit);
+        heldChanges = new HeldRequests(raft, peers, window, backlogs, responder, this::submit);
         gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder, this::submit);
         proposals = new Proposals(state, pending, window, held, responder, config, log, peers);
         longReplies = new LongReplies(state, connections, responder, time, usage::mustRest);
@@ -353,14 +355,10 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     // The duty cycle, in order
 
-    /** Polls clients. When the waiting requests fill their memory, all but keep-alives and probes wait there. */
+    /** Polls clients. The writes of those with too large a backlog wait there. */
     public int poll(long nowNs) {
         usage.accounts().onCycle(nowNs);
-        boolean isFull = held.isFull() || heldChanges.isFull();
-        boolean isSelective = clients.holdBack(isFull);
-        if (isFull && (!isSelective || held.isFullForUrgent() || heldChanges.isFullForUrgent())) {
-            return 0;
-        }
+        backlogs.holdBackWriters(held.isBackPressured() || heldChanges.isBackPressured());
         polledNs = nowNs;
         clients.requireAuthentication(state.machine().auth().isEnabled());
         return clients.poll(ingress, REQUESTS_PER_CYCLE);

@@ -82,6 +82,10 @@ public final class Account {
         return name;
     }
 
+    public boolean isUser() {
+        return kind == Kind.USER;
+    }
+
     public WatchQuota watches() {
         return watches;
     }

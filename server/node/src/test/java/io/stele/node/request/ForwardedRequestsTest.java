@@ -16,12 +16,16 @@ import io.stele.machine.model.RequestCodec;
 import io.stele.node.SimCluster;
 import io.stele.node.SimCluster.Member;
 import io.stele.node.envelope.Envelope;
+import io.stele.transport.client.Caller;
+import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -319,15 +323,24 @@ final class ForwardedRequestsTest {
                 follower.put(i, "key " + i % 10, value);
             }
             cluster.rounds(5);
-            follower.get(count + 1, "key", true);
+            follower.put(count + 1, "key 0", value);
+            follower.get(count + 2, "key", true);
+            Request get = new Request.Range("key", "", 0, 0, 0, 0, 0, 0, 0, 0, false, false, true);
+            SimClient other = follower.connect().caller(new Caller("", "", "10.0.0.2:1", false));
+            for (Request request : List.of(Request.put("other", "v"), get)) {
+                DirectBuffer frame = AuthRequests.of(request);
+                other.send(frame, 0, frame.capacity());
+            }
             cluster.rounds(5);
-            assertNull(follower.receive(), "no more requests are polled");
+            assertNull(follower.receive(), "the connection is not read beyond its next write");
+            assertNotNull(other.receive(), "the connection of another client is");
             backPressure.isJammed = false;
             int written = 0;
-            for (int i = 0; i <= count; i++) {
+            for (int i = 0; i < count + 2; i++) {
                 written += "ok".equals(follower.answer()) ? 1 : 0;
             }
-            assertEquals(count, written);
+            assertEquals(count + 1, written);
+            assertNull(AuthRequests.error(cluster.next(other)));
         }
     }
 

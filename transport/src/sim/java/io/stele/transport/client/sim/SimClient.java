@@ -17,6 +17,7 @@ public final class SimClient {
     final SimClientLink.ServerEnd serverEnd;
     long queuedBytes;
     int inFlightCount;
+    boolean isHeldBack;
     private boolean isClosed;
     private long timeoutNs;
     private long spentNs;

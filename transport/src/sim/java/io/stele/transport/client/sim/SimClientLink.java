@@ -9,6 +9,7 @@ import io.stele.protocol.codec.GoodbyeReason;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
+import io.stele.transport.client.HeldWriters;
 import io.stele.transport.client.IoReader;
 import io.stele.transport.client.LentValues;
 import java.util.ArrayDeque;
@@ -54,6 +55,10 @@ public final class SimClientLink implements ClientLink {
     /** What the I/O thread has passed on, and the node has not polled. */
     private final ArrayDeque<Event> forNode = new ArrayDeque<>();
 
+    /** The requests of the held writers, and those behind them on their connections. */
+    private final ArrayDeque<Event> heldBack = new ArrayDeque<>();
+
+    private HeldWriters heldWriters = HeldWriters.NONE;
     private IoReader reader = IoReader.NONE;
     private Executor copies = Runnable::run;
     private boolean isTurnDue;
@@ -149,7 +154,7 @@ public final class SimClientLink implements ClientLink {
                 case CONNECTED -> handler.onConnected(id);
                 case DISCONNECTED -> handler.onDisconnected(id);
                 case REQUEST -> {
-                    if (event.client().isClosed()) {
+                    if (event.client().isClosed() || holdsBack(event)) {
                         continue;
                     }
                     caller = event.caller();
@@ -162,6 +167,24 @@ public final class SimClientLink implements ClientLink {
             count++;
         }
         return Math.max(count, hasWorked ? 1 : 0);
+    }
+
+    private boolean holdsBack(Event request) {
+        SimClient client = request.client();
+        client.isHeldBack |= heldWriters.holdsBack(request.caller(), request.frame(), 0);
+        if (client.isHeldBack) {
+            heldBack.add(request);
+        }
+        return client.isHeldBack;
+    }
+
+    @Override
+    public void holdBack(HeldWriters writers) {
+        heldWriters = writers;
+        for (Event request = heldBack.pollLast(); request != null; request = heldBack.pollLast()) {
+            request.client().isHeldBack = false;
+            forNode.addFirst(request);
+        }
     }
 
     @Override
@@ -266,6 +289,7 @@ public final class SimClientLink implements ClientLink {
         }
         events.clear();
         forNode.clear();
+        heldBack.clear();
     }
 
     void offer(SimClient client, Caller sender, long waitNs, long waitedNs, byte[] frame) {
