@@ -11,12 +11,14 @@ import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestGenerator;
 import io.stele.machine.record.MemberRecord;
+import io.stele.protocol.codec.CompareResult;
 import io.stele.storage.page.io.Fetch;
 import io.stele.storage.page.io.PageCachePolicy;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -118,6 +120,22 @@ final class ColdStoreTest {
             assertNoBlockingRead("" + request);
             assertTrue(roundCount > 0 && roundCount < KEYS / 20, roundCount + " rounds for " + request);
         }
+    }
+
+    @Test
+    void shouldFetchEachSliceOfATransactionsComparisons() {
+        fill();
+        List<Request.Compare> compares = Stream.of(3, 2, 4, 3)
+                .map(target -> new Request.Compare("a", "z", target, CompareResult.NOT_EQUAL.value(), -1, "other"))
+                .toList();
+        Request txn = new Request.Txn(compares, List.of(), List.of());
+        evictAll();
+        await(fetch -> cold.fetch(txn, fetch));
+        SlicedRead read = cold.startRead(txn, SLICE_BYTES);
+        evictAll(false);
+        assertTrue(readSlices(read) > 0);
+        assertTrue(((Reply.Txn) cold.decodeReply()).succeeded());
+        assertNoBlockingRead("the comparisons");
     }
 
     @Test

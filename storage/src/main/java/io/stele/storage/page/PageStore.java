@@ -364,6 +364,11 @@ public final class PageStore implements AutoCloseable {
         return cache;
     }
 
+    /** See {@link Pages#readCount}. The reads of views do not count. The simulator measures a cycle's work by it. */
+    public long readCount() {
+        return pages.readCount();
+    }
+
     /** Epoch of the current, unfrozen state. */
     public long epoch() {
         return epochs.current();

@@ -14,6 +14,7 @@ import io.stele.settings.ClusterConfig;
 import io.stele.settings.InitialMember;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
 import io.stele.transport.client.sim.SimClient;
@@ -48,6 +49,7 @@ public final class SimHost {
 
     private int clientInFlightMax = 1024;
     private long clientQueueBytes = 16 * 1024 * 1024;
+    private long cycleReadsMax = Long.MAX_VALUE;
     private long memberId;
     private Node node;
     private SimClientLink clients;
@@ -87,6 +89,11 @@ public final class SimHost {
     public void limitClients(int inFlightMax, long queueBytes) {
         clientInFlightMax = inFlightMax;
         clientQueueBytes = queueBytes;
+    }
+
+    /** From now on, a duty cycle of the node fails if it raises {@link PageStore#readCount} by more than this. */
+    public void limitCycleReads(long count) {
+        cycleReadsMax = count;
     }
 
     /** Starts a process. The context has its settings, clock and seed; the host adds the disk and the links. */
@@ -143,13 +150,24 @@ public final class SimHost {
     /** Runs one duty cycle of a thread, and returns its work count. */
     public int step(SimThread thread) {
         return switch (thread) {
-            case NODE -> node.nodeAgent().doWork();
+            case NODE -> stepNode();
             case SYNC -> node.syncAgent().doWork();
             case SPACE -> node.spaceAgent().doWork();
             case WRITER -> node.writerAgent().doWork();
             case BACKUP -> node.backupAgent() == null ? 0 : node.backupAgent().doWork();
             case CHECKPOINT -> node.checkpointAgent().doWork();
         };
+    }
+
+    private int stepNode() {
+        PageStore store = node.store();
+        long before = store.readCount();
+        int workCount = node.nodeAgent().doWork();
+        long readCount = store.readCount() - before;
+        if (readCount > cycleReadsMax) {
+            throw new AssertionError(name() + " served no other client during " + readCount + " reads of one cycle");
+        }
+        return workCount;
     }
 
     /** Steps each thread once. */

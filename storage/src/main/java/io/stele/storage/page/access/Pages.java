@@ -94,6 +94,7 @@ public final class Pages {
     private boolean isInBatch;
     private boolean keepsRewrites;
     private long rewriteRound;
+    private long readCount;
 
     public Pages(PageFile file, PageCachePolicy cache, VerifiedBlocks verified, ChecksumTable table, BlockMap map) {
         int regionBytes = file.meta().regionBytes;
@@ -173,6 +174,15 @@ public final class Pages {
 
     public EntryPlaces places() {
         return places;
+    }
+
+    public void onRead(int count) {
+        readCount += count;
+    }
+
+    /** The searches of trees, the steps of cursors, and the KiB of values outside their leaves. */
+    public long readCount() {
+        return readCount;
     }
 
     public boolean isFrozen() {

@@ -63,6 +63,7 @@ public final class Cursor {
 
     public boolean next() {
         assert valid;
+        pages.onRead(1);
         int leaf = path.leaf();
         valid = ++path.indexes[leaf] < path.count(leaf) || path.nextLeaf();
         return valid;

@@ -142,6 +142,7 @@ public final class TreePath {
         if (height == 0) {
             return false;
         }
+        pages.onRead(1);
         findLeaf(key);
         boolean found;
         try {

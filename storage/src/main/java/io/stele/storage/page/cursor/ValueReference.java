@@ -77,6 +77,7 @@ public final class ValueReference {
         }
         int length = b.getInt(ref + RUN_LENGTH);
         int crc = b.getInt(ref + RUN_CRC);
+        pages.onRead(length / 1024);
         if ((word & FLAG_EXTENT) != 0) {
             return pages.readExtent(extentPosition(b, ref, pages.blockBytes()), length, crc, false, into);
         }
