@@ -79,7 +79,7 @@ final class StateParts {
         leaseOperations = new LeaseOperations(leases, space, operations, counts);
         // A transaction's reply is stored, so it must not depend on other reads on this member.
         txnSortBudget = new SortBudget(limits.sortedRowsMax());
-        txnScan = new RangeScan(space, limits, txnSortBudget, null);
+        txnScan = new RangeScan(space, limits, txnSortBudget, null).keepAllSortedRows();
         txn = new Txn(space, leases, operations, limits, txnScan, null);
         compactor = new Compactor(store, space, metadata);
         follow = new FollowOperations(

@@ -13,6 +13,8 @@ import io.stele.machine.record.MachineLimits;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.CompareResult;
 import io.stele.protocol.codec.CompareTarget;
+import io.stele.protocol.codec.SortOrder;
+import io.stele.protocol.codec.SortTarget;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -153,6 +155,37 @@ final class CostlyTxnTest {
             long revision = fixture.machine().revision();
             MachineFixture.assertRefused(ApiError.TOO_MANY_OPERATIONS, fixture.ask(putIf(11, holds)));
             assertEquals(revision, fixture.machine().revision());
+        }
+    }
+
+    /** Their ranges are sorted side by side, which must not take the budget for sorted rows. */
+    @Test
+    void shouldTellEachContenderOfALongQueueItsOwner() {
+        try (MachineFixture fixture =
+                new MachineFixture(new MachineLimits().scanRowsPerSlice(50).sortedRowsMax(1000))) {
+            for (int i = 600; i > 0; i--) {
+                fixture.ask(Request.put("lock/" + i, ""));
+            }
+            Request.Operation owner =
+                    Request.sorted("lock/", "lock0", 1, SortOrder.ASCEND.value(), SortTarget.CREATE.value());
+            List<SlicedRead> reads = new ArrayList<>();
+            for (int i = 0; i < 40; i++) {
+                fixture.applyWithoutExpanding(Request.txn(Request.put("lock/late" + i, ""), owner));
+                reads.add(fixture.machine().reads().expand(fixture.encoder.outline()));
+                fixture.next(reads.get(i), 1000);
+            }
+            for (SlicedRead read : reads) {
+                Frames frames = new Frames();
+                while (!read.isDone()) {
+                    fixture.next(read, 1000);
+                    frames.add(fixture.encoder);
+                }
+                read.close();
+                Reply.Range range =
+                        (Reply.Range) ((Reply.Txn) frames.reply()).replies().get(1);
+                assertEquals("lock/600", range.pairs().get(0).key());
+                assertTrue(range.more());
+            }
         }
     }
 

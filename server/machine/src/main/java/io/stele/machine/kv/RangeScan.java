@@ -34,6 +34,12 @@ public final class RangeScan implements SlicedRead {
 
     private static final int BYTES_PER_YIELD = 64 * 1024;
 
+    /** A sort with a limit up to this drops the rows that cannot be among its first, as for the owner of a lock. */
+    private static final int SHORT_LIMIT_MAX = 256;
+
+    /** It does so whenever it has this many times the rows that it keeps. */
+    private static final int ROWS_PER_KEPT = 8;
+
     /** The phase of a scan. */
     private enum State {
         /** Delivers rows in the order of their keys, or counts them. */
@@ -76,6 +82,7 @@ public final class RangeScan implements SlicedRead {
     private int changeCount;
     private long headerRevision;
     private boolean isMeasuring;
+    private boolean keepsAllRows;
 
     /** Whether it writes into a reply that is built in one piece, and may be cut. */
     private boolean isNested;
@@ -101,6 +108,12 @@ public final class RangeScan implements SlicedRead {
         prefetcher = new RangePrefetcher(space);
         pairs = new RangePairs(space, limits);
         counter = new RangeCounter(space, limits, pageCounts != null);
+    }
+
+    /** For applies: whether a sort has too many rows is part of what a session stores, in all releases. */
+    public RangeScan keepAllSortedRows() {
+        keepsAllRows = true;
+        return this;
     }
 
     public RangeQuery query() {
@@ -513,10 +526,25 @@ public final class RangeScan implements SlicedRead {
                     return false;
                 }
                 sortedRows.add(row.modRevision, row.modSubRevision, sortKey(row));
+                dropLateRows();
             }
         }
         suspend();
         return true;
+    }
+
+    /** Thousands of a lock's contenders may be sorting its keys at once. One more row shows that there are more. */
+    private void dropLateRows() {
+        if (keepsAllRows || query.pairLimit > SHORT_LIMIT_MAX || query.sortTarget == SortTarget.VALUE.value()) {
+            return;
+        }
+        int keptCount = (int) query.pairLimit + 1;
+        if (sortedRows.count() >= ROWS_PER_KEPT * keptCount) {
+            long before = sortedRows.stepCount();
+            sortBudget.giveBack(sortedRows.count() - keptCount);
+            sortedRows.keepFirst(query.sortTarget, query.sortOrder == SortOrder.DESCEND.value(), keptCount);
+            stepCount += sortedRows.stepCount() - before;
+        }
     }
 
     private void finishCollecting() {

@@ -90,6 +90,20 @@ public final class SortedRows {
         }
     }
 
+    /** Drops all but the first rows of an order that is not by value. More rows may be added afterwards. */
+    void keepFirst(int target, boolean descendingOrder, int keptCount) {
+        order(target, descendingOrder, keptCount);
+        sort(Integer.MAX_VALUE);
+        boolean isReversed = descendingOrder && target == SortTarget.KEY.value();
+        for (int i = 0; i < keptCount; i++) {
+            spare.putBytes(i * ROW_LENGTH, rows, row(isReversed ? keptCount - 1 - i : i) * ROW_LENGTH, ROW_LENGTH);
+        }
+        rows.putBytes(0, spare, 0, keptCount * ROW_LENGTH);
+        for (count = 0; count < keptCount; count++) {
+            order.putInt(count * Integer.BYTES, count);
+        }
+    }
+
     /** Sets the order to ascending sort keys. */
     public void orderBySortKey() {
         order(SortTarget.MOD.value(), false, count);
