@@ -153,6 +153,14 @@ groups:
           summary: "{{ $labels.instance }} is close to its quota or a full disk. Compact, or add space."
           runbook_url: "file:///opt/stele/docs/recovery.md#stelelowspace"
 
+      - alert: SteleNoSpaceForRepair
+        expr: stele_disk_free_bytes{job=~".*stele.*"} < stele_repair_needed_bytes{job=~".*stele.*"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no room for a snapshot, so it cannot be repaired. Compact, or add space."
+          runbook_url: "file:///opt/stele/docs/recovery.md#stelenospaceforrepair"
+
       - alert: SteleBackupFailing
         expr: stele_backup_failing{job=~".*stele.*"} == 1 or stele_backup_lag_seconds{job=~".*stele.*"} > 60
         for: 5m

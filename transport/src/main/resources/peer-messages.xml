@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Stele's peer protocol, version 8. This file is its specification.
+  Stele's peer protocol, version 9. This file is its specification.
 
   BYTES. Over Aeron, all integers little endian. The frame header (checksum, cluster, sender, receiver, boot ID) is
   drawn in PeerFrameDescriptor; a frame holds one message of this schema, and for an append its entries after it:
@@ -72,7 +72,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.stele.transport.peer.codec"
                    id="7380"
-                   version="8"
+                   version="9"
                    semanticVersion="0.1"
                    description="Stele's peer protocol"
                    byteOrder="littleEndian">
@@ -203,6 +203,7 @@
         <field name="logTerm" id="4" type="int64" description="Its term"/>
         <field name="last" id="5" type="int8" description="1: the data is the state machine's metadata, and this is the last chunk"/>
         <field name="featureLevel" id="7" type="uint16" sinceVersion="4" description="Of the state"/>
+        <field name="stateBytes" id="8" type="int64" sinceVersion="9" description="What the state takes in the sender's page file; the receiver refuses chunk 0 if it lacks the space"/>
         <data name="data" id="6" type="varBytes" description="Entries of trees; laid out in SnapshotEntries"/>
     </sbe:message>
 

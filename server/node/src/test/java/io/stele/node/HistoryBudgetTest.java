@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -87,6 +88,31 @@ final class HistoryBudgetTest {
         cluster.rounds(6000);
         assertEquals("ok", cluster.leader().change(MemberOperation.REMOVE, smallId, ""));
         assertTrue(budget() > 9 * budget);
+    }
+
+    /** A slow checkpoint frees nothing while it runs, so the page file grows to over twice the budget. */
+    @Test
+    @Tag("slow")
+    void shouldLeaveRoomForARepairWhenThePageFileIsFarBeyondTheBudget() {
+        start(3, 0, member -> member.disk.quota(2 * DISK_BYTES));
+        long budget = budget();
+        overwrite(budget);
+        Member late = cluster.follower();
+        late.checkpointStepNs = TimeUnit.SECONDS.toNanos(1);
+        for (int i = 0; late.node.store().fileLength() < 2.2 * budget; i++) {
+            assertTrue(i < 10_000, "the file does not grow");
+            put("k" + random.nextInt(8), random.nextInt(VALUE_LENGTH));
+        }
+        late.kill();
+        late.checkpointStepNs = 0;
+        overwrite(budget / 4);
+
+        late.start();
+        cluster.until("it is repaired from a snapshot", () -> late.machine().installedIndex() > 0);
+        cluster.rounds(1_000);
+        for (Member member : cluster.members) {
+            assertTrue(member.metric("stele_repair_needed_bytes") < member.metric("stele_disk_free_bytes"));
+        }
     }
 
     @Test

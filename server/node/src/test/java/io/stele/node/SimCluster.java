@@ -24,6 +24,9 @@ import io.stele.node.state.NodeIdentity;
 import io.stele.protocol.codec.ErrorReplyDecoder;
 import io.stele.protocol.codec.MemberOperation;
 import io.stele.protocol.codec.MessageHeaderDecoder;
+import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.MetricsReplyDecoder;
+import io.stele.protocol.codec.MetricsRequestEncoder;
 import io.stele.protocol.codec.RangeReplyDecoder;
 import io.stele.settings.AutoCompaction;
 import io.stele.settings.ClusterConfig;
@@ -54,6 +57,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Drives a {@link Testbed} from a script: in rounds of 1 ms, with one client at each member. */
@@ -389,6 +393,28 @@ public final class SimCluster implements AutoCloseable {
         }
 
         /** Puts a key and returns the result. */
+        /** The node's part of the metrics page. */
+        public String metrics() {
+            MetricsRequestEncoder request = new MetricsRequestEncoder()
+                    .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
+            SimClient scraper = connect();
+            scraper.send(request.buffer(), 0, request.limit());
+            rounds(2);
+            return new MetricsReplyDecoder()
+                    .wrapAndApplyHeader(new UnsafeBuffer(scraper.receive()), 0, new MessageHeaderDecoder())
+                    .page();
+        }
+
+        /** The value of a metric without labels. */
+        public long metric(String name) {
+            return metrics()
+                    .lines()
+                    .filter(line -> line.startsWith(name + " "))
+                    .mapToLong(line -> Long.parseLong(line.substring(name.length() + 1)))
+                    .findFirst()
+                    .orElseThrow();
+        }
+
         public String putNow(String key, String value) {
             put(++lastCorrelationId, key, value);
             return answer();

@@ -5,14 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.model.Request;
+import io.stele.node.state.SetAsideStates;
 import io.stele.storage.file.Ballast;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.DiskOperation;
 import io.stele.transport.peer.StreamKind;
+import io.stele.transport.peer.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.codec.MessageHeaderEncoder;
+import io.stele.transport.peer.codec.SnapshotChunkDecoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A member needs a snapshot that does not fit on its disk. It stays behind but keeps running, and the sender is not
@@ -22,6 +29,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotSpaceTest {
     private static final long MEBIBYTE = 1024 * 1024;
     private static final int BATCHES = 40;
+    private static final String NEEDED = "stele_repair_needed_bytes";
 
     private int filesBegun;
 
@@ -56,26 +64,110 @@ class SnapshotSpaceTest {
     }
 
     @Test
-    void shouldWaitForSpaceWhenASnapshotDoesNotFit() {
+    void shouldStoreNothingOfASnapshotThatDoesNotFitAndTakeItAsSoonAsItDoes() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             late.host.fillDisk(4 * MEBIBYTE);
             late.start();
             countFiles(late);
-            cluster.until("a snapshot was attempted", () -> filesBegun > 0 && !receives(late));
-            cluster.rounds(20_000); // lets the member's own files reach their final length
-            int tries = filesBegun;
-            cluster.rounds(60_000);
-            assertEquals(tries, filesBegun, "no retry without more free space");
-            assertTrue(!receives(late), "the partial snapshot is deleted");
+            cluster.rounds(40_000); // longer than the leader's longest backoff
+            assertEquals(0, filesBegun);
             assertEquals("1", late.getNow("old", true));
-            assertEquals("ok", cluster.leader().putNow("new", "1"));
+            long needed = late.metric(NEEDED);
+            assertTrue(needed > cluster.leader().node.store().spaceUsed(), "needed: " + needed);
 
-            late.host.fillDisk(5 * MEBIBYTE);
-            cluster.until("retried with more free space", () -> filesBegun == tries + 1 && !receives(late));
-            late.host.freeDisk();
+            late.host.fillDisk(needed - 1);
+            cluster.rounds(2_000);
+            assertEquals(0, filesBegun);
+            late.host.fillDisk(needed);
+            cluster.rounds(1_100);
+            assertEquals(1, filesBegun);
             cluster.until("caught up", () -> isCaughtUp(cluster, late));
-            assertEquals("1", late.getNow("new", false));
+            assertEquals(1, filesBegun);
+        }
+    }
+
+    /** With exactly the metric's space free, the first attempt succeeds. The longer values need several syncs. */
+    @ParameterizedTest(name = "values of up to {0} bytes")
+    @ValueSource(ints = {4_000, 64_000})
+    void shouldFitIntoTheSpaceThatItAsksFor(int lengthMax) {
+        SplittableRandom random = new SplittableRandom(lengthMax);
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
+            cluster.reserveBytes = MEBIBYTE;
+            SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
+            SimCluster.Member leader = cluster.leader();
+            for (int i = 0; i < 500; i++) {
+                assertEquals("ok", leader.putNow("k" + random.nextInt(300), "v".repeat(random.nextInt(lengthMax))));
+            }
+            late.host.fillDisk(4 * MEBIBYTE);
+            late.start();
+            countFiles(late);
+            cluster.rounds(3_000);
+            late.host.fillDisk(late.metric(NEEDED));
+            cluster.until("caught up", () -> isCaughtUp(cluster, late));
+            assertEquals(1, filesBegun);
+        }
+    }
+
+    @Test
+    void shouldRetryAtOnceWhenSpaceThatWasTakenDuringTheTransferIsFreed() {
+        SlowLine line = new SlowLine();
+        try (SimCluster cluster = new SimCluster(3, line)) {
+            SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
+            line.begin(cluster, cluster.leader().idOf(late.name), 10_000);
+            late.start();
+            countFiles(late);
+            cluster.until("the transfer begins", () -> receives(late));
+            late.host.fillDisk(MEBIBYTE);
+            cluster.until("the partial snapshot is deleted", () -> !receives(late));
+            cluster.rounds(20_000);
+            assertEquals(1, filesBegun);
+            late.host.freeDisk();
+            cluster.rounds(1_100);
+            assertEquals(2, filesBegun);
+            cluster.until("caught up", () -> isCaughtUp(cluster, late));
+        }
+    }
+
+    @Test
+    void shouldCountTheReplacedStateAsFreeAlsoAfterARestart() {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
+            SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
+            late.start();
+            cluster.until("caught up", () -> isCaughtUp(cluster, late));
+            late.restart();
+            long needed = late.metric(NEEDED);
+            long usedBytes = late.disk.usedBytes();
+            late.disk.lose(SetAsideStates.REPLACED);
+            long replacedBytes = usedBytes - late.disk.usedBytes();
+            cluster.rounds(2);
+            assertTrue(replacedBytes > 0);
+            assertEquals(needed + replacedBytes, late.metric(NEEDED));
+        }
+    }
+
+    @Test
+    void shouldNeedNoSpaceForARepairWithoutOtherMembers() {
+        try (SimCluster cluster = new SimCluster(1)) {
+            assertEquals(0, cluster.leader().metric(NEEDED));
+        }
+    }
+
+    @Test
+    void shouldTakeASnapshotFromALeaderThatAnnouncesNoSize() {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
+            SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
+            cluster.garbler = frame -> {
+                if (new MessageHeaderDecoder().wrap(frame, 0).templateId() == SnapshotChunkDecoder.TEMPLATE_ID) {
+                    new MessageHeaderEncoder().wrap(frame, 0).version(8);
+                    frame.putLong(
+                            MessageHeaderDecoder.ENCODED_LENGTH + SnapshotChunkDecoder.stateBytesEncodingOffset(),
+                            Long.MAX_VALUE / 4); // would not fit, if it were read
+                }
+            };
+            late.disk.quota(1_000 * MEBIBYTE);
+            late.start();
+            cluster.until("caught up", () -> isCaughtUp(cluster, late));
         }
     }
 
@@ -100,7 +192,11 @@ class SnapshotSpaceTest {
             late.host.fillDisk(7 * MEBIBYTE);
             late.start();
             countFiles(late);
-            cluster.until("a snapshot was attempted", () -> filesBegun == 1 && !receives(late));
+            cluster.rounds(3_000);
+            assertEquals(0, filesBegun);
+            late.host.fillDisk(late.metric(NEEDED) - cluster.reserveBytes);
+            cluster.rounds(3_000);
+            assertEquals(0, filesBegun);
             late.host.freeDisk();
             cluster.until("caught up", () -> isCaughtUp(cluster, late));
         }

@@ -66,6 +66,11 @@ public final class SpaceGuard {
         }
     }
 
+    /** The free space below which the disk counts as full. */
+    public long reservedBytes() {
+        return reserveBytes + indexBytes;
+    }
+
     /** A volume can report free bytes and still refuse a WAL segment. */
     void segmentRefused(boolean value) {
         isSegmentRefused = value;

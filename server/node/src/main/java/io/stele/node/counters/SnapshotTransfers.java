@@ -81,6 +81,7 @@ public final class SnapshotTransfers {
     private long receivedBytes;
     private long completedCount;
     private long abortedCount;
+    private long awaitedBytes;
     private boolean isThrottled;
 
     public Transfer beginSending(long peerId, long bytesMax, long nowNs) {
@@ -114,6 +115,15 @@ public final class SnapshotTransfers {
 
     public long abortedCount() {
         return abortedCount;
+    }
+
+    /** The size of a snapshot that this member still needs, and has refused for lack of space; else 0. */
+    public long awaitedBytes() {
+        return awaitedBytes;
+    }
+
+    public void awaitedBytes(long value) {
+        awaitedBytes = value;
     }
 
     /** Whether the leader limits the rate because its writes are slow. */

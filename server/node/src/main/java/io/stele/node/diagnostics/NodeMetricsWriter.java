@@ -145,9 +145,22 @@ final class NodeMetricsWriter {
                 "stele_disk_reserve_bytes",
                 "Free bytes below which the data disk counts as full; label indexes need more.",
                 config.server().diskReserveBytes());
+        page.gauge(
+                "stele_repair_needed_bytes",
+                "Free bytes that this member needs to receive a snapshot; 0 without other members.",
+                repairBytes());
         page.counter("stele_scrub_bytes_total", "Bytes of the page file verified by the scrub.", state.scrubbedBytes());
         page.counter("stele_scrub_passes_total", "Completed scrubs of the page file.", state.scrubPassCount());
         StorageMetrics.write(page, state.storageFigures());
+    }
+
+    /** All members have about the same state, unless this one is behind and has learned the leader's size. */
+    private long repairBytes() {
+        long awaitedBytes = counters.snapshots().awaitedBytes();
+        if (awaitedBytes > 0) {
+            return state.freeBytesToReceive(awaitedBytes);
+        }
+        return raft.membership().memberIds().length > 1 ? state.freeBytesToReceive(state.snapshotBytes()) : 0;
     }
 
     private void requests() {

@@ -42,9 +42,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A crash before the rename leaves the old state; the received file is deleted at the next start.
  *
- * <p>If the disk cannot hold both states, the member discards the snapshot and tells the leader, and
- * {@link SnapshotSpaceCheck} decides when to retry. The new file never uses the ballast or the reserve, which belongs
- * to the WAL.
+ * <p>Each chunk announces the size of the state. If the disk cannot hold it beside the old one, the member refuses the
+ * first chunk, and the leader offers it again every second. If the space runs out during the transfer, the member
+ * discards the snapshot. The new file never uses the ballast or the reserve, which belongs to the WAL.
  *
  * <p>A snapshot that fails verification is discarded too, and the leader is told.
  *
@@ -94,7 +94,6 @@ public final class SnapshotReceiver {
     private final RaftStatus raft;
     private final SnapshotInstall exchange;
     private final SnapshotTransfers transfers;
-    private final SnapshotSpaceCheck spaceCheck = new SnapshotSpaceCheck();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SnapshotChunkDecoder chunk = new SnapshotChunkDecoder();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
@@ -111,6 +110,10 @@ public final class SnapshotReceiver {
     private long transferId;
     private long refusedId;
     private int refusal;
+
+    /** The newest snapshot that did not fit, until this member needs it no longer; else 0. */
+    private long awaitedIndex;
+
     private long wanted;
     private long logIndex;
     private long logTerm;
@@ -141,16 +144,15 @@ public final class SnapshotReceiver {
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int dataAt = blockAt + header.blockLength() + LENGTH_LENGTH;
         int limit = offset + length;
-        if (header.blockLength() < SnapshotChunkDecoder.BLOCK_LENGTH
+        if (header.blockLength() < blockLength(header.version())
                 || dataAt > limit
                 || source.getInt(dataAt - LENGTH_LENGTH, ByteOrder.LITTLE_ENDIAN) != limit - dataAt) {
             throw new MalformedMessageException("a snapshot chunk is truncated");
         }
         chunk.wrap(source, blockAt, header.blockLength(), header.version());
         log.level().require("a snapshot from the leader", chunk.featureLevel());
-        boolean isLost = state.isFenced();
-        if (chunk.logIndex() < raft.appliedIndex() || (chunk.logIndex() <= raft.commitIndex() && !isLost)) {
-            acknowledge(from, chunk.transferId(), chunk.sequence(), DONE); // this member has already caught up
+        if (hasCaughtUp(chunk.logIndex())) {
+            acknowledge(from, chunk.transferId(), chunk.sequence(), DONE);
             return;
         }
         if (chunk.transferId() != transferId || phase == Phase.IDLE) {
@@ -161,7 +163,7 @@ public final class SnapshotReceiver {
                 return;
             }
             discard();
-            if (state.areFilesLost() || state.isDiskFull() || !spaceCheck.mayBegin(exchange.freeBytes(), nowNs)) {
+            if (state.areFilesLost() || !fits()) {
                 acknowledge(from, chunk.transferId(), 0, NO_DISK_SPACE);
                 return;
             }
@@ -170,9 +172,40 @@ public final class SnapshotReceiver {
         heardNs = nowNs;
         if (phase == Phase.RECEIVING && chunk.sequence() == wanted) {
             wanted += 1 - chunk.last(); // the last one is acknowledged when it is done
-            take(source, dataAt, limit - dataAt, nowNs);
+            take(source, dataAt, limit - dataAt);
         }
         ackWanted = phase != Phase.IDLE;
+    }
+
+    private static int blockLength(int version) {
+        return version < SnapshotChunkDecoder.stateBytesSinceVersion()
+                ? SnapshotChunkDecoder.stateBytesEncodingOffset()
+                : SnapshotChunkDecoder.BLOCK_LENGTH;
+    }
+
+    private boolean hasCaughtUp(long snapshotIndex) {
+        return snapshotIndex < raft.appliedIndex() || (snapshotIndex <= raft.commitIndex() && !state.isFenced());
+    }
+
+    /** A leader of 0.10.0 announces no size, which reads as a negative one. */
+    private boolean fits() {
+        long stateBytes = Math.max(0, chunk.stateBytes());
+        long neededBytes = state.freeBytesToReceive(stateBytes);
+        long freeBytes = state.diskFreeBytes();
+        if (freeBytes >= neededBytes && !state.isDiskFull()) {
+            return true;
+        }
+        if (awaitedIndex == 0) {
+            LOG.warn(
+                    "no disk space for the snapshot at index {}: it needs {} MB, and {} MB are free. This member stays"
+                            + " behind until space is freed",
+                    chunk.logIndex(),
+                    neededBytes / BYTES_PER_MB + 1,
+                    freeBytes / BYTES_PER_MB);
+        }
+        awaitedIndex = chunk.logIndex();
+        transfers.awaitedBytes(stateBytes);
+        return false;
     }
 
     private void begin(long from, long nowNs) {
@@ -190,21 +223,19 @@ public final class SnapshotReceiver {
             received = new ReceivedState(incoming);
             received.useFormatOf(chunk.featureLevel());
         } catch (StorageException e) {
-            refuseIfNoSpace(e, nowNs);
+            refuseIfNoSpace(e);
             return;
         }
         incoming.expectBulkLoad();
         writerAgent.incoming(incoming);
-        if (!spaceCheck.isShort()) {
-            LOG.info("receiving a snapshot at index {} from member {}", logIndex, peers.describe(from));
-        }
+        LOG.info("receiving a snapshot at index {} from member {}", logIndex, peers.describe(from));
     }
 
-    private void take(DirectBuffer source, int offset, int length, long nowNs) {
+    private void take(DirectBuffer source, int offset, int length) {
         try {
             put(source, offset, length);
         } catch (StorageException e) {
-            refuseIfNoSpace(e, nowNs);
+            refuseIfNoSpace(e);
         }
     }
 
@@ -250,6 +281,10 @@ public final class SnapshotReceiver {
         if (phase != Phase.IDLE && state.areFilesLost()) {
             giveUp(NO_DISK_SPACE);
         }
+        if (awaitedIndex != 0 && hasCaughtUp(awaitedIndex)) {
+            awaitedIndex = 0;
+            transfers.awaitedBytes(0);
+        }
         if (ackWanted && (isDiskKeepingUp() || nowNs - acknowledgedNs >= SLOW_ACK_NS)) {
             acknowledgedNs = nowNs;
             ackWanted = false; // one acknowledgement for all chunks of a cycle
@@ -264,14 +299,14 @@ public final class SnapshotReceiver {
                     LOG.info("discarding the snapshot at index {}: no data for 30 s", logIndex);
                     discard();
                 } else if (state.isDiskFull()) {
-                    refuse("the remaining space is reserved for the WAL", nowNs);
+                    refuse("the remaining space is reserved for the WAL");
                 } else if (progress.takeReport(nowNs)) {
                     LOG.info("snapshot from member {}: received {}", peers.describe(sender), progress.describe(nowNs));
                 }
-                return phase == Phase.RECEIVING && hasSaved(nowNs) ? 1 : 0;
+                return phase == Phase.RECEIVING && hasSaved() ? 1 : 0;
             }
             case SYNCING -> {
-                return onAllReceived(nowNs);
+                return onAllReceived();
             }
             case INSTALLING -> {
                 return installAfterCheckpoint(nowNs);
@@ -288,13 +323,13 @@ public final class SnapshotReceiver {
     }
 
     /** Whether a part has just become durable, or has failed for lack of space and aborted the snapshot. */
-    private boolean hasSaved(long nowNs) {
+    private boolean hasSaved() {
         if (saving == null || !checkpointAgent.hasEnded(saving)) {
             return false;
         }
         StorageException failure = checkpointAgent.incomingFailure();
         if (failure != null) {
-            refuseIfNoSpace(failure, nowNs);
+            refuseIfNoSpace(failure);
         } else {
             incoming.complete(saving);
             saving = null;
@@ -302,15 +337,15 @@ public final class SnapshotReceiver {
         return true;
     }
 
-    private int onAllReceived(long nowNs) {
-        if (saving != null && !hasSaved(nowNs)) {
+    private int onAllReceived() {
+        if (saving != null && !hasSaved()) {
             return 0;
         }
         if (phase == Phase.IDLE) {
             return 1;
         }
         if (!savesLast) {
-            saveLast(nowNs);
+            saveLast();
             return 1;
         }
         state.expectInstall(true);
@@ -318,13 +353,13 @@ public final class SnapshotReceiver {
         return 1;
     }
 
-    private void saveLast(long nowNs) {
+    private void saveLast() {
         savesLast = true;
         writerAgent.incoming(null);
         try {
             save();
         } catch (StorageException e) {
-            refuseIfNoSpace(e, nowNs);
+            refuseIfNoSpace(e);
         }
     }
 
@@ -335,7 +370,6 @@ public final class SnapshotReceiver {
         boolean installs = offer();
         incoming = null;
         received = null;
-        spaceCheck.onComplete();
         if (installs) {
             LOG.info("received the snapshot at index {}: {}; installing it", logIndex, progress.describe(nowNs));
         } else {
@@ -381,25 +415,20 @@ public final class SnapshotReceiver {
     }
 
     /** Rejects the snapshot if the disk is full; rethrows any other failure. */
-    private void refuseIfNoSpace(StorageException e, long nowNs) {
+    private void refuseIfNoSpace(StorageException e) {
         if (e.kind() != StorageException.Kind.NO_SPACE) {
             throw e;
         }
-        refuse(e.getMessage(), nowNs);
+        refuse(e.getMessage());
     }
 
-    private void refuse(String why, long nowNs) {
-        if (!spaceCheck.isShort()) {
-            LOG.warn(
-                    "no disk space for the snapshot at index {} after {} MB: {}. This member stays"
-                            + " behind until space is freed",
-                    logIndex,
-                    incoming == null ? 0 : incoming.spaceUsed() / BYTES_PER_MB,
-                    why);
-        }
-        long givenBack = incoming == null ? 0 : incoming.spaceUsed() + incoming.spaceFree();
-        long left = exchange.freeBytes();
-        spaceCheck.onRefused(left, left + givenBack, nowNs);
+    private void refuse(String why) {
+        LOG.warn(
+                "no disk space for the snapshot at index {} after {} MB: {}. This member stays"
+                        + " behind until space is freed",
+                logIndex,
+                incoming == null ? 0 : incoming.spaceUsed() / BYTES_PER_MB,
+                why);
         giveUp(NO_DISK_SPACE);
     }
 

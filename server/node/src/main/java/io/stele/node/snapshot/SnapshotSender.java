@@ -48,8 +48,10 @@ final class SnapshotSender {
     enum Outcome {
         IN_PROGRESS,
         INSTALLED,
-        /** The receiver has no disk space for it. */
+        /** The receiver has too little disk space for the announced size, and has stored nothing. */
         REFUSED,
+        /** The receiver ran out of disk space during the transfer. */
+        DISCARDED,
         /** The snapshot failed the receiver's verification. */
         VERIFICATION_FAILED,
         /** This member's disk is full, and the transfer's pinned view keeps freed space from being reused. */
@@ -130,7 +132,7 @@ final class SnapshotSender {
         logTerm = state.machine().appliedTerm();
         featureLevel = state.machine().featureLevel();
         view = state.pin();
-        progress = transfers.beginSending(memberId, state.spaceUsed(), nowNs);
+        progress = transfers.beginSending(memberId, state.snapshotBytes(), nowNs);
         heardNs = nowNs;
         sentNs = nowNs;
     }
@@ -251,6 +253,7 @@ final class SnapshotSender {
                 .logIndex(logIndex)
                 .logTerm(logTerm)
                 .featureLevel(featureLevel)
+                .stateBytes(progress.bytesMax())
                 .last((byte) (madeLast ? 1 : 0));
         chunk.buffer.putInt(DATA_OFFSET - Integer.BYTES, at - DATA_OFFSET, ByteOrder.LITTLE_ENDIAN);
         chunk.length = at;
@@ -276,7 +279,7 @@ final class SnapshotSender {
             outcome = switch (result) {
                 case SnapshotReceiver.DONE -> Outcome.INSTALLED;
                 case SnapshotReceiver.VERIFICATION_FAILED -> Outcome.VERIFICATION_FAILED;
-                default -> Outcome.REFUSED;
+                default -> sequence == 0 ? Outcome.REFUSED : Outcome.DISCARDED;
             };
             return;
         }

@@ -25,7 +25,10 @@ public final class SnapshotSenders {
     private static final long REST_NS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final long REST_NS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    /** A member that has rejected a snapshot. Retries back off exponentially. */
+    /**
+     * A member that has rejected a snapshot. An offer that it refuses by its size costs little, and is repeated every
+     * second. After any other failure, retries back off exponentially.
+     */
     private static final class Refusal {
         private final long memberId;
         private long restNs;
@@ -168,13 +171,13 @@ public final class SnapshotSenders {
                 retention.add(memberId, sender.logIndex(), nowNs);
                 log.onSnapshotDone(memberId, true);
             }
-            case REFUSED -> {
+            case REFUSED, DISCARDED -> {
                 if (refusal(memberId) == null) {
                     LOG.warn(
-                            "member {} has no disk space for a snapshot; retrying with backoff",
+                            "member {} has no disk space for a snapshot; offering it again until it fits",
                             peers.describe(memberId));
                 }
-                rest(memberId, nowNs);
+                rest(memberId, sender.outcome() == SnapshotSender.Outcome.DISCARDED, nowNs);
             }
             case VERIFICATION_FAILED -> {
                 LOG.error(
@@ -202,13 +205,19 @@ public final class SnapshotSenders {
     }
 
     private void rest(long memberId, long nowNs) {
+        rest(memberId, true, nowNs);
+    }
+
+    private void rest(long memberId, boolean backsOff, long nowNs) {
         Refusal refusal = refusal(memberId);
         if (refusal == null) {
             refusal = new Refusal(memberId);
             refusals.add(refusal);
         }
-        refusal.restNs = Math.min(REST_NS_MAX, Math.max(REST_NS_MIN, 2 * refusal.restNs));
-        refusal.untilNs = nowNs + refusal.restNs;
+        if (backsOff) {
+            refusal.restNs = Math.min(REST_NS_MAX, Math.max(REST_NS_MIN, 2 * refusal.restNs));
+        }
+        refusal.untilNs = nowNs + (backsOff ? refusal.restNs : REST_NS_MIN);
         refusal.rests = true;
     }
 

@@ -1,6 +1,8 @@
 package io.stele.node.state;
 
 import io.stele.storage.file.FileStore;
+import io.stele.storage.file.StorageException;
+import io.stele.storage.file.StoredFile;
 import io.stele.storage.page.PageStoreContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,7 @@ public final class SetAsideStates {
     private volatile boolean hasReplaced;
     private volatile boolean isReplacedUnwanted;
     private volatile boolean hasDiverged;
+    private volatile long replacedBytes;
 
     /** Completes or undoes a replacement that a crash has interrupted. */
     public SetAsideStates(FileStore files, boolean isDiverged) {
@@ -44,6 +47,7 @@ public final class SetAsideStates {
             files.rename(OUTGOING, PAGES);
         }
         hasReplaced = files.exists(REPLACED);
+        replacedBytes = hasReplaced ? measureReplaced() : 0;
         hasDiverged = findsDiverged();
     }
 
@@ -81,10 +85,26 @@ public final class SetAsideStates {
             files.rename(OUTGOING, REPLACED);
             isReplacedUnwanted = false;
             hasReplaced = true;
+            replacedBytes = measureReplaced();
             LOG.info("kept the previous state as '{}', until the next snapshot or until the disk fills", REPLACED);
             return;
         }
         keepDiverged(OUTGOING);
+    }
+
+    /** The member does not need the file, so it must not stop for it. */
+    private long measureReplaced() {
+        try (StoredFile file = files.open(REPLACED)) {
+            return file.length();
+        } catch (StorageException e) {
+            LOG.warn("cannot tell how much space '{}' takes: {}", REPLACED, e.getMessage());
+            return 0;
+        }
+    }
+
+    /** The space that the next snapshot frees as it begins; any thread. */
+    long replacedBytes() {
+        return replacedBytes;
     }
 
     private void keepDiverged(String pageFile) {
@@ -115,10 +135,14 @@ public final class SetAsideStates {
         if (hasDiverged) {
             hasDiverged = findsDiverged();
         }
+        if (replacedBytes > 0 && !files.exists(REPLACED)) {
+            replacedBytes = 0;
+        }
         if (!hasReplaced || !(isDiskShort || isReplacedUnwanted)) {
             return false;
         }
         hasReplaced = false;
+        replacedBytes = 0;
         if (files.exists(REPLACED)) {
             files.delete(REPLACED);
             LOG.info("deleted '{}' to free disk space", REPLACED);

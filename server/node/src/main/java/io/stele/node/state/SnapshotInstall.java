@@ -21,6 +21,15 @@ import org.agrona.CloseHelper;
 public final class SnapshotInstall {
     private static final String PREFIX = "incoming";
 
+    /** The same entries can fill a little more space in another order. */
+    private static final int LAYOUT_SHARE = 16;
+
+    /** A page file grows ahead of need, by what it has gained between two checkpoints. */
+    private static final long GROWN_AHEAD_BYTES_MAX = 64L * 1024 * 1024;
+
+    /** Pages and values each have a region that is partly filled. */
+    private static final int OPEN_REGIONS = 2;
+
     private final FileStore files;
     private final FileStore bareFiles;
     private final UnaryOperator<PageStoreContext> pages;
@@ -79,8 +88,13 @@ public final class SnapshotInstall {
         return open(pages.apply(new PageStoreContext()).fileName(placeholderName));
     }
 
-    public long freeBytes() {
-        return bareFiles.freeBytes();
+    /** The free space that receiving a state of this size takes. The state that was replaced last gives way to it. */
+    long bytesToReceive(long stateBytes) {
+        long fileBytes = stateBytes
+                + stateBytes / LAYOUT_SHARE
+                + Math.min(stateBytes, GROWN_AHEAD_BYTES_MAX)
+                + (long) OPEN_REGIONS * pages.apply(new PageStoreContext()).regionBytes();
+        return Math.max(0, fileBytes - setAside.replacedBytes());
     }
 
     /** Creates the store for an incoming snapshot. On a full disk it fails and leaves no file behind. */

@@ -146,6 +146,16 @@ public final class StateStore implements StateView, AutoCloseable {
     }
 
     @Override
+    public long snapshotBytes() {
+        return store.spaceUsed();
+    }
+
+    @Override
+    public long freeBytesToReceive(long snapshotBytes) {
+        return exchange.bytesToReceive(snapshotBytes) + space.reservedBytes();
+    }
+
+    @Override
     public long spaceObtainable() {
         return store.spaceObtainable();
     }

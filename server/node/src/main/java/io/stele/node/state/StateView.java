@@ -48,6 +48,12 @@ public interface StateView {
     /** Bytes of the page file that hold data, without compacted versions that are still stored. */
     long spaceUsed();
 
+    /** Bytes of the page file that a snapshot of this state would copy, with their part of the pages. */
+    long snapshotBytes();
+
+    /** The free disk space that this member needs to receive a snapshot of that size beside its own state. */
+    long freeBytesToReceive(long snapshotBytes);
+
     /** Bytes that the page store can still allocate. */
     long spaceObtainable();
 

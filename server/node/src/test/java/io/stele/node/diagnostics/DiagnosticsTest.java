@@ -12,11 +12,6 @@ import ch.qos.logback.core.read.ListAppender;
 import io.stele.machine.model.Request;
 import io.stele.node.SimCluster;
 import io.stele.node.SimCluster.Member;
-import io.stele.protocol.codec.MessageHeaderDecoder;
-import io.stele.protocol.codec.MessageHeaderEncoder;
-import io.stele.protocol.codec.MetricsReplyDecoder;
-import io.stele.protocol.codec.MetricsRequestEncoder;
-import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Arrays;
@@ -27,8 +22,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -117,7 +110,7 @@ final class DiagnosticsTest {
         cluster.rounds(200);
         Map<String, Set<String>> labels = new TreeMap<>();
         Pattern label = Pattern.compile("[{,](?!le=)(\\w+)=");
-        metrics(leader).lines().filter(line -> line.startsWith("etcd_")).forEach(line -> {
+        leader.metrics().lines().filter(line -> line.startsWith("etcd_")).forEach(line -> {
             String name = line.replaceFirst("(_bucket|_sum|_count)?[{ ].*", "");
             label.matcher(line)
                     .results()
@@ -322,18 +315,7 @@ final class DiagnosticsTest {
     }
 
     private void assertMetric(Member member, String sample) {
-        assertTrue(metrics(member).lines().anyMatch(sample::equals), sample);
-    }
-
-    private String metrics(Member member) {
-        MetricsRequestEncoder request = new MetricsRequestEncoder()
-                .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
-        SimClient client = member.connect();
-        client.send(request.buffer(), 0, request.limit());
-        cluster.rounds(2);
-        return new MetricsReplyDecoder()
-                .wrapAndApplyHeader(new UnsafeBuffer(client.receive()), 0, new MessageHeaderDecoder())
-                .page();
+        assertTrue(member.metrics().lines().anyMatch(sample::equals), sample);
     }
 
     private String find(Level level, String pattern) {
