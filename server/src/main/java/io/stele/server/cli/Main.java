@@ -1,7 +1,6 @@
 package io.stele.server.cli;
 
 import io.stele.node.Node;
-import io.stele.node.member.RollbackDetectedException;
 import io.stele.node.platform.MemoryReturn;
 import io.stele.node.platform.NameCache;
 import io.stele.node.platform.NativeLibraries;
@@ -74,7 +73,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "3:Out of Java heap.",
             "4:The member was removed, or another process has its member ID.",
             "5:The data or the cluster needs a newer release.",
-            "70:Storage or internal failure; read the log before restarting.",
+            "70:The storage failed or is damaged; read the log before restarting.",
             "71:Out of disk space, file descriptors, threads or memory; the data is intact."
         },
         versionProvider = VersionText.class,
@@ -290,9 +289,7 @@ public final class Main implements Callable<Integer> {
         if (e instanceof MemberRejectedException) {
             return REMOVED_OR_DUPLICATE;
         }
-        return e instanceof StorageException storage && storage.kind() != StorageException.Kind.FOREIGN
-                ? FailStop.STORAGE_FAILURE
-                : FAILED;
+        return e instanceof StorageException && isStorageFailure(e) ? FailStop.STORAGE_FAILURE : FAILED;
     }
 
     /** The version error among the causes of a failure, or null. */
@@ -562,13 +559,28 @@ public final class Main implements Callable<Integer> {
         if (isOutOfResources(cause)) {
             return OUT_OF_RESOURCES;
         }
-        return cause instanceof RollbackDetectedException || cause instanceof WalDamageException
-                ? FAILED
-                : FailStop.STORAGE_FAILURE;
+        return isStorageFailure(cause) ? FailStop.STORAGE_FAILURE : FAILED;
     }
 
-    /** Halts at once: after a failed fsync, no code may run that could acknowledge, write or clean up. */
-    private static void halt(String agent, Throwable cause) {
+    /** The JVM reports a mapped block that the disk cannot read as an {@link InternalError}. */
+    private static boolean isStorageFailure(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof WalDamageException) {
+                return false; // a restart repairs it
+            }
+            if (cause instanceof InternalError
+                    || (cause instanceof StorageException storage && storage.kind() != StorageException.Kind.FOREIGN)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Halts at once: after a failed fsync, no code may run that could acknowledge, write or clean up. The first failure
+     * decides the exit code, because later ones may only be its consequences.
+     */
+    private static synchronized void halt(String agent, Throwable cause) {
         Logger log = log();
         UnsupportedVersionException unsupported = unsupportedVersion(cause);
         if (unsupported != null) {

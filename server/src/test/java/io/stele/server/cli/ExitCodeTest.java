@@ -14,7 +14,21 @@ class ExitCodeTest {
     @Test
     void shouldAllowARestartAfterARollbackOfTheProcess() {
         assertEquals(1, Main.exitCode(new RollbackDetectedException("restored VM")));
-        assertEquals(70, Main.exitCode(new IllegalStateException("anything else")));
+    }
+
+    @Test
+    void shouldAllowARestartAfterAnInternalError() {
+        assertEquals(1, Main.exitCode(new NullPointerException()));
+        assertEquals(1, Main.exitCode(new AssertionError("an invariant")));
+        assertEquals(1, Main.exitCode(new StackOverflowError()));
+        assertEquals(1, Main.exitCode(new IllegalStateException(new IOException("a socket"))));
+    }
+
+    @Test
+    void shouldFindAStorageFailureAmongTheCauses() {
+        StorageException sync = new StorageException(StorageException.Kind.IO, "cannot fsync");
+        assertEquals(70, Main.exitCode(new IllegalStateException(new RuntimeException(sync))));
+        assertEquals(70, Main.exitCode(new InternalError("a fault occurred in an unsafe memory access operation")));
     }
 
     @Test
