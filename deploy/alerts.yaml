@@ -181,7 +181,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has a certificate in {{ $labels.file }} with under 14 days left."
+          summary: "{{ $labels.instance }} uses a {{ $labels.use }} certificate with under 14 days left. Its log names it."
           runbook_url: "file:///opt/stele/docs/recovery.md#stelecertificateexpiring"
 
       - alert: SteleLowFileDescriptors

@@ -27,6 +27,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -198,6 +200,24 @@ final class CallerTest {
                 403,
                 secured.http(node.metricsPort(), "GET", "/ui/data", SecuredNode.basic("root", SecuredNode.PASSWORD))
                         .statusCode());
+    }
+
+    @Test
+    void shouldExportTheFirstExpiryOfTheClientsCertificatesWithoutTheirNames() throws Exception {
+        Instant expiry = Instant.now().plus(Duration.ofDays(5));
+        CertificateFiles files = ca.issue(ca.issue("expiring"), "expiring", expiry);
+        assertEquals(Status.Code.OK, put(node.channel(rootTls), "token", ""));
+        assertEquals(
+                Status.Code.PERMISSION_DENIED,
+                put(node.channel(TlsContext.forClient(ca.settings(files).build())), "token", ""));
+
+        assertEquals(
+                List.of("stele_certificate_expiry_timestamp_seconds{use=\"user\",file=\"\",subject=\"\",serial=\"\"} "
+                        + expiry.getEpochSecond()),
+                node.metrics()
+                        .lines()
+                        .filter(line -> line.contains("use=\"user\""))
+                        .toList());
     }
 
     @Test

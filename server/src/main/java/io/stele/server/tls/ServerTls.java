@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -32,12 +34,16 @@ public final class ServerTls implements ReloadListener, AutoCloseable {
     /** Each handshake reloads the files, so this only keeps the log and the metrics current. */
     private static final long RELOAD_INTERVAL_SECONDS = 5;
 
+    /** Shorter than the alert's delay, so that the log names the client by then. */
+    private static final long CLIENTS_INTERVAL_SECONDS = 60;
+
     private static final long EXPIRY_INTERVAL_SECONDS = TimeUnit.HOURS.toSeconds(12);
     /** A certificate causes warnings for so long before it expires. */
     public static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
     private final List<SelfSignedCertificate> generated = new ArrayList<>();
     private final List<TlsContext> contexts = new ArrayList<>();
+    private final Set<CertificateExpiry> warnedClients = new HashSet<>();
     private final TlsContext client;
     private final TlsContext peer;
     private ScheduledExecutorService timer;
@@ -59,6 +65,8 @@ public final class ServerTls implements ReloadListener, AutoCloseable {
             tls.repeat(RELOAD_INTERVAL_SECONDS, () -> tls.contexts.forEach(TlsContext::reload));
             tls.repeat(EXPIRY_INTERVAL_SECONDS, () -> tls.generated.forEach(SelfSignedCertificate::renewIfNeeded));
             tls.repeat(EXPIRY_INTERVAL_SECONDS, tls::warnOfExpiry);
+            tls.repeat(EXPIRY_INTERVAL_SECONDS, tls.warnedClients::clear);
+            tls.repeat(CLIENTS_INTERVAL_SECONDS, tls::warnOfClients);
         }
         return tls;
     }
@@ -73,7 +81,20 @@ public final class ServerTls implements ReloadListener, AutoCloseable {
         return peer;
     }
 
+    /** For the metrics. Anyone may read those, so of the clients' certificates they get only the first expiry. */
     public List<CertificateExpiry> expiries() {
+        List<CertificateExpiry> all = ownExpiries();
+        clientExpiries().stream()
+                .findFirst()
+                .ifPresent(first -> all.add(new CertificateExpiry(first.use(), "", "", "", first.notAfter())));
+        return all;
+    }
+
+    private List<CertificateExpiry> clientExpiries() {
+        return client == null ? List.of() : client.clients().inUse(Instant.now());
+    }
+
+    private List<CertificateExpiry> ownExpiries() {
         List<CertificateExpiry> all = new ArrayList<>(client == null ? List.of() : client.expiries());
         if (peer != null) {
             for (CertificateExpiry each : peer.expiries()) {
@@ -164,12 +185,26 @@ public final class ServerTls implements ReloadListener, AutoCloseable {
 
     private void warnOfExpiry() {
         Instant now = Instant.now();
-        for (CertificateExpiry each : expiries()) {
+        for (CertificateExpiry each : ownExpiries()) {
             if (each.notAfter().isBefore(now.plus(EXPIRY_WARNING))) {
                 LOG.warn(
                         "certificate \"{}\" in {} {} at {}; replace the file, which needs no restart",
                         PrintableText.of(each.subject()),
                         each.file(),
+                        each.notAfter().isBefore(now) ? "expired" : "expires",
+                        each.notAfter());
+            }
+        }
+    }
+
+    private void warnOfClients() {
+        Instant now = Instant.now();
+        for (CertificateExpiry each : clientExpiries()) {
+            if (each.notAfter().isBefore(now.plus(EXPIRY_WARNING)) && warnedClients.add(each)) {
+                LOG.warn(
+                        "a client's certificate \"{}\" with serial {} {} at {}; give that client a new one",
+                        PrintableText.of(each.subject()),
+                        each.serial(),
                         each.notAfter().isBefore(now) ? "expired" : "expires",
                         each.notAfter());
             }

@@ -12,6 +12,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.stele.protocol.PrintableText;
 import io.stele.protocol.codec.GoodbyeReason;
 import io.stele.transport.tls.Certificates;
+import io.stele.transport.tls.ClientCertificates;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsException;
 import io.stele.transport.tls.TlsFailures;
@@ -21,6 +22,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -188,6 +190,9 @@ final class TlsHandshake extends ChannelDuplexHandler {
             ChannelCaller.onHandshake(
                     channel, settings.clientCertAuth() ? Certificates.commonName(chain.get(0)) : "", chain);
             acceptor.watchForRevocation(channel, tls);
+            if (!point.isPeerPort() && !chain.isEmpty()) {
+                watchForExpiry(tls, chain.get(0));
+            }
             if (point.isPeerPort() && !chain.isEmpty() && !settings.skipClientSanVerification()) {
                 checkPeerAddress(chain.get(0));
             } else {
@@ -196,6 +201,12 @@ final class TlsHandshake extends ChannelDuplexHandler {
         } catch (SSLPeerUnverifiedException | CertificateException | TlsException | RejectedExecutionException e) {
             onFailure(e);
         }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // addListener returns the future that it was called on
+    private void watchForExpiry(TlsContext tls, X509Certificate certificate) {
+        ClientCertificates.Connection connection = tls.clients().onConnected(certificate, Instant.now());
+        channel.closeFuture().addListener(closed -> connection.onClosed(Instant.now()));
     }
 
     private List<X509Certificate> clientChain() throws SSLPeerUnverifiedException {

@@ -36,6 +36,7 @@ public final class TlsContext {
     private final WatchedFiles<List<X509CRL>> revocations;
     private final CertificateCheck check;
     private final ProviderChoice choice = new ProviderChoice();
+    private final ClientCertificates clients = new ClientCertificates();
     private final List<Runnable> revocationListeners = new CopyOnWriteArrayList<>();
     /** Null while the files are loaded for the first time. */
     private volatile NettyContexts contexts;
@@ -189,7 +190,12 @@ public final class TlsContext {
         revocationListeners.add(listener);
     }
 
-    /** The certificates that are in use now, each once. */
+    /** The certificates with which clients have connected to this end. */
+    public ClientCertificates clients() {
+        return clients;
+    }
+
+    /** This end's certificates that are in use now, each once. */
     public List<CertificateExpiry> expiries() {
         return Stream.of(
                         expiries("server", settings.certFile(), chain(identity)),
