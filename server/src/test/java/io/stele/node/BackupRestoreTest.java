@@ -17,6 +17,7 @@ import io.stele.backup.restore.Target;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.node.SimCluster.Member;
+import io.stele.node.snapshot.RevisionJump;
 import io.stele.server.cli.Main;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.UnsupportedVersionException;
@@ -221,9 +222,13 @@ final class BackupRestoreTest {
     void shouldKeepRevisionsFromGoingBackUnlessToldOtherwise() throws IOException {
         writeSome("key");
 
+        long clock = RevisionJump.ofClock(System.currentTimeMillis());
         assertEquals(0, run("bumped", "--to-revision", "20"));
-        assertEquals(2_000_000_000, metadata("bumped").revision());
-        assertEquals(2_000_000_000, metadata("bumped").compactRevision());
+        long bumped = metadata("bumped").revision();
+        assertTrue(bumped >= clock + 1_000_000_000, "revision " + bumped);
+        assertEquals(bumped, metadata("bumped").compactRevision());
+        assertEquals(0, run("again", "--to-revision", "20"));
+        assertTrue(metadata("again").revision() > bumped);
         assertEquals(0, run("kept", "--to-revision", "20", "--bump-revision", "0"));
         assertEquals(20, metadata("kept").revision());
         assertEquals(-1, metadata("kept").compactRevision());

@@ -42,7 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A cluster that has lost writes waits, names its newest member, and continues from it on one command. */
 @Tag("slow")
 final class ContinueTest {
-    private static final long BUMP = 1_000_000;
+    /** As large as a jump from the clock, after which the records have their wide form. */
+    private static final long BUMP = 1L << 51;
 
     /** Long enough for a survey in which a member does not answer. */
     private static final int SURVEY_ROUNDS = 7_000;

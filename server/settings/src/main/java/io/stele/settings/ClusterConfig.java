@@ -41,7 +41,9 @@ public record ClusterConfig(
     /** More than any cluster is likely to have committed without the surviving member. */
     public static final long REVISION_BUMP_DEFAULT = 1_000_000_000;
 
-    private static final long REVISION_BUMP_MAX = 1_000_000_000_000_000L;
+    /** Leaves room for thousands of such jumps. */
+    public static final long REVISION_BUMP_MAX = 1_000_000_000_000_000L;
+
     private static final int DEFAULT_PORT = 2380;
     private static final int PEER_MTU_MIN = 576;
     private static final int PEER_MTU_MAX = 16_384;

@@ -200,6 +200,7 @@ final class ClusterPodCommands {
                 cluster.check(pod, RecoveryRequest.Kind.RESTORE); // before the long work, and again after it
                 pod.volume().discardRequest();
                 arguments.add(RestoreSourceOptions.knownRevision(new KnownRevision(pod.config())
+                        .readClock()
                         .readDisks()
                         .askMembers(pod.surveyor().roster().pods())));
                 boolean isSubmitted = false;

@@ -55,9 +55,9 @@ final class ContinueCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (revisionBump < 1 || revisionBump > Continuation.REVISION_BUMP_MAX) {
+        if (revisionBump < 1 || revisionBump > ClusterConfig.REVISION_BUMP_MAX) {
             throw new ConfigException(
-                    "--bump-revision must be from 1 to " + Continuation.REVISION_BUMP_MAX + ", got " + revisionBump);
+                    "--bump-revision must be from 1 to " + ClusterConfig.REVISION_BUMP_MAX + ", got " + revisionBump);
         }
         if (setsAside && spec.commandLine().getParseResult().hasMatchedOption("--bump-revision")) {
             throw new ConfigException("--set-aside keeps the other members' revision, so it takes no --bump-revision");

@@ -176,6 +176,7 @@ final class HostRecoveryCommands {
                     lifecycle.check(RecoveryRequest.Kind.RESTORE, cluster.lost);
                 }
                 arguments.add(RestoreSourceOptions.knownRevision(new KnownRevision(host.config())
+                        .readClock()
                         .askMembers(lifecycle.members().subList(1, otherCount + 1))));
                 SystemdUnit service = cluster.unit.of(file);
                 HostChange.Step change = () -> {

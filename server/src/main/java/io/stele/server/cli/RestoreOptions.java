@@ -148,6 +148,10 @@ final class RestoreOptions {
     private SnapshotRestore plan(RestoreSource source, Long bump, long ofBackup, Path data, Path wal)
             throws IOException {
         long ofHost = Math.max(knownRevision, setsAside ? StoredRevision.of(data, wal) : RevisionJump.UNKNOWN);
+        if (bump == null && ofBackup != RevisionJump.UNKNOWN && !cluster().hasPeers()) {
+            // Several members need the same result, and a snapshot's restore follows etcdutl.
+            ofHost = Math.max(ofHost, RevisionJump.ofClock(System.currentTimeMillis()));
+        }
         RevisionJump.Restore jump =
                 new RevisionJump.Restore(bump, ofBackup, ofHost, cluster().hasPeers());
         return new SnapshotRestore(source, cluster(), name, jump::amount).supersedesSource(supersedes);

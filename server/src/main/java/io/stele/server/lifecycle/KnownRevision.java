@@ -30,7 +30,7 @@ import org.slf4j.event.Level;
  * at once, and does without those that fail, because a cluster must be recoverable when all else is lost.
  *
  * <p>The sources are the member's data and WAL, also if they are damaged; the directories and page files that were set
- * aside on its host or volume; all timelines in its continuous backup; and the other members that answer.
+ * aside on its host or volume; all timelines in its continuous backup; the other members that answer; and the clock.
  */
 public final class KnownRevision {
     private static final Logger LOG = LoggerFactory.getLogger(KnownRevision.class);
@@ -46,9 +46,10 @@ public final class KnownRevision {
         this.config = config;
     }
 
-    /** In a member's own process: from its disks, its backup and the other members. */
+    /** In a member's own process: from its disks, its backup, its clock and the other members. */
     public static long find(ServerConfig config, PeerDialer dialer, List<MemberRecord> others) {
-        KnownRevision known = new KnownRevision(config).readDisks().readBackup(stores -> stores.destination(false));
+        KnownRevision known =
+                new KnownRevision(config).readClock().readDisks().readBackup(stores -> stores.destination(false));
         others.stream()
                 .flatMap(member -> member.peerUrls().stream())
                 .forEach(url -> known.ask(
@@ -57,6 +58,12 @@ public final class KnownRevision {
                         () -> revisionAt(
                                 dialer, ListenUrl.parseList("member", url).get(0))));
         return known.await();
+    }
+
+    /** Adds the clock, for the timelines that have left no trace in the other sources. */
+    public KnownRevision readClock() {
+        answers.add(CompletableFuture.completedFuture(RevisionJump.ofClock(System.currentTimeMillis())));
+        return this;
     }
 
     /** Adds the member's {@link StoredRevision}. */

@@ -112,18 +112,19 @@ final class BackupFaultSeedsTest {
 
     private void runCommands() throws IOException {
         String workDirectory = "--work-dir=" + root;
+        String bump = "--bump-revision=1000000000"; // the default depends on the clock
         String time = "--to-time=" + Times.format(member.nowMs());
         List<List<String>> commands = new ArrayList<>(List.of(
                 List.of("list"),
                 List.of("verify", workDirectory),
                 List.of("deletions", workDirectory),
                 List.of("extract", "OUTPUT"),
-                List.of("restore", "--data-dir", "OUTPUT")));
+                List.of("restore", bump, "--data-dir", "OUTPUT")));
         if (member.isEncrypted) {
             commands.add(List.of("key", "status", member.keyFile.toString()));
         }
         member.run(30_000);
-        commands.add(List.of("restore", time, "--data-dir", "OUTPUT"));
+        commands.add(List.of("restore", time, bump, "--data-dir", "OUTPUT"));
         for (List<String> command : commands) {
             compare(command);
         }

@@ -44,7 +44,10 @@ import picocli.CommandLine;
 @Tag("slow")
 final class KnownRevisionsTest {
     private static final long BILLION = 1_000_000_000;
-    private static final long FAR = 70 * BILLION;
+
+    /** Beyond the clock's revision for a hundred years. */
+    private static final long FAR = 5_000_000 * BILLION;
+
     private static final String BUMP = " --mark-compacted --bump-revision=";
     private static final String PEERS = " --name=a --initial-advertise-peer-urls=http://127.0.0.1:1"
             + " --initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2";
@@ -131,6 +134,27 @@ final class KnownRevisionsTest {
         assertEquals(state("a").revision(), state("empty").revision());
         assertTrue(state("a").revision() >= first + BILLION);
         assertNotEquals(firstCluster, clusterOf(run("other", PEERS + advice)));
+    }
+
+    @Test
+    void shouldPassAnEarlierRestoreOfWhichANewHostKnowsNothing() {
+        long last = 0;
+        for (String name : List.of("first", "second")) {
+            String host = " --config-file=~/" + name + "/stele.yaml";
+            CommandRun.of(
+                            root,
+                            "init --name=m --address=127.0.0.1 --ignore-checks=disk --port=" + HostPorts.free() + host)
+                    .succeeded();
+            CommandRun.of(root, "restore --snapshot ~/snapshot --allow-auth-disabled" + host + " -- --skip-hash-check")
+                    .succeeded();
+            long revision = state(name + "/data").revision();
+            assertTrue(revision > last, revision + " after " + last);
+            last = revision;
+        }
+        restore("image", "");
+        try (Server recovered = Main.launch(config("image", "--force-new-cluster"), new LaunchSettings())) {
+            assertTrue(recovered.node().status().revision() > last);
+        }
     }
 
     @Test

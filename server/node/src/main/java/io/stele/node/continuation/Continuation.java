@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
  * the member exits, and its next start sets its data aside.
  */
 public final class Continuation {
-    /** Leaves room for thousands of such jumps. */
-    public static final long REVISION_BUMP_MAX = 1_000_000_000_000_000L;
+    /** Far beyond the clock's revision plus an operator's bump, and far from an overflow. */
+    private static final long JUMP_MAX = 1L << 56;
 
     private static final Logger LOG = LoggerFactory.getLogger(Continuation.class);
 
@@ -111,10 +111,10 @@ public final class Continuation {
         return firstWait;
     }
 
-    /** The operator gives up the writes that this member lacks; any thread. */
+    /** The operator gives up the writes that this member lacks, and the revision rises by so much; any thread. */
     public CompletableFuture<Outcome> request(long revisionBump) {
-        return revisionBump < 1 || revisionBump > REVISION_BUMP_MAX
-                ? CompletableFuture.completedFuture(refusal("the revision must jump by 1 to " + REVISION_BUMP_MAX))
+        return revisionBump < 1 || revisionBump > JUMP_MAX
+                ? CompletableFuture.completedFuture(refusal("the revision must jump by 1 to " + JUMP_MAX))
                 : submit(new Command(false, revisionBump, new CompletableFuture<>()));
     }
 

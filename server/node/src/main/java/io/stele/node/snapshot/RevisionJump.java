@@ -8,6 +8,9 @@ import io.stele.settings.ClusterConfig;
  * that is known to have been issued</b>, and not from that of the state which continues. So no fencing token is issued
  * twice, and every watch ends at the compaction. The bump is the margin for the writes of which nothing is known. A
  * bump of 0 is the operator's request to keep the revision and the history.
+ *
+ * <p>A whole timeline may be unknown, as on a new host after the loss of all others. So {@linkplain #ofClock the clock}
+ * counts as a known revision too. It can only raise the result.
  */
 public final class RevisionJump {
     /** Stands for a known revision where there is none. */
@@ -15,7 +18,15 @@ public final class RevisionJump {
 
     private static final long STEP = ClusterConfig.REVISION_BUMP_DEFAULT;
 
+    /** More than a cluster can write, and little enough that a double holds the revision until the year 2255. */
+    private static final long REVISIONS_PER_MS = 1_000;
+
     private RevisionJump() {}
+
+    /** Rises faster than any cluster's revision, so a jump from here passes the timelines that began earlier. */
+    public static long ofClock(long epochMs) {
+        return Math.max(UNKNOWN, epochMs * REVISIONS_PER_MS);
+    }
 
     /** What to add to the {@code revision} of the state that continues. */
     public static long amount(long revision, long known, long bump) {
@@ -37,7 +48,7 @@ public final class RevisionJump {
      * @param bump the operator's; null for the default, with which a snapshot that undoes no known write keeps its
      *     revision, as in a migration
      * @param ofBackup the highest revision in the continuous backup that is restored, which all members read
-     * @param ofHost the highest revision that this member alone knows of
+     * @param ofHost the highest revision that this member alone knows of, for example from its clock
      */
     public record Restore(Long bump, long ofBackup, long ofHost, boolean hasPeers) {
         /** What to add to the restored revision. */
@@ -57,7 +68,10 @@ public final class RevisionJump {
             if (bump != null) {
                 return RevisionJump.amount(revision, known, bump);
             }
-            return ofBackup == UNKNOWN && known <= revision ? 0 : roundedAfter(known) - revision;
+            if (ofBackup == UNKNOWN && known <= revision) {
+                return 0;
+            }
+            return Math.max(roundedAfter(ofBackup), ofHost + STEP) - revision; // rounding would stop the clock
         }
 
         private long sharedAmount(long revision) {

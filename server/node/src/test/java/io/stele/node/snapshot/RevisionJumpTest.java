@@ -40,6 +40,27 @@ final class RevisionJumpTest {
         }
     }
 
+    /** Each host knows only the saved state and its clock. The clusters write up to 900,000 revisions a second. */
+    @Test
+    void shouldPassTimelinesThatHaveLeftNoTrace() {
+        for (long seed = 0; seed < 500; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            long saved = 1 + random.nextLong(10 * BILLION);
+            long nowMs = 1_700_000_000_000L + random.nextLong(1_000 * BILLION);
+            long issued = saved;
+            for (int round = 0; round < 8; round++) {
+                Long bump = random.nextBoolean() ? null : Long.valueOf(BILLION);
+                long ofBackup = bump == null ? saved : RevisionJump.UNKNOWN;
+                long reached = saved
+                        + new RevisionJump.Restore(bump, ofBackup, RevisionJump.ofClock(nowMs), false).amount(saved);
+                assertTrue(reached > issued + 1 && reached < 1L << 53, "seed " + seed);
+                long lifeMs = 1 + random.nextLong(random.nextBoolean() ? 60_000 : 30 * BILLION);
+                nowMs += lifeMs;
+                issued = reached + lifeMs * random.nextInt(901);
+            }
+        }
+    }
+
     /** Like an operator, who follows the advice of a refusal. */
     private static SortedSet<Long> restoreAll(long revision, Long bump, long ofBackup, long[] ofHosts) {
         SortedSet<Long> reached = new TreeSet<>();
