@@ -161,6 +161,14 @@ groups:
           summary: "{{ $labels.instance }} has no room for a snapshot, so it cannot be repaired. Compact, or add space."
           runbook_url: "file:///opt/stele/docs/recovery.md#stelenospaceforrepair"
 
+      - alert: SteleNoBackup
+        expr: max by (job) (stele_backup_enabled{job=~".*stele.*"}) == 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "No member of {{ $labels.job }} writes a continuous backup."
+          runbook_url: "file:///opt/stele/docs/recovery.md#stelenobackup"
+
       - alert: SteleBackupFailing
         expr: stele_backup_failing{job=~".*stele.*"} == 1 or stele_backup_lag_seconds{job=~".*stele.*"} > 60
         for: 5m

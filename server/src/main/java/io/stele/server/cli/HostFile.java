@@ -64,7 +64,12 @@ final class HostFile implements SettingsChange.Command {
 
     /** The host of a member that was started with these flags, and with this process's environment. */
     static Host startedWith(List<String> flags) {
-        return hostOf(parseWith(flags, today -> ServerOptions.defaults(System.getenv(), today)));
+        return hostOf(parseHere(flags));
+    }
+
+    /** Reads any command's arguments with this process's environment. */
+    static CommandLine parseHere(List<String> arguments) {
+        return parseWith(arguments, today -> ServerOptions.defaults(System.getenv(), today));
     }
 
     private static CommandLine parseWith(

@@ -5,8 +5,12 @@ import io.stele.server.host.FileAccess;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostChange;
 import io.stele.server.host.HostLifecycle;
+import io.stele.server.host.HostSettings;
 import io.stele.server.host.LocalAdmin;
 import io.stele.server.host.MemberLists;
+import io.stele.server.host.Preflight;
+import io.stele.server.host.ResumedBackup;
+import io.stele.server.host.SettingsChange;
 import io.stele.server.host.SystemdUnit;
 import io.stele.server.host.TokenStore;
 import io.stele.server.lifecycle.KnownRevision;
@@ -16,6 +20,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -139,7 +144,8 @@ final class HostRecoveryCommands {
             sortOptions = false,
             showEndOfOptionsDelimiterInUsageHelp = true,
             description = "Begin a new cluster on this host or pod from its continuous backup, or a snapshot."
-                    + " The host's present data is kept in a subdirectory.")
+                    + " The host's present data is kept in a subdirectory. A host without a backup goes on with the"
+                    + " one that it has restored.")
     static final class Restore implements Callable<Integer> {
         private int exitCode;
 
@@ -195,7 +201,27 @@ final class HostRecoveryCommands {
                     }
                 };
                 new HostChange(() -> file.tryEdits(host, service), change, verification, service::undoStop).run();
+                if (exitCode == 0 && !host.config().backup().isEnabled()) {
+                    resumeBackup(host, source.backupSettings(arguments));
+                }
                 return exitCode;
+            }
+        }
+
+        /** The cluster is back by now, so a backup that cannot be written does not fail the command. */
+        private void resumeBackup(Host host, Map<String, String> flags) {
+            if (flags.isEmpty() || host.directory() == null) {
+                file.warn("the cluster writes no continuous backup; set backup-dir on each host");
+                return;
+            }
+            try {
+                HostSettings settings = ResumedBackup.settings(file.path(), host, flags);
+                Preflight checks = new Preflight(file.describe(settings.text()), List.of(), file::print);
+                new SettingsChange(file, cluster.unit.of(file), checks, settings.text(), null).run(false);
+                file.print("The cluster backs up to " + flags.get("backup-dir") + ", as a new timeline.");
+            } catch (IOException | RuntimeException e) {
+                file.warn("the cluster is restored, but its backup was not set up: " + ErrorLine.messageOf(e)
+                        + "; set backup-dir with 'stele configure' before the other hosts join");
             }
         }
     }

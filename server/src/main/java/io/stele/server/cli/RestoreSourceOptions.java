@@ -1,5 +1,6 @@
 package io.stele.server.cli;
 
+import io.stele.backup.destination.BackupStorage;
 import io.stele.server.lifecycle.KnownRevision;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.ConfigException;
@@ -8,6 +9,8 @@ import io.stele.settings.ListenUrl;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -84,6 +87,27 @@ final class RestoreSourceOptions {
                 "--initial-cluster=" + member.name() + "=" + url,
                 "--initial-cluster-token=" + UUID.randomUUID()));
         return arguments;
+    }
+
+    /** The server's settings for the backup that these {@link #arguments} restore; none for a snapshot. */
+    Map<String, String> backupSettings(List<String> arguments) {
+        Map<String, String> settings = new TreeMap<>();
+        if (snapshot == null) {
+            List<CommandLine> commands =
+                    HostFile.parseHere(arguments).getParseResult().asCommandLineList();
+            for (OptionSpec option :
+                    commands.get(commands.size() - 1).getCommandSpec().options()) {
+                String flag = option.longestName().substring(2);
+                Object value = option.getValue();
+                if (flag.startsWith("backup-") && value != null) {
+                    settings.put(flag, HostFile.resolve(Path.of("").toAbsolutePath(), flag, value.toString()));
+                }
+            }
+            if (!BackupStorage.isUrl(settings.get("backup-dir"))) {
+                settings.remove("backup-s3-endpoint"); // it may come from the environment
+            }
+        }
+        return settings;
     }
 
     /** The flag with the highest revision of these sources and of the member's backup. */

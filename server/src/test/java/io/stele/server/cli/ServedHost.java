@@ -79,7 +79,7 @@ final class ServedHost implements SystemdUnit.Programs, AutoCloseable {
 
     Result stele(String... command) {
         List<String> arguments = new ArrayList<>(List.of(command));
-        arguments.add("--config-file=" + file());
+        arguments.add(1, "--config-file=" + file());
         StringWriter output = new StringWriter();
         PrintWriter out = new PrintWriter(output) {
             @Override
