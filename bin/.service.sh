@@ -16,6 +16,13 @@ case ${1:-} in
             chown -R "$user:" $state
         fi
         ;;
+    # As root. The record must outlast the data's disk. noclobber follows no link to a file.
+    started)
+        record=/etc/stele/stele.yaml.bootstrapped
+        if [[ -e $record || -L $record ]]; then exit; fi
+        (umask 022 && set -o noclobber && : >$record)
+        sync /etc/stele
+        ;;
     # As root, because other users may have no way to ask systemd. Notes that the member will not start again.
     purpose)
         jobs=$(systemctl list-jobs --full --no-legend)

@@ -8,6 +8,7 @@ listen-metrics-urls: http://10.0.0.1:2381
 
 initial-cluster: m1=https://10.0.0.1:2380,m2=https://10.0.0.2:2380,m3=https://10.0.0.3:2380
 initial-cluster-token: my-cluster
+# "new" counts until the service has started once, which it records in stele.yaml.bootstrapped beside this file.
 initial-cluster-state: new
 
 client-transport-security:

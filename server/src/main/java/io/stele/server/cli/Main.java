@@ -37,6 +37,7 @@ import io.stele.transport.tls.CheckedCertificates;
 import io.stele.transport.tls.TlsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -356,6 +357,9 @@ public final class Main implements Callable<Integer> {
 
     /** Applies the flags that concern the whole process, logs the start, and returns the member's configuration. */
     ServerConfig configure() {
+        if (options.earlierBootstrap() != null) {
+            command.findOption("--initial-cluster-state").setValue("existing");
+        }
         return options.toConfig(this::configureProcess);
     }
 
@@ -366,6 +370,14 @@ public final class Main implements Callable<Integer> {
         NativeLibraries.chooseDirectory(config.dataDirectory());
         logStart(config);
         options.warnings().forEach(log()::warn);
+        Path earlierBootstrap = options.earlierBootstrap();
+        if (earlierBootstrap != null && options.host().directory() == null) {
+            log().warn(
+                            "the data directory is empty, but this host has run a member before, so it only joins an"
+                                    + " existing cluster; check that its disk is mounted. To bootstrap a new, empty"
+                                    + " cluster, delete {}",
+                            earlierBootstrap);
+        }
         if (command.commandLine().getDefaultValueProvider() instanceof FlagDefaults defaults) {
             defaults.warnings().forEach(log()::warn);
         }

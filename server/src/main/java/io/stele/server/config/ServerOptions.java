@@ -230,7 +230,6 @@ public final class ServerOptions {
             names = "--config-file",
             paramLabel = "FILE",
             description = "YAML file with flag names as keys, in etcd's format.")
-    @SuppressWarnings("UnusedVariable") // here for the help and for unknown-flag checks; read before parsing
     private Path configFile;
 
     /** Checks everything. Throws {@link ConfigException} with one line that says what to do. */
@@ -247,6 +246,19 @@ public final class ServerOptions {
         HostDefaults.requireCores(threadingMode, Runtime.getRuntime().availableProcessors());
         onChecked.accept(config);
         return cluster.discover(name, config.cluster()) ? fromFlags() : config;
+    }
+
+    /**
+     * If the data directory is empty although the packaged service has run a member with this configuration, the file
+     * that records that; else null. Such a member has lost its disk or its mount, and must not bootstrap a cluster.
+     */
+    public Path earlierBootstrap() {
+        Path record = Path.of(configFile + ".bootstrapped");
+        return isSet(configFile) && Files.exists(record) && !hasData() ? record : null;
+    }
+
+    private boolean hasData() {
+        return Files.exists(dataDirectory().resolve("superblock"));
     }
 
     public HostOptions host() {
@@ -321,8 +333,7 @@ public final class ServerOptions {
         var advertise = advertiseClientUrls == null || advertiseClientUrls.isEmpty()
                 ? listen
                 : ListenUrl.parseClientList("--advertise-client-urls", advertiseClientUrls);
-        var config = new ServerConfig.Builder(
-                name, directory, cluster.toConfig(name, Files.exists(directory.resolve("superblock"))));
+        var config = new ServerConfig.Builder(name, directory, cluster.toConfig(name, hasData()));
         config.walDirectory = isSet(walDirectory) ? walDirectory : null;
         config.listenClientUrls = listen;
         config.advertiseClientUrls = advertise;
