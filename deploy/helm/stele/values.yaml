@@ -23,8 +23,10 @@ readReplicas: 0
 #   install   `helm install`
 #   always    also the one `helm upgrade` that changes the value to "always", to complete an installation that failed
 #   never     nothing; use it to install a release into which you restore a backup
-# To `helm template` and Argo CD every rendering is an installation: with them, change to "never" once the cluster runs.
 bootstrap: install
+# For `helm template` and Argo CD, which cannot tell an installation from a later rendering: they bootstrap only until
+# this time, such as "2030-01-31T12:00:00Z". It may be at most a day ahead. `helm install` does not need it.
+bootstrapUntil: ""
 
 # Secrets with the keys tls.crt, tls.key and ca.crt, as cert-manager writes them. A renewed certificate needs no
 # restart. Both certificates must be valid for *.NAME-headless.NAMESPACE.svc.cluster.local.

@@ -101,11 +101,22 @@ env:
 {{/* Not empty if this revision may bootstrap. "always" counts once, so that a forgotten value does no harm. */}}
 {{- define "stele.bootstraps" -}}
 {{- $previous := dig "data" "bootstrap" "" (lookup "v1" "ConfigMap" .Release.Namespace (include "stele.name" .)) -}}
-{{- if .Release.IsInstall -}}
+{{- if not (include "stele.hasHistory" .) -}}
+{{ if and .Values.bootstrapUntil (ne .Values.bootstrap "never") }}true{{ end }}
+{{- else if .Release.IsInstall -}}
 {{ if ne .Values.bootstrap "never" }}true{{ end }}
 {{- else if and (eq .Values.bootstrap "always") (ne $previous "always") -}}
 true
 {{- end -}}
+{{- end }}
+
+{{/* The permit of a rendering without a history. It expires, so that a forgotten value does no harm. */}}
+{{- define "stele.permitUntil" -}}
+{{- $until := mustToDate "2006-01-02T15:04:05Z07:00" .Values.bootstrapUntil | unixEpoch -}}
+{{- if gt (int64 $until) (now | dateModify "+24h" | unixEpoch | int64) -}}
+{{- fail "bootstrapUntil may be at most a day ahead: until then, a loss of all volumes can start an empty cluster" -}}
+{{- end -}}
+until-{{ $until }}
 {{- end }}
 
 {{/* Takes a list of the volume's name and the Secret's. */}}

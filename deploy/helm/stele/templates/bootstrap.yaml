@@ -1,7 +1,8 @@
 {{- /*
 A rollback creates an old revision's Job again, but does not repeat the hooks of its installation or upgrade. So the
 Job acts only with a permit, a ConfigMap that one hook creates and that any later operation deletes. It also
-expires, because a controller or a restore of the namespace may create the Job again.
+expires, because a controller or a restore of the namespace may create the Job again. Without a history there are
+no such hooks, and the permit is the value bootstrapUntil.
 */ -}}
 {{- $name := printf "%s-bootstrap" (include "stele.name" .) -}}
 {{- $bootstraps := include "stele.bootstraps" . -}}
@@ -21,9 +22,8 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
 {{- if $bootstraps }}
-{{- $job := dict "root" . "command" "bootstrap" "args" (list "--listen-url=http://0.0.0.0:2379") }}
+{{- $job := dict "root" . "command" "bootstrap" "args" (list "--listen-url=http://0.0.0.0:2379" "--require-permit") }}
 {{- if $hasHistory }}
-{{- $job = set $job "args" (append $job.args "--require-permit") }}
 {{- $job = set $job "env" (list (include "stele.optionalVariable" (list "STELE_BOOTSTRAP_PERMIT" $name $key) | fromYaml)) }}
 ---
 apiVersion: v1
@@ -38,6 +38,8 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation
 data:
   {{ $key }}: until-{{ now | dateModify "+30m" | unixEpoch }}
+{{- else }}
+{{- $job = set $job "env" (list (dict "name" "STELE_BOOTSTRAP_PERMIT" "value" (include "stele.permitUntil" .))) }}
 {{- end }}
 {{- $pod := include "stele.jobPod" $job }}
 ---

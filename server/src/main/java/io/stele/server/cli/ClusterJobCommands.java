@@ -130,7 +130,8 @@ final class ClusterJobCommands {
             ListenUrl listen = ListenUrl.parse("--listen-url", listenUrl);
             String refusal = BootstrapPermit.refusalOfJob(System.getenv("STELE_BOOTSTRAP_PERMIT"), Instant.now());
             if (requiresPermit && refusal != null) {
-                log("not bootstrapping: " + refusal + "; for a new, empty cluster, upgrade with bootstrap=always");
+                log("not bootstrapping: " + refusal + "; for a new, empty cluster, upgrade with bootstrap=always,"
+                        + " or with Argo CD or 'helm template' set bootstrapUntil");
                 return 0;
             }
             Surveyor surveyor = access.surveyor();

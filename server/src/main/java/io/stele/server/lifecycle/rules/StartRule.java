@@ -74,7 +74,8 @@ public final class StartRule {
         return new Decision(
                 Action.REPORT_EMPTY,
                 "the volume is empty and no member answers; only an installation bootstraps a cluster, and after a"
-                        + " loss of all volumes 'stele restore' brings it back"
+                        + " loss of all volumes 'stele restore' brings it back; Argo CD and 'helm template' bootstrap"
+                        + " only with the value bootstrapUntil"
                         + (silent.isEmpty() ? "" : "; cannot reach " + silent));
     }
 
