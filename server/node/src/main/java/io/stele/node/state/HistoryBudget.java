@@ -8,7 +8,10 @@ import io.stele.settings.ServerConfig;
 public final class HistoryBudget {
     private static final long BYTES_MAX = 8L << 30;
 
-    /** A repair needs two page files, each up to 1.5 times its data. The rest is for the WAL and the reserve. */
+    /**
+     * A repair needs the data twice. The rest is for what does not grow with the data, about 1 GiB with default flags:
+     * the WAL, the reserve, and the pages that wait for a checkpoint, which can double a small page file.
+     */
     private static final int DISK_SHARE = 5;
 
     /** Leaves room for the history that always stays, and for the writes during a step. */
