@@ -18,7 +18,7 @@
 # then still there, and must not be used.
 # The server and stelectl load only those jars that are also in their own list, lib/MODULE-jars.txt.
 #
-# Works through symbolic links, from any directory, on bash 4 and later.
+# Works through symbolic links, from any directory, on bash 4.1 and later.
 
 set -euo pipefail
 shopt -s extglob
@@ -190,6 +190,26 @@ stele_choose_options() {
     stele_user_flags+=(${stele_given[@]+"${stele_given[@]}"})
 }
 
+# Sets stele_user_arguments to the arguments that give stele_user_flags to one JVM. Every user can read a process's
+# arguments, and an option may hold a password. So the JVM reads them as a file of options, from a descriptor.
+stele_hide_options() {
+    local option text='' descriptor
+    stele_user_arguments=()
+    for option in ${stele_user_flags[@]+"${stele_user_flags[@]}"} @; do
+        if [[ $option != @* && -d /proc/self/fd ]]; then
+            option=${option//\\/\\\\} option=${option//\"/\\\"} option=${option//$'\n'/\\n} option=${option//$'\r'/\\r}
+            text+="\"$option\" "
+            continue
+        fi
+        # One file of options cannot name another. The last @ only ends the list.
+        if [[ -n $text ]]; then
+            exec {descriptor}<<<"$text"
+            stele_user_arguments+=("@/proc/self/fd/$descriptor") text=
+        fi
+        [[ $option == @ ]] || stele_user_arguments+=("$option")
+    done
+}
+
 # A user who may not delete an outdated archive starts without it, because the JVM refuses it.
 stele_discard_archive() { if [[ -f $stele_archive ]]; then rm -f "$stele_archive" 2>/dev/null || true; fi; }
 
@@ -256,9 +276,10 @@ stele_find_archive() {
         # The JVM archives the classes that the training run has loaded.
         if (
             if [[ ${stele_role:-} != command ]]; then stele_leave_members_options; fi
+            stele_hide_options
             "$stele_java" -XX:ArchiveClassesAtExit="$partial" "${stele_archive_flags[@]}" "${stele_flags[@]}" \
-                ${stele_user_flags[@]+"${stele_user_flags[@]}"} ${boot_flag:+"$boot_flag"} -cp "$classpath" "$main" \
-                "${STELE_TRAINING[@]}"
+                ${stele_user_arguments[@]+"${stele_user_arguments[@]}"} ${boot_flag:+"$boot_flag"} -cp "$classpath" \
+                "$main" "${STELE_TRAINING[@]}"
         ) </dev/null >/dev/null 2>&1 && [[ -s $partial ]]; then
             chmod a+r "$partial" && mv -f "$partial" "$archive" || true # the service has another user
         fi
@@ -294,7 +315,8 @@ stele_launch() {
     stele_order_classpath
     stele_archive_flags=()
     if [[ -n ${STELE_TRAINING+set} ]]; then stele_find_archive "$stele_main"; fi
+    stele_hide_options
     exec "$stele_java" ${stele_archive_flags[@]+"${stele_archive_flags[@]}"} "${stele_flags[@]}" \
-        ${stele_user_flags[@]+"${stele_user_flags[@]}"} -Dstele.home="$stele_root" \
+        ${stele_user_arguments[@]+"${stele_user_arguments[@]}"} -Dstele.home="$stele_root" \
         ${stele_boot_flag:+"$stele_boot_flag"} -cp "$stele_classpath" "$stele_main" "$@"
 }

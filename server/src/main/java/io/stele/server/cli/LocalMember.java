@@ -3,9 +3,12 @@ package io.stele.server.cli;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,11 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** A server as a child process, with this JVM's flags and class path; its output is forwarded line by line. */
 final class LocalMember {
     private static final Pattern TIMESTAMP =
             Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT(\\d\\d:\\d\\d:\\d\\d)\\S*Z +(INFO +)?");
+    private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 
     private final String name;
     private final Process process;
@@ -28,19 +33,37 @@ final class LocalMember {
         this.name = name;
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(argument -> !argument.startsWith("-agentlib") && !argument.startsWith("-javaagent"))
-                .toList());
+                .toList();
+        // Every user can read a process's arguments, and an option may hold a password.
+        boolean hidesOptions = Files.isDirectory(DESCRIPTORS);
+        command.addAll(hidesOptions ? List.of("@" + DESCRIPTORS.resolve("0")) : options);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
         command.addAll(flags);
         try {
             process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            try (OutputStream input = process.getOutputStream()) {
+                if (hidesOptions) {
+                    input.write(optionFile(options).getBytes(Charset.forName(System.getProperty("sun.jnu.encoding"))));
+                }
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         Thread reader = new Thread(() -> read(log), "log-" + name);
         reader.setDaemon(true);
         reader.start();
+    }
+
+    /** In the syntax of the {@code java} command's argument files. */
+    static String optionFile(List<String> options) {
+        return options.stream()
+                .map(option -> option.replaceAll("[\\\\\"]", "\\\\$0")
+                        .replace("\n", "\\n")
+                        .replace("\r", "\\r"))
+                .map(option -> '"' + option + "\"\n")
+                .collect(Collectors.joining());
     }
 
     private void read(Consumer<String> log) {

@@ -42,7 +42,13 @@ final class LauncherFlagsTest {
         write("tools/bin/java", """
                 #!/bin/sh
                 case $1 in -XX:ArchiveClassesAtExit=*) echo classes >"${1#*=}" && echo training >>calls ;; esac
-                printf '%s\\n' "$@"
+                printf '%s\\n' "$@" >>visible
+                for word; do
+                    case $word in
+                        @/proc/self/fd/*) xargs printf '%s\\n' <"${word#@}" ;;
+                        *) printf '%s\\n' "$word" ;;
+                    esac
+                done
                 """);
         write("tools/bin/mvn", """
                 #!/bin/sh
@@ -171,6 +177,49 @@ final class LauncherFlagsTest {
         assertTrue(
                 arguments.containsAll(List.of("-Dsite=far north", "-Da=b c", "-Dword=it's", "-Dlast=1")),
                 arguments::toString);
+    }
+
+    /** Covers the training run too, which the first start makes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"stele", "stele migrate", "stelectl watch", "stele-bench", "stele-sim"})
+    void shouldShowNoOptionOfTheUserAmongTheArguments(String command) throws Exception {
+        installJars();
+        write("options", "-Dfile=secret\n");
+        for (String name : List.of(
+                "JAVA_TOOL_OPTIONS",
+                "JDK_JAVA_OPTIONS",
+                "_JAVA_OPTIONS",
+                "STELE_JAVA_OPTS",
+                "STELE_COMMAND_JAVA_OPTS")) {
+            variables.put(name, "-Dfirst=secret @options -XX:VMOptionsFile=options -D" + name + "=secret");
+        }
+        String[] words = command.split(" ", -1);
+        assertTrue(launch(words[0], Arrays.copyOfRange(words, 1, words.length)).contains("-DSTELE_JAVA_OPTS=secret"));
+        String visible = Files.readString(root.resolve("visible"));
+        assertFalse(visible.contains("secret"), visible);
+    }
+
+    @Test
+    void shouldGiveARealJvmTheUsersOptionsUnchangedAndInOrder() throws Exception {
+        installJars();
+        write("lib/cds", ""); // no room for an archive, so no training run
+        write("options", "-Dfirst=2 -Dsecond=2\n");
+        variables.put("JAVA_HOME", System.getProperty("java.home"));
+        variables.put(
+                "STELE_COMMAND_JAVA_OPTS",
+                "-Dfirst=1 @options -Dsecond=3 '-Dodd=a \"b\" \\n #c\nd\\' -XshowSettings:properties --version");
+        String output = run(0, List.of(root + "/bin/stelectl"));
+        for (String line : List.of("first = 2\n", "second = 3\n", "odd = a \"b\" \\n #c\nd\\\n")) {
+            assertTrue(output.contains(line), output);
+        }
+    }
+
+    @Test
+    void shouldQuoteTheOptionsOfALocalMember() throws Exception {
+        String odd = "a \"b\" \\n #c\nd\\";
+        write("options", LocalMember.optionFile(List.of("-Dodd=" + odd, "-XshowSettings:properties", "--version")));
+        String output = run(0, List.of(System.getProperty("java.home") + "/bin/java", "@options"));
+        assertTrue(output.contains("odd = " + odd + "\n"), output);
     }
 
     @Test
