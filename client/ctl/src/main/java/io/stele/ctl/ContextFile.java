@@ -1,12 +1,11 @@
 package io.stele.ctl;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.stele.ctl.command.Invocation;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Octets;
+import io.stele.protocol.TextFile;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -22,7 +21,6 @@ final class ContextFile {
     static final String VARIABLE = "STELECTL_CONTEXT";
 
     private static final String OF_HOST = "/etc/stele/host/context";
-    private static final int LENGTH_MAX = 64 * 1024;
     private static final List<String> KEYS = List.of(Invocation.ENDPOINTS, "cacert", "cert", "key");
 
     private ContextFile() {}
@@ -69,17 +67,17 @@ final class ContextFile {
     }
 
     private static Map<String, String> read(Path file) {
-        byte[] content;
-        try (InputStream in = Files.newInputStream(file)) {
-            content = in.readNBytes(LENGTH_MAX + 1);
+        String[] lines;
+        try {
+            lines = TextFile.read(file).split("\n", -1);
         } catch (IOException e) {
-            throw invalid(file, e instanceof NoSuchFileException ? "no such file" : e.toString());
-        }
-        if (content.length > LENGTH_MAX) {
-            throw invalid(file, "it is longer than " + LENGTH_MAX + " bytes");
+            throw invalid(
+                    file,
+                    e instanceof NoSuchFileException
+                            ? "no such file"
+                            : e instanceof AccessDeniedException ? "permission denied" : e.getMessage());
         }
         Map<String, String> context = new HashMap<>();
-        String[] lines = new String(content, UTF_8).split("\n", -1);
         for (int i = 0; i < lines.length; i++) {
             String[] parts = lines[i].strip().split(":", 2);
             if (lines[i].isBlank() || parts[0].startsWith("#")) {

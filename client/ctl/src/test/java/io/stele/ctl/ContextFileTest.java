@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.ctl.text.CliException;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -57,6 +59,14 @@ class ContextFileTest {
             assertEquals("/k", resolve(file.toString(), given).get("key"));
         }
         assertEquals(Map.of(), resolve("none", Map.of()));
+    }
+
+    @Test
+    void shouldReadAFileAsWindowsSavesIt() throws IOException {
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            Files.writeString(file, "\uFEFFendpoints: https://a:1\r\n", charset);
+            assertEquals(Map.of("endpoints", "https://a:1"), resolve("", Map.of()));
+        }
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.stele.spring;
 
 import io.stele.client.ClientContext;
+import io.stele.protocol.TextFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -64,7 +64,7 @@ record ClientProperties(
 
     private String token() {
         try {
-            return Files.readString(tokenFile.toPath()).strip();
+            return TextFile.read(tokenFile.toPath()).strip();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read stele.token-file " + tokenFile, e);
         }

@@ -3,10 +3,10 @@ package io.stele.spring;
 import io.stele.client.ClientContext;
 import io.stele.client.ClientTls;
 import io.stele.client.Credentials;
+import io.stele.protocol.TextFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -127,7 +127,7 @@ public record SteleProperties(
         }
         try {
             return new Credentials(
-                    username, Files.readString(passwordFile.toPath()).replaceFirst("\\R\\z", ""));
+                    username, TextFile.read(passwordFile.toPath()).replaceFirst("\\R\\z", ""));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read stele.password-file " + passwordFile, e);
         }

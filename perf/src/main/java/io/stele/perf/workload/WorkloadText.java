@@ -1,11 +1,10 @@
 package io.stele.perf.workload;
 
 import io.stele.protocol.PrintableText;
+import io.stele.protocol.TextFile;
 import io.stele.settings.BoundedYaml;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +21,6 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.ReaderException;
-import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /** The YAML of a workload, as settings that know their lines. A nested name is joined with a dot. */
 final class WorkloadText {
@@ -72,13 +70,11 @@ final class WorkloadText {
 
     /** Text that is copied from a web page has no-break spaces, and SnakeYAML refuses a tab at the end of a line. */
     private String decode(byte[] bytes) {
-        StringWriter text = new StringWriter();
         try {
-            new UnicodeReader(new ByteArrayInputStream(bytes)).transferTo(text);
+            return TextFile.decode(bytes).replace('\u00A0', ' ').replaceAll("(?m)(?<!\\h)\\h++$", "");
         } catch (IOException e) {
-            throw new IllegalArgumentException(source + ": it is not UTF-8 text", e);
+            throw new IllegalArgumentException(source + ": " + e.getMessage(), e);
         }
-        return text.toString().replace('\u00A0', ' ').replaceAll("(?m)(?<!\\h)\\h++$", "");
     }
 
     private void readSection(String section, Node node) {

@@ -2,11 +2,11 @@ package io.stele.settings;
 
 import io.netty.util.NetUtil;
 import io.stele.protocol.PrintableText;
+import io.stele.protocol.TextFile;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -19,7 +19,6 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
  * The content of {@code --user-limits-file}.
@@ -53,8 +52,9 @@ public record UserLimits(Limit fallback, Map<String, Limit> users, Map<String, L
 
     /** Throws {@link ConfigException} with one line that says what is wrong, and where. */
     public static UserLimits read(Path file) {
-        try (Reader reader = new UnicodeReader(Files.newInputStream(file))) {
-            Node root = BoundedYaml.composer(reader, VALUES_MAX).getSingleNode();
+        try {
+            Node root = BoundedYaml.composer(new StringReader(TextFile.read(file)), VALUES_MAX)
+                    .getSingleNode();
             Map<String, Node> sections = entries(root, List.of("default", "users", "addresses"));
             Limit fallback = limit(sections.get("default"), Limit.NONE);
             Map<String, Limit> users = new HashMap<>();

@@ -1,5 +1,6 @@
 package io.stele.server.cli;
 
+import io.stele.protocol.TextFile;
 import io.stele.server.directory.SetAside;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostChange;
@@ -11,16 +12,13 @@ import io.stele.server.host.Preflight;
 import io.stele.server.host.SystemdUnit;
 import io.stele.server.host.TrialHandshakes;
 import io.stele.settings.ConfigException;
-import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.yaml.snakeyaml.reader.UnicodeReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -181,10 +179,7 @@ final class JoinCommand implements Callable<Integer> {
             return JoinToken.parse(tokenText.strip());
         }
         try (InputStream in = tokenFile.equals("-") ? System.in : Files.newInputStream(Path.of(tokenFile))) {
-            StringWriter text = new StringWriter();
-            new UnicodeReader(new ByteArrayInputStream(in.readNBytes(Character.BYTES * JoinToken.LENGTH_MAX)))
-                    .transferTo(text);
-            return JoinToken.parse(text.toString().strip().replaceFirst("^stele join ", ""));
+            return JoinToken.parse(TextFile.read(in).strip().replaceFirst("^stele join ", ""));
         } catch (IOException e) {
             throw new ConfigException("--token-file: cannot read '" + tokenFile + "': "
                     + (e instanceof NoSuchFileException ? "no such file" : e));

@@ -1,15 +1,13 @@
 package io.stele.server.config;
 
 import io.stele.protocol.PrintableText;
+import io.stele.protocol.TextFile;
 import io.stele.settings.BoundedYaml;
 import io.stele.settings.ConfigException;
 import java.io.IOException;
-import java.io.Reader;
 import java.io.StringReader;
 import java.math.BigDecimal;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +31,6 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.reader.UnicodeReader;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -63,7 +60,6 @@ final class ConfigFile {
     private static final Set<String> LOG =
             Set.of("log-format", "log-outputs", "enable-log-rotation", "log-rotation-config-json");
 
-    private static final int LENGTH_MAX = 3 * 1024 * 1024;
     /** There are about 200 flags. */
     private static final int VALUES_MAX = 10_000;
 
@@ -108,17 +104,8 @@ final class ConfigFile {
     }
 
     static String readText(String path) {
-        try (Reader reader = new UnicodeReader(Files.newInputStream(Path.of(path)))) {
-            char[] chunk = new char[4096];
-            StringBuilder text = new StringBuilder();
-            for (int count = reader.read(chunk); count >= 0; count = reader.read(chunk)) {
-                if (text.append(chunk, 0, count).length() > LENGTH_MAX) {
-                    throw new IOException("it is too long");
-                }
-            }
-            return text.toString();
-        } catch (CharacterCodingException e) {
-            throw new ConfigException("--config-file: cannot read '" + path + "': it is not UTF-8 text");
+        try {
+            return TextFile.read(Path.of(path));
         } catch (IOException e) {
             String cause = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
             throw new ConfigException("--config-file: cannot read '" + path + "': "

@@ -1,8 +1,10 @@
 package io.stele.server.host;
 
+import io.stele.protocol.TextFile;
 import io.stele.transport.tls.CertificateFiles;
 import io.stele.transport.tls.Pem;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +30,7 @@ public final class Contexts {
     /** Whether the user has a context that {@link #updateForUser} has written. */
     static boolean isFromHost(Host host, SystemUser user) throws IOException {
         return Files.exists(fileOf(user))
-                && FileAccess.use(fileOf(user), path -> Files.readAllLines(path))
+                && FileAccess.use(fileOf(user), Contexts::lines)
                         .contains("cert: " + host.directory().admin().certFile());
     }
 
@@ -49,8 +51,8 @@ public final class Contexts {
 
     /** Adds the missing lines. It names only the local member, as {@code snapshot save} takes one endpoint. */
     private static boolean update(Path file, Owner owner, Host host, Path key) throws IOException {
-        List<String> lines = new ArrayList<>(FileAccess.<List<String>>use(
-                file, path -> Files.isRegularFile(path) ? Files.readAllLines(path) : List.of()));
+        List<String> lines = new ArrayList<>(
+                FileAccess.<List<String>>use(file, path -> Files.isRegularFile(path) ? lines(path) : List.of()));
         String endpoints = "endpoints: " + host.clientUrl();
         List<String> others = otherNames(host);
         lines.replaceAll(line -> line.startsWith("endpoints:") && !isOperators(line, others) ? endpoints : line);
@@ -66,6 +68,16 @@ public final class Contexts {
         return owner.update(file, String.join("\n", lines) + "\n", Owner.PRIVATE);
     }
 
+    private static List<String> lines(Path file) throws IOException {
+        try {
+            return TextFile.read(file).lines().map(String::strip).toList();
+        } catch (FileSystemException e) {
+            throw e; // it names the file
+        } catch (IOException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
+    }
+
     /** Only an operator writes several endpoints, or one with another name. */
     private static boolean isOperators(String endpoints, List<String> otherNames) {
         return endpoints.contains(",")
@@ -79,7 +91,7 @@ public final class Contexts {
     private static List<String> otherNames(Host host) throws IOException {
         List<String> names = new ArrayList<>(Host.items(host.flag("host-san")));
         if (Files.exists(host.directory().names())) {
-            names.addAll(Files.readAllLines(host.directory().names()));
+            names.addAll(Host.items(String.join(",", lines(host.directory().names()))));
         }
         if (host.isSetUp()) {
             host.members().forEach(member -> names.add(member.peerUrls().get(0).host()));

@@ -1,7 +1,6 @@
 package io.stele.server.host;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.stele.protocol.TextFile;
 import io.stele.server.config.ConfigText;
 import io.stele.server.directory.DataDirectory;
 import io.stele.storage.wal.Superblock;
@@ -79,7 +78,7 @@ public final class Convergence {
             keepOwnNames(host, List.of(directory.member().certFile()));
             List<String> names = new ArrayList<>(host.certificateNames());
             try (InputStream own = Files.newInputStream(directory.names(), LinkOption.NOFOLLOW_LINKS)) {
-                names.addAll(Host.items(new String(own.readAllBytes(), UTF_8).replace('\n', ',')));
+                names.addAll(Host.items(TextFile.read(own).replaceAll("\\R", ",")));
             }
             if (host.isKeyless()) {
                 if (new KeylessClient(host).renewIfDue(names, isStarting)) {

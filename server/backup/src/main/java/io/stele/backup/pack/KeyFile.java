@@ -16,6 +16,7 @@ import io.stele.backup.IoFailures;
 import io.stele.backup.KeyRing;
 import io.stele.protocol.DurableFiles;
 import io.stele.protocol.PrivateFiles;
+import io.stele.protocol.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -33,8 +34,6 @@ import java.util.Map;
  * that name it.
  */
 public final class KeyFile {
-    private static final int LENGTH_MAX = 1 << 20;
-
     /** How the file is reached. A command of root reaches it with the rights that its directory calls for. */
     public interface Access {
         Access DIRECT = new Access() {};
@@ -136,7 +135,7 @@ public final class KeyFile {
     synchronized void refresh() throws IOException {
         String current;
         try (InputStream in = access.open(path)) {
-            current = new String(in.readNBytes(LENGTH_MAX), UTF_8);
+            current = TextFile.read(in);
         } catch (IOException e) {
             String problem = IoFailures.describe(e);
             throw new IOException(

@@ -1,5 +1,7 @@
 package io.stele.backup.s3;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.stele.backup.IoFailures;
 import io.stele.backup.RefusedException;
 import java.io.ByteArrayInputStream;
@@ -135,8 +137,11 @@ final class Connections {
     private static SSLSocketFactory trusting(byte[] pem) throws IOException, GeneralSecurityException {
         KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
         authorities.load(null, null);
+        // The JDK overlooks a certificate after a byte order mark. ISO 8859-1 keeps all other bytes as they are.
+        byte[] plain =
+                new String(pem, ISO_8859_1).replace("\u00EF\u00BB\u00BF-", "-").getBytes(ISO_8859_1);
         for (Certificate each :
-                CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem))) {
+                CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(plain))) {
             authorities.setCertificateEntry("ca" + authorities.size(), each);
         }
         if (authorities.size() == 0) {
