@@ -80,11 +80,11 @@ end_process "$rescue"
 
 page docs/operate.md#add-a-member
 omit_by_hand stelectl
-run 'stele token' '^stele join stele1_'
+run 'stele token' '^stele join --token-file - <<< stele1_'
 
 page docs/operate.md#replace-a-member
 omit_by_hand stelectl
-run 'stele replace' '^stele join stele1_'
+run 'stele replace' '^stele join --token-file - <<< stele1_'
 
 page docs/security.md#replace-the-ca
 cp /etc/stele/host/ca.crt old-ca.crt

@@ -53,10 +53,9 @@ final class HostCredentialCommands {
         void print(HostFile file, Host host, long replacedId, boolean isForReplica) throws IOException {
             JoinRole role = isForStandby ? JoinRole.STANDBY : isForReplica ? JoinRole.REPLICA : JoinRole.VOTER;
             Duration validity = ttl == null ? HostFile.TOKEN_TTL : HostFile.duration("--ttl", ttl);
-            file.print("stele join "
-                    + new TokenStore(host.directory())
-                            .issue(host.peerUrl(), Instant.now(), validity, replacedId, role)
-                            .encode());
+            file.print(new TokenStore(host.directory())
+                    .issue(host.peerUrl(), Instant.now(), validity, replacedId, role)
+                    .command());
         }
     }
 

@@ -352,10 +352,10 @@ final class HostFile implements SettingsChange.Command {
                     + " hours:");
         }
         for (int i = 0; i < count; i++) {
-            print("  stele join "
+            print("  "
                     + new TokenStore(host.directory())
                             .issue(host.peerUrl(), Instant.now(), TOKEN_TTL, 0, JoinRole.VOTER)
-                            .encode());
+                            .command());
         }
     }
 }

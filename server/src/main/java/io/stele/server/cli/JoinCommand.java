@@ -36,7 +36,8 @@ final class JoinCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "TOKEN",
-            description = "From 'stele init', 'stele token' or 'stele replace'.")
+            description = "From 'stele init', 'stele token' or 'stele replace'. Other users can see it here,"
+                    + " so prefer --token-file.")
     private String tokenText;
 
     @Option(
@@ -176,10 +177,10 @@ final class JoinCommand implements Callable<Integer> {
             throw new ConfigException("give either a token or --token-file; 'stele token' on a member prints one");
         }
         if (tokenText != null) {
-            return JoinToken.parse(tokenText.strip());
+            return JoinToken.parse(tokenText);
         }
         try (InputStream in = tokenFile.equals("-") ? System.in : Files.newInputStream(Path.of(tokenFile))) {
-            return JoinToken.parse(TextFile.read(in).strip().replaceFirst("^stele join ", ""));
+            return JoinToken.parse(TextFile.read(in));
         } catch (IOException e) {
             throw new ConfigException("--token-file: cannot read '" + tokenFile + "': "
                     + (e instanceof NoSuchFileException ? "no such file" : e));

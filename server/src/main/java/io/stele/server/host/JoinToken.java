@@ -24,6 +24,10 @@ public record JoinToken(ListenUrl issuer, String pin, String secret) {
     public static final int LENGTH_MAX = 1024;
 
     private static final String PREFIX = "stele1_";
+
+    /** Every user can read a process's arguments, so the shell passes the token on standard input. */
+    private static final String COMMAND = "stele join --token-file - <<< ";
+
     private static final int PIN_LENGTH = 32;
     private static final int SECRET_LENGTH = 16;
     private static final int URL_OFFSET = PIN_LENGTH + SECRET_LENGTH;
@@ -34,8 +38,9 @@ public record JoinToken(ListenUrl issuer, String pin, String secret) {
         return new JoinToken(issuer, pin, HexFormat.of().formatHex(secret));
     }
 
-    /** Its errors never quote the text. */
-    public static JoinToken parse(String text) {
+    /** Takes a token, or the join command that any release has printed. Its errors never quote the text. */
+    public static JoinToken parse(String given) {
+        String text = given.strip().replaceFirst("^(" + COMMAND + "|stele join )", "");
         if (!text.startsWith(PREFIX)) {
             throw new ConfigException("this is not a join token; 'stele token' on a member prints one");
         }
@@ -58,6 +63,11 @@ public record JoinToken(ListenUrl issuer, String pin, String secret) {
         bytes.put(HexFormat.of().parseHex(pin + secret)).put(url);
         bytes.putInt(checksum(bytes.array()));
         return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
+    }
+
+    /** The command that admits a host with this token. */
+    public String command() {
+        return COMMAND + encode();
     }
 
     /** Names the token without giving it away. */

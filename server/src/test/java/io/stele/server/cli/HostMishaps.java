@@ -96,7 +96,7 @@ final class HostMishaps implements AutoCloseable {
                             ? List.of("init")
                             : List.of(
                                     "join",
-                                    own().stele("token").output().strip().replace("stele join ", "")));
+                                    own().stele("token").output().strip().replaceFirst("(?s).* ", "")));
             command.addAll(List.of(
                     "--name=" + name,
                     "--address=127.0.0.1",

@@ -28,7 +28,7 @@ class HostRecordTest {
                 first.start();
                 String token = CommandRun.of(base, "token --config-file=~/m1/stele.yaml")
                         .succeeded();
-                setUp("m" + count, token.strip().replaceFirst("(?s).*stele (?=join)", ""));
+                setUp("m" + count, token.strip().replaceFirst("(?s).* ", "join "));
             }
 
             assertEquals(count, first.host().members().size());

@@ -260,7 +260,7 @@ class HostSeedsTest {
     private List<String> withToken(List<String> command) {
         List<String> all = new ArrayList<>(command);
         if (command.get(0).equals("join")) {
-            all.add(run(issuer, List.of("token"), -1).strip().replace("stele join ", ""));
+            all.add(run(issuer, List.of("token"), -1).strip().replaceFirst("(?s).* ", ""));
         }
         return all;
     }

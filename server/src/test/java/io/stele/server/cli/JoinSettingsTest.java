@@ -157,7 +157,7 @@ class JoinSettingsTest {
         return CommandRun.of(base, "token --config-file=~/m1/stele.yaml")
                 .succeeded()
                 .strip()
-                .replaceFirst("(?s).*stele (?=join)", "");
+                .replaceFirst("(?s).* ", "join ");
     }
 
     private static CommandRun setUp(String name, String command) throws IOException {

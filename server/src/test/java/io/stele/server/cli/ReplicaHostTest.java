@@ -223,7 +223,7 @@ class ReplicaHostTest {
     }
 
     private String token(String... command) {
-        return run(voter, command).strip().replaceFirst("(?s).*stele join ", "");
+        return run(voter, command).strip().replaceFirst("(?s).* ", "");
     }
 
     private String setUp(ServedHost host, String... command) throws IOException {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Program;
 import io.stele.harness.Tier;
 import io.stele.machine.record.MemberRecord;
 import io.stele.protocol.Secrets;
@@ -21,6 +22,8 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -195,6 +198,18 @@ class JoinAdmissionTest {
     void shouldNameHostsApartBeforeTheyHaveStarted() throws IOException {
         assertEquals("host", admit(issue(0), "a", 3, NOW).name());
         assertEquals("host-2", admit(issue(0), "b", 4, NOW).name());
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldPrintACommandThatKeepsTheTokenOutOfItsArguments() throws Exception {
+        JoinToken token = issue(0);
+        String script = "stele() { echo \"$*\"; cat; }; " + token.command() + " --set-aside";
+        assertEquals(
+                List.of("join --token-file - --set-aside", token.encode()),
+                Program.of("bash").output("-c", script).lines().toList());
+        assertEquals(token, JoinToken.parse(token.command() + "\r\n"));
+        assertEquals(token, JoinToken.parse("stele join " + token.encode()));
     }
 
     @Test
