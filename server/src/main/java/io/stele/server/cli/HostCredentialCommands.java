@@ -17,6 +17,8 @@ import io.stele.server.host.SystemUser;
 import io.stele.server.host.TokenStore;
 import io.stele.settings.ConfigException;
 import io.stele.transport.tls.CertificateFiles;
+import io.stele.transport.tls.Certificates;
+import io.stele.transport.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,9 +171,7 @@ final class HostCredentialCommands {
                 description = "Lifetime of the certificate (default: ${DEFAULT-VALUE}).")
         private String validity;
 
-        @Option(
-                names = "--browser",
-                description = "Instead, write ca.crt and USER.p12, with which a web browser signs in to /ui.")
+        @Option(names = "--browser", description = "Instead, write USER.p12, with which a web browser signs in to /ui.")
         private boolean isForBrowser;
 
         @Option(names = "--force", description = "Create a deleted user again, whose old certificates then work too.")
@@ -266,14 +266,14 @@ final class HostCredentialCommands {
             SystemUser caller = SystemUser.behindSudo();
             (caller == null ? Owner.CALLER : caller.owner()).createDirectories(directory, Owner.PRIVATE_DIRECTORY);
             Owner owner = Owner.of(directory);
-            owner.write(
-                    directory.resolve("ca.crt"),
-                    Files.readString(host.directory().caCertificate()),
-                    Owner.PUBLIC);
             if (isForBrowser) {
                 issueForBrowser(host, ca, directory, owner, lifetime);
                 return;
             }
+            owner.write(
+                    directory.resolve("ca.crt"),
+                    Files.readString(host.directory().caCertificate()),
+                    Owner.PUBLIC);
             CertificateFiles files = filesIn(directory);
             X509Certificate issued = ca.issueClient(files, owner, user, lifetime);
             Contexts.write(directory.resolve("context"), owner, endpoints, Path.of("ca.crt"), filesIn(Path.of("")));
@@ -281,6 +281,7 @@ final class HostCredentialCommands {
                     + issued.getNotAfter().toInstant() + ", with its key, ca.crt and context.");
         }
 
+        /** A browser would trust the CA for every site, and each voter has its key. So it trusts one certificate. */
         private void issueForBrowser(Host host, ClusterCa ca, Path directory, Owner owner, Duration lifetime)
                 throws IOException {
             byte[] random = new byte[PASSWORD_BYTES];
@@ -290,10 +291,15 @@ final class HostCredentialCommands {
             X509Certificate issued = ca.issueBrowser(bundle, owner, user, lifetime, password.toCharArray());
             file.print("Wrote a browser certificate, valid until "
                     + issued.getNotAfter().toInstant() + ".");
-            file.print("1. In the browser's certificate settings, trust " + directory.resolve("ca.crt")
-                    + " as an authority.");
-            file.print("2. Import " + bundle + " as your certificate, with the password " + password);
-            file.print("3. Open " + host.clientUrl() + "/ui");
+            file.print("1. Import " + bundle + " as your certificate, with the password " + password);
+            file.print("2. Open " + host.clientUrl() + "/ui");
+            Path served = host.config().clientTls().certFile();
+            if (served != null) {
+                file.print("3. When the browser warns, go on only if the certificate's SHA-256 fingerprint is");
+                file.print("   "
+                        + Certificates.fingerprint(
+                                FileAccess.read(served, Pem::certificates).get(0)));
+            }
         }
     }
 }

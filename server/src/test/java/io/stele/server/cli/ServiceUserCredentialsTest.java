@@ -6,8 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stele.server.host.HostPorts;
 import io.stele.server.host.Owner;
+import io.stele.transport.tls.Pem;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +47,12 @@ class ServiceUserCredentialsTest {
             String key = Files.readString(roots.resolve("client/root.key"));
             succeeds.accept(certificate);
             assertEquals(key, Files.readString(roots.resolve("client/root.key")));
+
+            String steps = host.stele("certificate", "root", "--browser", "--out=" + roots.resolve("browser")).output();
+            byte[] served = Pem.certificates(services.resolve("host/member.crt")).get(0).getEncoded();
+            String fingerprint = HexFormat.of().withUpperCase().formatHex(MessageDigest.getInstance("SHA-256").digest(served));
+            assertTrue(steps.replace(":", "").contains(fingerprint), steps);
+            assertEquals(List.of(roots.resolve("browser/root.p12")), Owner.entries(roots.resolve("browser")));
 
             succeeds.accept(CompanyCa.create(roots, null).replaceCa());
             succeeds.accept(certificate);

@@ -4,6 +4,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -14,6 +15,7 @@ import java.security.interfaces.RSAKey;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -138,6 +140,17 @@ public final class Certificates {
                 ? "certificate without a subject (serial "
                         + certificate.getSerialNumber().toString(16) + ")"
                 : "certificate \"" + subject + "\"";
+    }
+
+    /** The SHA-256 fingerprint, as browsers and OpenSSL show it. */
+    public static String fingerprint(X509Certificate certificate) {
+        try {
+            return HexFormat.ofDelimiter(":")
+                    .withUpperCase()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
+        } catch (GeneralSecurityException e) {
+            throw new TlsException("cannot encode " + describe(certificate), e);
+        }
     }
 
     /** Why the certificate is not valid now; null if it is. */
