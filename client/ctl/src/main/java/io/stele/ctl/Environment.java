@@ -23,8 +23,10 @@ final class Environment {
     private static final String PREFIX = "STELECTL_";
 
     private static final String ETCDCTL_PREFIX = "ETCDCTL_";
-    private static final List<String> OUTPUT_FLAGS =
-            List.of(Invocation.WRITE_OUT, Invocation.HEX, CommandLine.HELP, "debug");
+    /** They say nothing about a cluster. */
+    private static final List<String> GENERAL_FLAGS =
+            List.of(Invocation.WRITE_OUT, Invocation.HEX, Invocation.DIAL_TIMEOUT, Invocation.COMMAND_TIMEOUT);
+
     private static final List<String> LOGIN_FLAGS = List.of("user", "password", "auth-jwt-token");
 
     private Environment() {}
@@ -67,7 +69,7 @@ final class Environment {
     }
 
     /**
-     * etcdctl's variables fill in connection flags that are not set otherwise. If their endpoints or their domain are
+     * etcdctl's variables fill in the flags that are not set otherwise. If their endpoints or their domain are
      * overridden they describe another cluster, whose credentials must not be sent to this one.
      */
     private static void addEtcdctlValues(Map<String, String> environment, Map<String, String> values) {
@@ -78,9 +80,7 @@ final class Environment {
             isNamed |= !theirs.isEmpty();
             differs |= !values.getOrDefault(flag, theirs).equals(theirs);
         }
-        if (isNamed && differs) {
-            return;
-        }
+        boolean isOtherCluster = isNamed && differs;
         boolean isOtherUser = values.containsKey("auth-jwt-token")
                 || (values.containsKey("user")
                         && (environment.containsKey(ETCDCTL_PREFIX + "USER")
@@ -88,8 +88,9 @@ final class Environment {
         for (Flag flag : CommandTable.ROOT.flags()) {
             String name = variable(ETCDCTL_PREFIX, flag.name());
             String value = environment.getOrDefault(name, "");
-            boolean isSkipped =
-                    OUTPUT_FLAGS.contains(flag.name()) || (isOtherUser && LOGIN_FLAGS.contains(flag.name()));
+            boolean isSkipped = flag.name().equals(CommandLine.HELP)
+                    || (isOtherCluster && !GENERAL_FLAGS.contains(flag.name()))
+                    || (isOtherUser && LOGIN_FLAGS.contains(flag.name()));
             if (!value.isEmpty() && !isSkipped && !values.containsKey(flag.name())) {
                 values.put(flag.name(), checked(flag, name, Octets.utf8(value)));
             }

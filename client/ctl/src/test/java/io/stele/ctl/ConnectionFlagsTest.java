@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.ctl.command.CliContext;
+import io.stele.ctl.command.CommandLine;
 import io.stele.ctl.command.Connection;
+import io.stele.ctl.command.Flag;
 import io.stele.ctl.command.Security;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Console;
@@ -15,6 +17,7 @@ import io.stele.ctl.text.Words;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,9 +71,7 @@ final class ConnectionFlagsTest {
                 "ETCDCTL_CACERT",
                 "ca.pem",
                 "ETCDCTL_API",
-                "3",
-                "ETCDCTL_WRITE_OUT",
-                "json");
+                "3");
         assertEquals(List.of("a", "b"), login(environment, "put k v"));
         assertEquals("OK\n", out.toString(UTF_8));
         assertEquals(List.of("x:1"), endpoints);
@@ -79,6 +80,37 @@ final class ConnectionFlagsTest {
         assertEquals(List.of("c", "d"), login(environment, "get k --user c:d"));
         assertEquals(0, run(environment, "get k --endpoints y:1"));
         assertEquals(Security.NONE, security);
+    }
+
+    @Test
+    void shouldPrintAsEtcdctlVariablesSayForAnyCluster() {
+        Map<String, String> environment = Map.of("ETCDCTL_ENDPOINTS", "x:1", "ETCDCTL_WRITE_OUT", "json");
+        for (String command : List.of("put k v", "put k v --endpoints y:1")) {
+            out.reset();
+            assertEquals(0, run(environment, command));
+            assertTrue(out.toString(UTF_8).startsWith("{\"header\""), out.toString(UTF_8));
+        }
+        out.reset();
+        assertEquals(0, run(Map.of("ETCDCTL_WRITE_OUT", "json", "ETCDCTL_HEX", "true"), "get k -w simple"));
+        assertEquals("\\x6b\n\\x76\n", out.toString(UTF_8));
+    }
+
+    @Test
+    void shouldTakeTheEtcdctlVariableOfEveryGlobalFlag() {
+        CommandLine line = CommandLine.parse(CommandTable.ROOT, List.of("version"));
+        for (Flag flag : CommandTable.ROOT.flags()) {
+            String name = "ETCDCTL_" + flag.name().toUpperCase(Locale.ROOT).replace('-', '_');
+            String value = flag.kind() == Flag.Kind.DURATION ? "1s" : "1";
+            assertEquals(
+                    flag.name().equals(CommandLine.HELP) ? Map.of() : Map.of(flag.name(), value),
+                    Environment.values(Map.of(name, value, "STELECTL_CONTEXT", "none"), line, Console.standard()));
+        }
+    }
+
+    @Test
+    void shouldTakeTheRangeOfAWatchFromEtcdctlVariables() {
+        assertEquals(CliException.BAD_ARGUMENTS, run(Map.of("ETCDCTL_WATCH_RANGE_END", "z"), "watch"));
+        assertTrue(out.toString(UTF_8).contains("WATCH_RANGE_END=\"z\""), out.toString(UTF_8));
     }
 
     @Test

@@ -32,7 +32,7 @@ public final class Help {
         invocation.console().println("The following options can be passed to any command:\n");
         flags(invocation.console(), invocation.root().flags());
         invocation.console().println("\nEach option has an environment variable, such as STELECTL_DIAL_TIMEOUT.");
-        invocation.console().println("Connection options also fall back to etcdctl's, such as ETCDCTL_CACERT.");
+        invocation.console().println("Options also fall back to etcdctl's, such as ETCDCTL_CACERT.");
         return 0;
     }
 

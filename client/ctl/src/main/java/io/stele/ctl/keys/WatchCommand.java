@@ -52,8 +52,11 @@ public final class WatchCommand {
         environmentEnd = variable(RANGE_END);
     }
 
+    /** etcdctl's two variables apply only together, so that they never widen a watch of the other pair. */
     private String variable(String name) {
-        return Octets.utf8(invocation.runner().context().environment().getOrDefault(name, ""));
+        Map<String, String> environment = invocation.runner().context().environment();
+        boolean hasOwn = VARIABLES.stream().anyMatch(environment::containsKey);
+        return Octets.utf8(environment.getOrDefault(hasOwn ? name : name.replace("STELECTL_", "ETCDCTL_"), ""));
     }
 
     /** The flags that an interactive line may have too. */
