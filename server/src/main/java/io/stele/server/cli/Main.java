@@ -9,6 +9,7 @@ import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.server.MemberRejectedException;
 import io.stele.server.Server;
 import io.stele.server.WalDamageException;
+import io.stele.server.config.DefaultDataDirectory;
 import io.stele.server.config.EtcdFlags;
 import io.stele.server.config.FlagDefaults;
 import io.stele.server.config.FlagValues;
@@ -339,6 +340,7 @@ public final class Main implements Callable<Integer> {
         ServerConfig config = configure();
         CountDownLatch ended = new CountDownLatch(1);
         try {
+            DefaultDataDirectory.claim(config.name(), config.dataDirectory());
             settings.recovers(pod != null && config.cluster().forcesNew()); // a pod has the flag only for a request
             while (true) {
                 int code = options.host().directory() == null

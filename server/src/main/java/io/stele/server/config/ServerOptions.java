@@ -37,8 +37,8 @@ public final class ServerOptions {
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "Directory for the WAL and the page store (default: stele.data if that exists or the"
-                    + " member has the default name, else NAME.stele).")
+            description = "Directory for the WAL and the page store (default: NAME.stele, but stele.data for the"
+                    + " default name, or if a restore or an earlier release has left that).")
     private Path givenDataDirectory;
 
     @Option(

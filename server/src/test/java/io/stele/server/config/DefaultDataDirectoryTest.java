@@ -37,6 +37,23 @@ final class DefaultDataDirectoryTest {
     }
 
     @Test
+    void shouldLeaveTheDirectoryOfAnUnnamedMemberToIt() throws IOException {
+        Path common = DefaultDataDirectory.of("default", here);
+        DefaultDataDirectory.claim("default", common);
+        assertEquals(here.resolve("m2.stele"), Files.createDirectory(DefaultDataDirectory.of("m2", here)));
+        assertEquals(here.resolve("m2.stele"), DefaultDataDirectory.of("m2", here));
+        assertEquals(common, DefaultDataDirectory.of("default", here));
+    }
+
+    @Test
+    void shouldClaimNoDirectoryThatMayHoldANamedMember() throws IOException {
+        Path common = here.resolve("stele.data");
+        DefaultDataDirectory.claim("m1", common);
+        DefaultDataDirectory.claim("default", Files.createDirectory(common));
+        assertEquals(common, DefaultDataDirectory.of("m1", here));
+    }
+
+    @Test
     void shouldNotGuessBetweenTwoDirectories() throws IOException {
         Files.createDirectory(here.resolve("stele.data"));
         Files.createDirectory(here.resolve("m1.stele"));
