@@ -111,7 +111,7 @@ final class FrontEndOptions {
             defaultValue = "",
             paramLabel = "HOSTS",
             description = "Host headers accepted over plaintext HTTP, against DNS rebinding, or * (default: all,"
-                    + " except foreign names by which a browser reaches a loopback address).")
+                    + " except a browser's requests under a name that is not advertised).")
     private String hostWhitelist;
 
     @Option(

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param origins the origins that may send cross-origin requests; {@code *} for all
  * @param hosts the accepted Host headers, against DNS rebinding; {@code *} for all. If it is empty, only browsers that
- *     use a foreign name for a loopback address are refused.
+ *     use a name that the member does not advertise are refused.
  * @param servesJson whether the v3 API is served as JSON
  */
 public record HttpAccess(List<String> origins, List<String> hosts, boolean servesJson) {

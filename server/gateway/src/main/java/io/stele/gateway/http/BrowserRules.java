@@ -6,10 +6,10 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.util.NetUtil;
 import io.stele.transport.client.HttpAccess;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,47 +19,39 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>A browser sends {@code Origin} with every request but a GET or HEAD whose response stays hidden or goes to a
  *       page of the same origin.
- *   <li>It sends {@code Sec-Fetch-Site} only to https URLs and to loopback names and addresses.
+ *   <li>It sends {@code Sec-Fetch-*} headers only to https URLs and to loopback names and addresses.
  *   <li>It sends a custom header to another origin only after a preflight request, which these rules refuse.
  * </ul>
  */
 final class BrowserRules {
     private static final String FETCH_SITE = "sec-fetch-site";
+    private static final int HTTP_PORT = 80;
+    private static final int HTTPS_PORT = 443;
+
+    /** They tell a page nothing of value, and monitors of all kinds get them. */
+    private static final Pattern PROBES = Pattern.compile("/(health|version|(livez|readyz)(/.*)?)");
 
     /** The scripts of {@code /ui} set it, for a plaintext proxy that rewrites the Host header. */
     private static final String OWN_PAGE = "stele-page";
 
     private static final String FORWARDED_HOST = "x-forwarded-host";
     private static final List<String> PROXY_HEADERS =
-            List.of("forwarded", "x-forwarded-for", FORWARDED_HOST, "x-forwarded-proto");
+            List.of("forwarded", "x-forwarded-for", FORWARDED_HOST, "x-forwarded-proto", "x-real-ip");
 
     private final HttpAccess access;
     private final Set<String> advertisedOrigins;
     private final Set<String> configuredHosts;
-    private final boolean advertisesOnlyLoopback;
 
     BrowserRules(HttpAccess access, List<String> advertisedUrls) {
         this.access = access;
         advertisedOrigins = advertisedUrls.stream().map(BrowserRules::lowerCase).collect(Collectors.toSet());
         configuredHosts = Stream.concat(advertisedUrls.stream(), access.origins().stream())
-                .map(url -> lowerCase(host(authority(url))))
+                .map(url -> name(authority(url)))
                 .collect(Collectors.toSet());
-        advertisesOnlyLoopback = !advertisedUrls.isEmpty()
-                && advertisedUrls.stream().allMatch(url -> isLoopback(lowerCase(host(authority(url)))));
-    }
-
-    /** Such a member is reached at a loopback address even if it listens elsewhere, as behind a container's port. */
-    boolean advertisesOnlyLoopback() {
-        return advertisesOnlyLoopback;
-    }
-
-    private static boolean isLoopback(String host) {
-        InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
-        return address == null ? host.equals("localhost") : address.isLoopbackAddress();
     }
 
     /** Whether the request comes from a page that is neither the member's own nor allowed by {@code --cors}. */
-    boolean isFromForeignPage(HttpRequest request) {
+    boolean isFromForeignPage(HttpRequest request, int port) {
         HttpHeaders headers = request.headers();
         String origin = headers.get(HttpHeaderNames.ORIGIN);
         if (access.allowedOrigin(origin) != null || (origin != null && advertisedOrigins.contains(origin))) {
@@ -71,19 +63,44 @@ final class BrowserRules {
                     request.method().equals(HttpMethod.GET) && headers.contains("sec-fetch-dest", "document", false);
             return !site.equals("same-origin") && !site.equals("none") && !followsLink;
         }
-        // The scheme may differ behind a proxy that terminates TLS.
         return origin != null
                 && !headers.contains(OWN_PAGE)
-                && !headers.contains(HttpHeaderNames.HOST, authority(origin), true)
-                && !headers.containsValue(FORWARDED_HOST, authority(origin), true);
+                && Stream.concat(
+                                headers.getAll(HttpHeaderNames.HOST).stream(),
+                                headers.getAll(FORWARDED_HOST).stream().flatMap(list -> Stream.of(list.split(",", -1))))
+                        .noneMatch(host -> isHostOf(origin, host.strip(), headers, port));
+    }
+
+    /**
+     * The scheme may differ behind a proxy that terminates TLS. A proxy may also drop the port, as nginx does with
+     * {@code $host}. A browser itself leaves out only a default port.
+     */
+    private static boolean isHostOf(String origin, String host, HttpHeaders headers, int listenerPort) {
+        if (!name(host).equals(name(authority(origin)))) {
+            return false;
+        }
+        String wanted = port(authority(origin));
+        String given = port(host);
+        if (given.equals(wanted)) {
+            return true;
+        }
+        String full =
+                wanted.isEmpty() ? Integer.toString(origin.startsWith("https:") ? HTTPS_PORT : HTTP_PORT) : wanted;
+        if (!given.isEmpty()) {
+            return given.equals(full);
+        }
+        boolean isDropped = listenerPort != HTTP_PORT && listenerPort != HTTPS_PORT;
+        return headers.get("x-forwarded-port", isDropped ? full : "").equals(full);
     }
 
     /** Whether a plaintext request may come from a site that has pointed its own name at this address. */
     boolean mayBeRebound(HttpRequest request, String path, int port) {
         HttpHeaders headers = request.headers();
-        return !isKnown(lowerCase(host(headers.get(HttpHeaderNames.HOST, ""))))
-                && mayBeBrowser(request, path)
-                && !isProxied(headers, port);
+        String host = headers.get(HttpHeaderNames.HOST, "");
+        String origin = headers.get(HttpHeaderNames.ORIGIN, "");
+        // Rebinding makes a page's own origin lead here. The rule for foreign pages judges all other requests.
+        boolean isCrossOrigin = origin.startsWith("http") && !authority(origin).equalsIgnoreCase(host);
+        return !isKnown(name(host)) && !isCrossOrigin && mayBeBrowser(request, path) && !isProxied(headers, port);
     }
 
     private boolean isKnown(String host) {
@@ -95,19 +112,24 @@ final class BrowserRules {
                 || configuredHosts.contains(host);
     }
 
-    /** A script can change its browser's languages, and sometimes the user agent, but can remove neither header. */
+    /**
+     * A script can change its browser's languages, and sometimes the user agent, but can remove neither header. It can
+     * change no header of a WebSocket, for which many libraries send {@code Origin} too.
+     */
     private static boolean mayBeBrowser(HttpRequest request, String path) {
         HttpHeaders headers = request.headers();
+        String agent = headers.get(HttpHeaderNames.USER_AGENT, "");
+        boolean isMozilla = agent.startsWith("Mozilla/") && !agent.contains("PowerShell/");
+        boolean hasLanguages = headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE);
         if (headers.contains(HttpHeaderNames.ORIGIN)) {
-            return true;
+            return !headers.contains(HttpHeaderNames.UPGRADE, "websocket", true) || isMozilla || hasLanguages;
         }
         boolean isGet =
                 request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
-        boolean isMozilla = headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/");
         return isGet
-                && (path.startsWith("/ui")
-                        || headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE)
-                        || (isMozilla && path.startsWith("/v2")));
+                && !headers.contains("sec-fetch-mode") // Node.js sends it, and languages, to every URL
+                && !PROBES.matcher(path).matches()
+                && (path.startsWith("/ui") || hasLanguages || (isMozilla && path.startsWith("/v2")));
     }
 
     /**
@@ -120,8 +142,21 @@ final class BrowserRules {
         if (headers.contains(FETCH_SITE) && !origin.startsWith("http:")) {
             return true;
         }
-        return !headers.get(HttpHeaderNames.HOST, "").endsWith(":" + port)
-                && (origin.startsWith("https:") || PROXY_HEADERS.stream().anyMatch(headers::contains));
+        String used = port(headers.get(HttpHeaderNames.HOST, ""));
+        boolean isOwnPort = used.isEmpty() ? port == HTTP_PORT : used.equals(Integer.toString(port));
+        return origin.startsWith("https:")
+                || (!isOwnPort && PROXY_HEADERS.stream().anyMatch(headers::contains));
+    }
+
+    /** Empty if the authority has none. */
+    private static String port(String authority) {
+        int colon = authority.lastIndexOf(':');
+        return colon > authority.lastIndexOf(']') ? authority.substring(colon + 1) : "";
+    }
+
+    /** In lower case, and without the brackets of an IPv6 address. */
+    private static String name(String authority) {
+        return lowerCase(host(port(authority).isEmpty() ? authority + ":" : authority));
     }
 
     /** The host and port of a URL that has no path. */

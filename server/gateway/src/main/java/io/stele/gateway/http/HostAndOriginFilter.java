@@ -40,8 +40,9 @@ final class HostAndOriginFilter extends ChannelOutboundHandlerAdapter {
     boolean admits(Channel channel, HttpRequest request, String path, boolean keepAlive) {
         allowedOrigin = null;
         String host = BrowserRules.host(request.headers().get(HttpHeaderNames.HOST, ""));
+        int port = channel.localAddress() instanceof InetSocketAddress local ? local.getPort() : 0;
         // Over TLS the client has checked the host name against the certificate, which rules out DNS rebinding.
-        if (!ChannelCaller.isTls(channel) && !admitsHost(channel, request, path, host)) {
+        if (!ChannelCaller.isTls(channel) && !admitsHost(channel, request, path, host, port)) {
             HttpReplies.send(
                     channel,
                     keepAlive,
@@ -51,7 +52,7 @@ final class HostAndOriginFilter extends ChannelOutboundHandlerAdapter {
             return false;
         }
         // CORS would only hide the response, and only outside WebSockets: the request itself would still run.
-        if (browsers.isFromForeignPage(request)) {
+        if (browsers.isFromForeignPage(request, port)) {
             HttpReplies.send(channel, keepAlive, HttpResponseStatus.FORBIDDEN, HttpReplies.TEXT, FOREIGN_ORIGIN);
             return false;
         }
@@ -59,13 +60,12 @@ final class HostAndOriginFilter extends ChannelOutboundHandlerAdapter {
         return true;
     }
 
-    private boolean admitsHost(Channel channel, HttpRequest request, String path, String host) {
+    private boolean admitsHost(Channel channel, HttpRequest request, String path, String host, int port) {
         if (!access.hosts().isEmpty() && (access.knowsHost(host) || !isMetricsListener)) {
             return access.knowsHost(host);
         }
-        return !(channel.localAddress() instanceof InetSocketAddress local
-                && (local.getAddress().isLoopbackAddress() || (browsers.advertisesOnlyLoopback() && !isMetricsListener))
-                && browsers.mayBeRebound(request, path, local.getPort()));
+        // No browser reaches a Unix domain socket.
+        return !(channel.localAddress() instanceof InetSocketAddress && browsers.mayBeRebound(request, path, port));
     }
 
     private static String unknownHostText(String host) {
