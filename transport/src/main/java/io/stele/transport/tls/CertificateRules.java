@@ -30,7 +30,7 @@ final class CertificateRules {
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
     private static final String SIGNATURES = "SHA-?(256|384|512)with(RSA|ECDSA)|Ed25519";
-    private static final String RSA_PSS = "RSASSA-PSS";
+    static final String RSA_PSS = "RSASSA-PSS";
     private static final int RSA_BITS_MIN = 1024;
     private static final int KEY_CERT_SIGN = 5;
     private static final int DIRECTORY_NAME = 4;
@@ -97,14 +97,18 @@ final class CertificateRules {
             throws GeneralSecurityException, IOException {
         String algorithm = certificate.getSigAlgName();
         if (algorithm.equals(RSA_PSS) && certificate.getSigAlgParams() != null) {
-            AlgorithmParameters parameters = AlgorithmParameters.getInstance(RSA_PSS);
-            parameters.init(certificate.getSigAlgParams());
-            algorithm = parameters.getParameterSpec(PSSParameterSpec.class).getDigestAlgorithm() + "withRSA";
+            algorithm = pssParameters(certificate).getDigestAlgorithm() + "withRSA";
         }
         require(
                 algorithm.matches(SIGNATURES),
                 certificate,
                 "is signed with " + algorithm + ", which is insecure or unsupported; sign it again with SHA-256");
+    }
+
+    static PSSParameterSpec pssParameters(X509Certificate certificate) throws GeneralSecurityException, IOException {
+        AlgorithmParameters parameters = AlgorithmParameters.getInstance(RSA_PSS);
+        parameters.init(certificate.getSigAlgParams());
+        return parameters.getParameterSpec(PSSParameterSpec.class);
     }
 
     /** The JDK ignores this extension unless it is critical. It matters only where a CA requires a policy. */

@@ -16,8 +16,8 @@ import java.util.List;
 
 /**
  * Applies {@link Der#checkLengths} to the certificates of a handshake, which come from a client that is not yet
- * authenticated. Both the JDK and Netty parse them with the process's first X.509 factory, so only a command may
- * install this, never a library.
+ * authenticated, and takes a {@link SubjectlessCertificate}. Both the JDK and Netty parse them with the process's first
+ * X.509 factory, so only a command may install this, never a library.
  */
 @SuppressWarnings("serial") // providers are not serialized
 public final class CheckedCertificates extends Provider {
@@ -54,8 +54,12 @@ public final class CheckedCertificates extends Provider {
         public Certificate engineGenerateCertificate(InputStream in) throws CertificateException {
             if (in instanceof ByteArrayInputStream array) {
                 array.mark(0);
-                Der.checkLengths(array.readAllBytes());
+                byte[] bytes = array.readAllBytes();
                 array.reset();
+                if (Der.isOneElement(bytes)) {
+                    return SubjectlessCertificate.parse(array.readAllBytes(), jdk);
+                }
+                Der.checkLengths(bytes);
             }
             return jdk.generateCertificate(in);
         }

@@ -2,6 +2,7 @@ package io.stele.transport.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.io.ByteArrayOutputStream;
 import java.security.cert.CertificateParsingException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,6 +60,15 @@ record Der(int tag, byte[] content) {
         return count;
     }
 
+    /** False also for text, and for several certificates in a row. */
+    static boolean isOneElement(byte[] encoded) {
+        try {
+            return new Der(0, encoded).children().size() == 1;
+        } catch (TlsException e) {
+            return false;
+        }
+    }
+
     List<Der> children() {
         List<Der> children = new ArrayList<>();
         int at = 0;
@@ -84,6 +94,29 @@ record Der(int tag, byte[] content) {
         List<Der> children = children();
         require(index < children.size());
         return children.get(index);
+    }
+
+    /** This element with another child at the index. */
+    Der with(int index, Der replacement) {
+        List<Der> children = children();
+        children.set(index, replacement);
+        ByteArrayOutputStream changed = new ByteArrayOutputStream();
+        children.forEach(child -> changed.writeBytes(child.encoded()));
+        return new Der(tag, changed.toByteArray());
+    }
+
+    byte[] encoded() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(tag);
+        int lengthBytes = Integer.BYTES - Integer.numberOfLeadingZeros(content.length | 1) / Byte.SIZE;
+        if (content.length >= LONG_LENGTH) {
+            out.write(LONG_LENGTH + lengthBytes);
+        }
+        for (int i = lengthBytes - 1; i >= 0; i--) {
+            out.write(content.length >>> (i * Byte.SIZE));
+        }
+        out.writeBytes(content);
+        return out.toByteArray();
     }
 
     /** One character for each byte. */

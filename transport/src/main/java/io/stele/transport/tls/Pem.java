@@ -154,10 +154,7 @@ public final class Pem {
 
     private static X509Certificate certificate(Block block) {
         try {
-            byte[] der = block.der();
-            Der.checkLengths(der);
-            return (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+            return SubjectlessCertificate.parse(block.der(), CertificateFactory.getInstance("X.509"));
         } catch (CertificateException e) {
             throw block.invalid(e);
         }

@@ -22,10 +22,9 @@ import javax.security.auth.x500.X500Principal;
 /**
  * The CA certificates that chains are validated against.
  *
- * <p>The JDK is stricter than etcd in two ways. It needs a subject in a CA or a self-signed certificate, and in any
- * other whose subject alternative names are not marked critical. And under the name constraints of an intermediate CA
- * that is not itself trusted, it refuses a constrained name of a form that it cannot compare, such as Active
- * Directory's user principal name.
+ * <p>The JDK is stricter than etcd in two ways. It needs a subject in a CA or a self-signed certificate. And under the
+ * name constraints of an intermediate CA that is not itself trusted, it refuses a constrained name of a form that it
+ * cannot compare, such as Active Directory's user principal name.
  */
 final class TrustedAuthorities {
     /** As in the JDK's TLS. It bounds the signature checks of one handshake. */
@@ -130,7 +129,11 @@ final class TrustedAuthorities {
                     new PKIXParameters(Set.of(new TrustAnchor(ca.getSubjectX500Principal(), ca.getPublicKey(), null)));
             parameters.setRevocationEnabled(false); // CertificateCheck applies the CRL file
             parameters.setPolicyQualifiersRejected(false);
-            CertPath below = CertificateFactory.getInstance("X.509").generateCertPath(path.subList(0, path.size() - 1));
+            List<X509Certificate> untrusted = new ArrayList<>();
+            for (X509Certificate certificate : path.subList(0, path.size() - 1)) {
+                untrusted.add(SubjectlessCertificate.forValidator(certificate));
+            }
+            CertPath below = CertificateFactory.getInstance("X.509").generateCertPath(untrusted);
             CertPathValidator.getInstance("PKIX").validate(below, parameters);
         } catch (GeneralSecurityException | RuntimeException e) {
             boolean isName =

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CertificateCheckTest {
     @TempDir
@@ -84,6 +85,7 @@ class CertificateCheckTest {
     @CsvSource({
         ". > forged, signed by an unknown authority",
         ". > from=-5 > ., expired",
+        ". > . > subject= san=dns:a.test forged, signature check failed",
         ". > from=1, is not valid before",
         ". > purpose=server, lacks clientAuth",
         "purpose=server > ., lacks clientAuth",
@@ -100,6 +102,20 @@ class CertificateCheckTest {
         String verdict =
                 verdict(TlsSettings.builder().trustedCaFile(ca), chain.files().certFile());
         assertTrue(verdict.matches(".*" + cause + ".*"), verdict);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {". > subject= san=dns:a.test", ". > subject= purpose=client"})
+    void shouldAcceptACertificateWithoutASubjectAsNoUser(String row) throws Exception {
+        TestChain chain = TestChain.generate(directory, "nameless", row);
+        Path ca = Files.writeString(directory.resolve("trusted.pem"), chain.trustedPem());
+        Path file = chain.files().certFile();
+        assertEquals("", verdict(TlsSettings.builder().trustedCaFile(ca), file));
+        X509Certificate leaf = Pem.certificates(file).get(0);
+        assertEquals("", Certificates.commonName(leaf));
+        assertEquals(
+                Files.readString(file).replaceAll("\\s", ""),
+                Pem.text("CERTIFICATE", leaf.getEncoded()).replaceAll("\\s", ""));
     }
 
     @Test

@@ -45,6 +45,7 @@ class EtcdCertificatesTest {
 
     @BeforeAll
     static void generate() throws Exception {
+        CheckedCertificates.install(); // as a member's process does
         StringBuilder bundle = new StringBuilder();
         for (String row : Files.readAllLines(Path.of("src/test/resources/certificates.txt"))) {
             if (!row.isBlank() && !row.startsWith("#")) {
