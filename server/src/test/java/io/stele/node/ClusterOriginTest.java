@@ -15,6 +15,7 @@ import io.stele.settings.ClusterConfig;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.ClusterOrigin;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -200,7 +201,9 @@ final class ClusterOriginTest {
         assertTrue(survivor.node.state().storageFigures().hasDivergedState());
 
         Path kept = Files.write(directory.resolve("kept"), survivor.disk.durableBytes(SetAsideStates.FIRST_DIVERGED));
-        SnapshotSalvage.write(kept, directory.resolve("snapshot"));
+        try (InputStream content = SnapshotSalvage.open(kept)) {
+            SnapshotSalvage.write(kept, content, directory.resolve("snapshot"));
+        }
         try (SnapshotReader snapshot = SnapshotReader.stream(directory.resolve("snapshot"))) {
             SnapshotRestore restore = new SnapshotRestore(
                     new SteleSnapshotSource(snapshot), ClusterConfig.alone("m", "t"), "m", revision -> 0);

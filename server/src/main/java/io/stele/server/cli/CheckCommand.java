@@ -42,9 +42,10 @@ final class CheckCommand implements Callable<Integer> {
             }
             try (FileAccess log = FileAccess.to(wal)) {
                 Owner account = data.account().isOther() ? data.account() : log.account();
+                Path path = data.path();
                 return account.call(
-                        log.account().uid() == account.uid() ? List.of(directory, wal) : List.of(directory),
-                        () -> data.naming(() -> check(data.path())));
+                        log.account().uid() == account.uid() ? List.of(path, wal) : List.of(path),
+                        () -> data.naming(() -> check(path)));
             }
         }
     }

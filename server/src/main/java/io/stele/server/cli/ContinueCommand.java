@@ -64,8 +64,9 @@ final class ContinueCommand implements Callable<Integer> {
         }
         Continuation.Outcome outcome;
         try (FileAccess data = FileAccess.to(dataDirectory())) {
-            Impersonation.become(data.account(), List.of(data.path()));
-            outcome = ContinueRequests.send(data.path(), setsAside ? ContinueRequests.SET_ASIDE : revisionBump);
+            Path path = data.path();
+            Impersonation.become(data.account(), List.of(path));
+            outcome = ContinueRequests.send(path, setsAside ? ContinueRequests.SET_ASIDE : revisionBump);
         }
         if (!outcome.isContinued()) {
             throw new IllegalStateException(outcome.text());

@@ -200,11 +200,7 @@ final class HostFile implements SettingsChange.Command {
             }
             List<Path> needed = new ArrayList<>(host.dataDirectories());
             needed.addAll(List.of(path(), directory.path()));
-            host.flags().forEach((flag, value) -> {
-                if (flag.matches(".*(cert|key|ca|crl)-file") && !value.isEmpty()) {
-                    needed.add(Path.of(value));
-                }
-            });
+            Owner.CALLER.run(() -> convergence(host).openInstallation(path(), service));
             Impersonation.become(service, needed);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);

@@ -2,10 +2,10 @@ package io.stele.server.cli;
 
 import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.server.host.FileAccess;
-import io.stele.server.host.Impersonation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
+import org.agrona.CloseHelper;
 
 /** Creates a command's result, and the scratch files beside it, as the account of their directory. */
 final class OutputFile {
@@ -18,15 +18,23 @@ final class OutputFile {
                         writer.on(output.getFileName() == null ? output : directory.resolve(output.getFileName())));
     }
 
-    /** {@code conversion} takes the input and the output. The output's account need not be able to read the input. */
-    static <T> T convert(Path input, Path output, BiFunction<Path, Path, T> conversion) throws IOException {
+    /**
+     * Root opens the input, so the output's account need not be able to read it. {@code conversion} takes the open
+     * input and the output.
+     */
+    static <I extends AutoCloseable, T> T convert(
+            Path input, Path output, FileAccess.Use<I> opener, BiFunction<I, Path, T> conversion) throws IOException {
         try (FileAccess source = FileAccess.toTarget(input)) {
             if (!source.exists() && source.account().isOther()) {
                 throw new SnapshotException(input + " is not a file");
             }
-            return create(output, target -> {
-                Impersonation.keepReading();
-                return source.naming(() -> conversion.apply(source.pathForRoot(), target));
+            return source.naming(() -> {
+                I opened = opener.on(source.pathForRoot());
+                try {
+                    return create(output, target -> conversion.apply(opened, target));
+                } finally {
+                    CloseHelper.close(opened);
+                }
             });
         }
     }

@@ -110,7 +110,7 @@ final class RestoreOptions {
             Path dataPath = pathFor(account, data);
             Path walPath = hasWalDirectory() ? pathFor(account, wal) : null;
             Owner.Work<SnapshotRestore.Result> work = () -> account.call(
-                    List.of(data.realPath(), wal.realPath()),
+                    walPath == null ? List.of(dataPath) : List.of(dataPath, walPath),
                     () -> restoreInto(
                             dataPath,
                             walPath,

@@ -44,12 +44,10 @@ final class SnapshotConvertCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
-        return OutputFile.convert(input, output, (from, to) -> {
+        return OutputFile.convert(input, output, SnapshotConversion::open, (from, to) -> {
+            print(out, "verifying " + input);
             new SnapshotConversion(
-                            line -> print(
-                                    out,
-                                    line.replace(to.toString(), output.toString())
-                                            .replace(from.toString(), input.toString())),
+                            line -> print(out, line.replace(to.toString(), output.toString())),
                             line -> print(err, "warning: " + line))
                     .toEtcd(from, to);
             return 0;

@@ -30,7 +30,8 @@ final class SnapshotSalvageCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        SnapshotHeader header = OutputFile.convert(input, output, SnapshotSalvage::write);
+        SnapshotHeader header = OutputFile.convert(
+                input, output, SnapshotSalvage::open, (content, to) -> SnapshotSalvage.write(input, content, to));
         spec.commandLine()
                 .getOut()
                 .println("wrote " + output + ": " + header.keyCount() + " keys at revision " + header.revision());

@@ -14,6 +14,7 @@ import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.layout.Slice;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -28,13 +29,17 @@ public final class SnapshotSalvage {
 
     private SnapshotSalvage() {}
 
-    /** The output appears only when it is complete and durable. It must not exist yet. */
-    public static SnapshotHeader write(Path pageFile, Path output) {
+    public static InputStream open(Path pageFile) throws IOException {
         if (!Files.isRegularFile(pageFile)) {
             throw new SnapshotException(pageFile + " is not a file");
         }
+        return Files.newInputStream(pageFile);
+    }
+
+    /** The output appears only when it is complete and durable. It must not exist yet. */
+    public static SnapshotHeader write(Path pageFile, InputStream content, Path output) {
         try (ScratchDirectory scratch = ScratchDirectory.beside(output);
-                PageStore store = PageStore.open(scratch.filesWith(pageFile), new PageStoreContext());
+                PageStore store = PageStore.open(scratch.filesWith(content), new PageStoreContext());
                 FileChannel file = scratch.createOutput()) {
             StateMachine machine = new StateMachine(store, new AbsentKeyIndex(), new MachineLimits());
             PinnedState state = new PinnedState(UNKNOWN, machine, store.pin());

@@ -179,6 +179,7 @@ public final class Convergence {
 
     /** Returns their real paths. */
     private List<Path> directories(ConfigText settings, Owner service) throws IOException {
+        openInstallation(settings.path(), service);
         boolean isUsed = isUsed(settings);
         List<Path> writable = new ArrayList<>();
         for (Path directory : host.dataDirectories()) {
@@ -210,9 +211,6 @@ public final class Convergence {
                 warnings.accept("cannot prepare " + directory + ": " + e);
                 writable.add(directory);
             }
-        }
-        if (SystemdUnit.isPackaged(settings.path())) {
-            openInstallation(service);
         }
         return writable;
     }
@@ -312,7 +310,10 @@ public final class Convergence {
     }
 
     /** Under a strict umask, a tarball's directories and the class archive are root's alone. */
-    private void openInstallation(Owner service) throws IOException {
+    public void openInstallation(Path configFile, Owner service) throws IOException {
+        if (!SystemdUnit.isPackaged(configFile)) {
+            return;
+        }
         List<Path> paths = Stream.of("/etc/stele", "/opt/stele", "/opt/stele/lib/cds")
                 .map(Path::of)
                 .filter(Files::isDirectory)

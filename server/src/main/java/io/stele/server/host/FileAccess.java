@@ -119,9 +119,14 @@ public final class FileAccess implements AutoCloseable {
         return account;
     }
 
-    /** The path for work as the {@link #account}. */
-    public Path path() {
-        return account.equals(Owner.CALLER) ? pathForRoot() : given;
+    /** The path for work as the {@link #account}. A descriptor takes it past a closed directory such as /root. */
+    public Path path() throws IOException {
+        if (account.equals(Owner.CALLER)) {
+            return pathForRoot();
+        }
+        return last.isPinned() && account.call(() -> Impersonation.isClosedTo(account, given))
+                ? rest.stream().reduce(last.handle(), Path::resolve)
+                : given;
     }
 
     /** The path for work with root's rights. Its missing names, if it has any, are not protected. */
@@ -133,7 +138,8 @@ public final class FileAccess implements AutoCloseable {
     }
 
     public <T> T call(Use<T> work) throws IOException {
-        return naming(() -> account.call(List.of(given), () -> work.on(path())));
+        Path path = path();
+        return naming(() -> account.call(List.of(path), () -> work.on(path)));
     }
 
     /** Prepares a failure of the work for {@link #withNotes}. */

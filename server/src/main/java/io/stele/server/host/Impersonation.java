@@ -30,8 +30,8 @@ public final class Impersonation implements Closeable {
     }
 
     /**
-     * Switches the calling thread, until the enclosing instance is closed. The thread keeps root's right to read only
-     * if the account could not reach this program or one of the {@code needed} paths, as below {@code /root}.
+     * Switches the calling thread, until the enclosing instance is closed. It keeps none of root's rights, so this
+     * throws if the account cannot reach this program or one of the {@code needed} paths, as below {@code /root}.
      */
     public static void become(Owner account, List<Path> needed) throws IOException {
         if (FileIdentity.ofProcess() != null) {
@@ -51,17 +51,11 @@ public final class Impersonation implements Closeable {
                 Owner.class.getProtectionDomain().getCodeSource().getLocation().toString())));
         new FileIdentity(account.uid(), groups.get(0), groups, false).assume();
         for (Path path : paths) {
-            if (isClosedTo(account, path.toAbsolutePath())) {
-                keepReading();
+            if (isClosedTo(account, path)) {
+                throw new IOException("root works in the directories of the user " + account.user()
+                        + " with that user's rights, which do not reach " + path.toAbsolutePath()
+                        + "; move it, or let that user enter the directories above it");
             }
-        }
-    }
-
-    /** Gives root's right to read back to the calling thread. */
-    public static void keepReading() throws IOException {
-        if (FileIdentity.ofProcess() != null) {
-            FileIdentity now = FileIdentity.ofThread();
-            new FileIdentity(now.uid(), now.gid(), now.groups(), true).assume();
         }
     }
 
@@ -88,20 +82,17 @@ public final class Impersonation implements Closeable {
         }
     }
 
-    /** It ends at the account's first own file, so that the account cannot bring the result about. */
-    private static boolean isClosedTo(Owner account, Path path) throws IOException {
-        Path reached = path.getRoot();
+    /** For a thread that works as the account. It ends at the account's first own file. */
+    static boolean isClosedTo(Owner account, Path path) throws IOException {
+        Path reached = path.toAbsolutePath().getRoot();
         try {
-            for (Path name : path) {
+            for (Path name : path.toAbsolutePath()) {
                 reached = reached.resolve(name);
                 if (Files.getAttribute(reached, "unix:uid", LinkOption.NOFOLLOW_LINKS)
                                 .equals(account.uid())
                         || Files.getAttribute(reached, "unix:uid").equals(account.uid())) {
                     return false;
                 }
-            }
-            if (Files.isRegularFile(path)) {
-                Files.newByteChannel(path).close();
             }
             return false;
         } catch (FileSystemException e) {

@@ -8,7 +8,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** One name of a path, which root examines without following it. It is pinned if another user could exchange it. */
+/**
+ * One name of a path, which root examines without following it. It is pinned if another user could exchange it, or if
+ * it is that user's directory.
+ */
 final class PathEntry implements AutoCloseable {
     private static final String ATTRIBUTES = "unix:uid,gid,mode,nlink,isDirectory,isSymbolicLink,isRegularFile";
     private static final int OTHERS_WRITE = 0x2;
@@ -35,7 +38,7 @@ final class PathEntry implements AutoCloseable {
         Path full = name.resolve(childName).normalize();
         if (pin == null && !letsOthersReplace()) {
             PathEntry plain = new PathEntry(full, null);
-            if (!isShared() || !plain.owner().isOther()) {
+            if (!(isShared() || plain.isDirectory()) || !plain.owner().isOther()) {
                 return plain;
             }
         }

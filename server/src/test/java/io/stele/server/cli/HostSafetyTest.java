@@ -17,6 +17,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,7 @@ class HostSafetyTest {
 
     @BeforeEach
     void setUp() throws IOException {
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(Owner.PUBLIC_DIRECTORY));
         file = path.resolve("stele.yaml");
         host = new HostDirectory(Files.createDirectory(path.resolve("host")));
         HostSettings settings = new HostSettings(file);
@@ -74,6 +76,16 @@ class HostSafetyTest {
         assertTrue(run(0, "configure", "--before-start").contains("can change " + file));
 
         assertFalse(Files.exists(path.resolve("new")));
+    }
+
+    @Test
+    void shouldRefuseAHostThatTheServiceCannotReach() throws IOException {
+        giveToService(host.path());
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(Owner.PRIVATE_DIRECTORY));
+
+        assertTrue(run(1, "reset").contains("do not reach " + path));
+
+        assertTrue(Files.exists(path.resolve("data/superblock")));
     }
 
     @Test

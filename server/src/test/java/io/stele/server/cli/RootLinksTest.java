@@ -193,6 +193,25 @@ class RootLinksTest {
         run("check ~/s/copy").succeeded();
     }
 
+    /** As after {@code cp -a} into {@code /root}. */
+    @ParameterizedTest
+    @CsvSource({
+        "snapshot status ~/closed/s/snap",
+        "snapshot restore ~/closed/s/snap --data-dir=~/closed/s/out",
+        "snapshot convert ~/private/snap ~/closed/s/out/file --format=etcd",
+        "snapshot salvage ~/private/pages ~/closed/s/out/file",
+        "backup extract ~/closed/s/out/file --backup-dir=~/closed/s/backup --backup-key-file=~/closed/s/key",
+        "backup key add ~/closed/s/key"
+    })
+    void shouldWorkInACopyBelowAClosedDirectory(String command) throws IOException {
+        DirectoryTree.delete(base.resolve("closed"));
+        chmod(Files.createDirectory(base.resolve("closed")), "rwx------");
+        Files.move(base.resolve("s/data/pages"), base.resolve("private/pages"), StandardCopyOption.REPLACE_EXISTING);
+        give(base.resolve("private/pages"), 0);
+        Files.move(base.resolve("s"), base.resolve("closed/s"));
+        run(command).succeeded();
+    }
+
     private static List<Boolean> kindsFor(String name) {
         return Files.isDirectory(base.resolve("template/" + name)) ? List.of(false) : List.of(false, true);
     }

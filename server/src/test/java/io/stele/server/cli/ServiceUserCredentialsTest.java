@@ -30,6 +30,8 @@ class ServiceUserCredentialsTest {
     void shouldIssueCertificatesAndReplaceTheCa(@TempDir Path services, @TempDir Path roots) throws Exception {
         assumeTrue(Owner.isRoot(), "only root can give files away");
         Files.setAttribute(services, "unix:uid", 54_321);
+        // As under sudo in /root: the client's directory belongs to a user who cannot reach it.
+        Files.setAttribute(Files.createDirectory(roots.resolve("client")), "unix:uid", 54_322);
         StringBuilder history = new StringBuilder();
         try (ServedHost host = new ServedHost(services, history)) {
             Consumer<String[]> succeeds =
@@ -48,9 +50,13 @@ class ServiceUserCredentialsTest {
             succeeds.accept(certificate);
             assertEquals(key, Files.readString(roots.resolve("client/root.key")));
 
-            String steps = host.stele("certificate", "root", "--browser", "--out=" + roots.resolve("browser")).output();
-            byte[] served = Pem.certificates(services.resolve("host/member.crt")).get(0).getEncoded();
-            String fingerprint = HexFormat.of().withUpperCase().formatHex(MessageDigest.getInstance("SHA-256").digest(served));
+            String steps = host.stele("certificate", "root", "--browser", "--out=" + roots.resolve("browser"))
+                    .output();
+            byte[] served =
+                    Pem.certificates(services.resolve("host/member.crt")).get(0).getEncoded();
+            String fingerprint = HexFormat.of()
+                    .withUpperCase()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(served));
             assertTrue(steps.replace(":", "").contains(fingerprint), steps);
             assertEquals(List.of(roots.resolve("browser/root.p12")), Owner.entries(roots.resolve("browser")));
 

@@ -73,6 +73,23 @@ class FileAccessTest {
     }
 
     @Test
+    void shouldHaveOnlyTheServicesRightsBelowAClosedDirectory() throws IOException {
+        Files.createSymbolicLink(directory.resolve("link"), secret);
+        Files.createLink(directory.resolve("hard"), secret);
+        Files.setPosixFilePermissions(base, PosixFilePermissions.fromString(Owner.PRIVATE_DIRECTORY));
+        SERVICE.write(file, "new", Owner.PRIVATE);
+        assertEquals("new", FileAccess.use(file, path -> Files.readString(path)));
+        for (String name : List.of("link", "hard")) {
+            assertThrows(
+                    AccessDeniedException.class,
+                    () -> FileAccess.use(directory.resolve(name), path -> Files.readString(path)));
+            assertThrows(
+                    AccessDeniedException.class,
+                    () -> FileAccess.use(directory, path -> Files.readString(path.resolve(name))));
+        }
+    }
+
+    @Test
     void shouldTakeASharedDirectoryForThatOfItsMember() throws IOException {
         Path shared = Files.createDirectory(base.resolve("shared"));
         Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxrwxrwx"));

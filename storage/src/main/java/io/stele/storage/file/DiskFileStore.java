@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -139,6 +140,8 @@ public final class DiskFileStore implements FileStore {
         Path held;
         try {
             held = directory.toRealPath();
+        } catch (AccessDeniedException e) {
+            held = directory.toAbsolutePath(); // reached through a descriptor, below a directory that is closed
         } catch (IOException e) {
             throw DiskFailures.io("cannot access " + directory, e);
         }

@@ -6,6 +6,7 @@ import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStoreContext;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ public final class ScratchDirectory implements AutoCloseable {
         return new ScratchDirectory(output);
     }
 
-    static void checkOutput(Path output) {
+    private static void checkOutput(Path output) {
         if (Files.exists(output, LinkOption.NOFOLLOW_LINKS)) {
             throw new SnapshotException(output + " already exists");
         }
@@ -57,7 +58,7 @@ public final class ScratchDirectory implements AutoCloseable {
     }
 
     /** A file store whose page file is a copy of this one. */
-    public FileStore filesWith(Path pageFile) throws IOException {
+    public FileStore filesWith(InputStream pageFile) throws IOException {
         Files.copy(pageFile, directory.resolve(PAGES), StandardCopyOption.REPLACE_EXISTING);
         return files;
     }

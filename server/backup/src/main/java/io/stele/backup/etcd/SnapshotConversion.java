@@ -36,15 +36,17 @@ public final class SnapshotConversion {
         this.warnings = warnings;
     }
 
-    /** The output appears only when it is complete and durable. It must not exist yet. */
-    public void toEtcd(Path input, Path output) {
-        ScratchDirectory.checkOutput(output);
+    /** Opens the input of {@link #toEtcd}. */
+    public static SnapshotReader open(Path input) {
         if (EtcdSnapshot.recognizes(input)) {
             throw new SnapshotException(input + " is already an etcd snapshot");
         }
-        progress.accept("verifying " + input);
-        try (SnapshotReader snapshot = SnapshotReader.stream(input);
-                ScratchDirectory scratch = ScratchDirectory.beside(output)) {
+        return SnapshotReader.stream(input);
+    }
+
+    /** The output appears only when it is complete and durable. It must not exist yet. */
+    public void toEtcd(SnapshotReader snapshot, Path output) {
+        try (ScratchDirectory scratch = ScratchDirectory.beside(output)) {
             String contents = convert(snapshot, scratch);
             scratch.publish();
             progress.accept("wrote " + output + ": " + contents);
