@@ -162,10 +162,13 @@ final class EtcdWithUsers implements AutoCloseable {
         }
     }
 
+    /** As 3.6.0 answers a user who is not root. */
     private static final class Maintenance extends MaintenanceGrpc.MaintenanceImplBase {
         @Override
         public void status(StatusRequest request, StreamObserver<StatusResponse> to) {
-            answer(to, StatusResponse.newBuilder().setVersion("3.6.0").build());
+            to.onError(Status.PERMISSION_DENIED
+                    .withDescription("etcdserver: permission denied")
+                    .asException());
         }
     }
 }

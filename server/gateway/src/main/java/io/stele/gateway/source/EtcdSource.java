@@ -14,7 +14,6 @@ import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.StatusRequest;
-import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.mvccpb.KeyValue;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
@@ -39,7 +38,7 @@ final class EtcdSource implements KeySource {
 
     private final String endpoint;
     private final EtcdConnection connection;
-    private StatusResponse status;
+    private String product;
     private long revision;
     private long keyCount;
     private ByteString from = ALL;
@@ -66,9 +65,7 @@ final class EtcdSource implements KeySource {
 
     private void connect(long wantedRevision) {
         connection.authenticate();
-        status = connection.callWithLogin(channel -> MaintenanceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(EtcdConnection.TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .status(StatusRequest.getDefaultInstance()));
+        product = product();
         RangeResponse count = range(RangeRequest.newBuilder()
                 .setKey(ALL)
                 .setRangeEnd(ALL)
@@ -82,6 +79,23 @@ final class EtcdSource implements KeySource {
                         .setCountOnly(true)
                         .setRevision(revision))
                 .getCount();
+    }
+
+    /** etcd 3.5.28 to 3.5.31, and 3.6 before 3.6.12, tell their version only to root. */
+    private String product() {
+        try {
+            return "etcd "
+                    + connection
+                            .callWithLogin(channel -> MaintenanceGrpc.newBlockingStub(channel)
+                                    .withDeadlineAfter(EtcdConnection.TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                                    .status(StatusRequest.getDefaultInstance()))
+                            .getVersion();
+        } catch (StatusRuntimeException e) {
+            if (ErrorTexts.etcdError(e.getStatus().getDescription()) != ApiError.PERMISSION_DENIED) {
+                throw e;
+            }
+            return "etcd";
+        }
     }
 
     private RangeResponse range(RangeRequest.Builder request) {
@@ -125,7 +139,7 @@ final class EtcdSource implements KeySource {
 
     @Override
     public String description() {
-        return "etcd " + status.getVersion() + " at " + endpoint;
+        return product + " at " + endpoint;
     }
 
     @Override
