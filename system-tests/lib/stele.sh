@@ -146,11 +146,11 @@ start_member() {
 # has_logged NAME PATTERN: since the member's last start
 has_logged() { tail -n "+${log_start[$1]}" "$work/$1.log" | grep -E -- "$2" >/dev/null; }
 
-# await_ready NAME...: until each member serves clients
+# await_ready NAME...: until each member serves clients, or follows etcd
 await_ready() {
     local name end=$((SECONDS + ${PATIENCE:-120}))
     for name in "$@"; do
-        until has_logged "$name" 'ready to serve client requests|serving client traffic'; do
+        until has_logged "$name" 'ready to serve client requests|serving client traffic|this member follows etcd'; do
             is_running "$name" || fail "$name exited before it was ready"
             ((SECONDS < end)) || fail "timed out: $name is not ready"
             sleep 0.1

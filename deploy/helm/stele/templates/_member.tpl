@@ -89,8 +89,9 @@ spec:
         failureThreshold: {{ div .Values.probes.livenessSeconds 10 }}
         # A hung member has no turn to wait for, and does not act on SIGTERM.
         terminationGracePeriodSeconds: 5
+      # A pod that follows etcd stays in the Service, where clients wait for the take-over, and lets an update go on.
       readinessProbe:
-        httpGet: {path: /readyz, port: metrics}
+        httpGet: {path: "/readyz?exclude=taken_over", port: metrics}
         periodSeconds: 2
         timeoutSeconds: 5
         failureThreshold: 3

@@ -135,6 +135,9 @@ public final class Main implements Callable<Integer> {
     /** Whether the member has stopped only to follow a recovery, and starts again in this process. */
     private boolean isKept;
 
+    /** Whether the member has logged that it follows etcd, and not yet that it is ready. */
+    private boolean awaitsTakeOver;
+
     /** Null unless {@code stele cluster start} runs the member. */
     private RunningPod pod;
 
@@ -502,6 +505,9 @@ public final class Main implements Callable<Integer> {
                     && !stopRequested.await(ENDED_POLL_MS, TimeUnit.MILLISECONDS)) {
                 memory.poll(System.nanoTime());
                 progress.record(server.node());
+                if (awaitsTakeOver && !server.node().status().followsEtcd()) {
+                    announce(server);
+                }
             }
             exitCode = server.isClone() ? REMOVED_OR_DUPLICATE : 0;
             isKept = server.node().isKept() && stopRequested.getCount() > 0;
@@ -520,6 +526,14 @@ public final class Main implements Callable<Integer> {
     }
 
     private void announce(Server server) {
+        awaitsTakeOver = server.node().status().followsEtcd();
+        if (awaitsTakeOver) {
+            log().info(
+                            "this member follows etcd, and serves no clients on {} until 'stele migrate take-over'",
+                            server.clientUrls());
+            readiness.onServing();
+            return;
+        }
         log().info("serving client requests on {}", server.clientUrls());
         if (!server.httpUrls().isEmpty()) {
             log().info("serving HTTP requests on {}", server.httpUrls());

@@ -28,6 +28,9 @@ final class HealthChecks {
             "/readyz",
             List.of("data_corruption", "serializable_read", "linearizable_read", "non_learner"));
 
+    /** A check of {@code /readyz} that exists only while it fails, so that a member which serves lists etcd's. */
+    private static final String TAKEN_OVER = "taken_over";
+
     private final NodeCalls node;
     private final HealthCounts counts;
 
@@ -108,6 +111,9 @@ final class HealthChecks {
         int slash = path.indexOf('/', 1);
         String root = slash < 0 ? path : path.substring(0, slash);
         List<String> names = new ArrayList<>(CHECKS.get(root));
+        if (root.equals("/readyz") && node.followsEtcd()) {
+            names.add(TAKEN_OVER);
+        }
         if (slash >= 0) {
             names.retainAll(List.of(path.substring(slash + 1)));
         }
@@ -161,7 +167,9 @@ final class HealthChecks {
 
         private void onChecked(String name, String failure) {
             passed &= failure == null;
-            counts.onCheck(root, name, failure == null);
+            if (!name.equals(TAKEN_OVER)) { // it has the gauge stele_follows_etcd
+                counts.onCheck(root, name, failure == null);
+            }
             lines[names.indexOf(name)] =
                     failure == null ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + failure + '\n';
             if (++doneCount == lines.length) {
@@ -189,6 +197,7 @@ final class HealthChecks {
                     }
                 }
                 case "data_corruption" -> done.accept(status.isCorrupt() ? "alarm activated: CORRUPT" : null);
+                case TAKEN_OVER -> done.accept(ApiError.FOLLOWS_ETCD.text());
                 default -> done.accept(status.isLearner() ? "not ready to serve" : null);
             }
         }

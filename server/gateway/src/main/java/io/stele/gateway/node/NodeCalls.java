@@ -51,6 +51,10 @@ public final class NodeCalls {
         return context.link().areClientPortsOpen();
     }
 
+    public boolean followsEtcd() {
+        return context.followsEtcd().getAsBoolean();
+    }
+
     public RevisionBudget revisions() {
         return revisions;
     }

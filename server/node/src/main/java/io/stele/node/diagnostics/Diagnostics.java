@@ -26,9 +26,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Observes the node for logs, metrics and the status page. It decides nothing. */
 public final class Diagnostics {
+    private static final Logger LOG = LoggerFactory.getLogger(Diagnostics.class);
     private static final long PEER_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final NodeConfig config;
@@ -52,6 +55,7 @@ public final class Diagnostics {
     private Reports reports;
     private long nextPeerCheckNs;
     private long lastTickNs;
+    private boolean followsEtcd;
 
     public Diagnostics(
             NodeConfig config,
@@ -76,6 +80,7 @@ public final class Diagnostics {
         progress = new CommitProgress(log.status(), config, nowNs);
         quorum = new QuorumMonitor(log.status(), peers, peerMonitor, progress);
         nextPeerCheckNs = nowNs;
+        followsEtcd = state.machine().followsEtcd();
     }
 
     public NodeCounters counters() {
@@ -185,7 +190,19 @@ public final class Diagnostics {
             RequestType type = RequestType.of(entry.buffer(), entry.offset());
             stats.onApplied(type, tookNs);
             slowRequests.onApplied(logIndex, type, entry, isAwaited, tookNs, nowNs);
+            if (type == RequestType.FOLLOW) {
+                logTakeOver();
+            }
         }
+    }
+
+    private void logTakeOver() {
+        if (followsEtcd && !state.machine().followsEtcd()) {
+            LOG.info(
+                    "the cluster has taken over from etcd at revision {}",
+                    state.machine().revision());
+        }
+        followsEtcd = state.machine().followsEtcd();
     }
 
     /** A forwarded request is logged on both members, and counted on the one that its client is connected to. */
