@@ -141,7 +141,7 @@
   startRevision must be above the compacted revision; WatchCanceledReply.compactRevision is the first one that is.
 
   FOLLOWING ETCD (feature level 7). A cluster that follows etcd refuses requests for keys, leases and watches with
-  ErrorReply{UNAVAILABLE, learner, succeeded}. A connection that has sent a FollowRequest may read ranges and leases.
+  ErrorReply{UNAVAILABLE, learner, succeeded}. A connection that has sent a FollowRequest may read and watch them.
         | FollowRequest{CHANGES, number, part=0, partial} ===> |   any number of parts, in order
         | FollowRequest{CHANGES, number, part=1}         ====> |   the last one makes the revision
         | <====  FollowReply                                   |   one for each

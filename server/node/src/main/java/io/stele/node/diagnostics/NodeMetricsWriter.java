@@ -107,6 +107,14 @@ final class NodeMetricsWriter {
                 "etcd_server_quota_backend_bytes",
                 "The quota, or without one the page file plus the free disk space.",
                 quotaBytes());
+        page.gauge(
+                "stele_max_request_bytes",
+                "The value of --max-request-bytes.",
+                config.server().maxRequestBytes());
+        page.gauge(
+                "stele_max_txn_ops",
+                "The value of --max-txn-ops.",
+                config.server().maxTxnOps());
         page.family("etcd_debugging_server_alarms", "Alarms that are raised: 1 for each.", MetricType.GAUGE);
         for (AlarmTable.Alarm alarm : state.machine().alarms().alarms()) {
             String type = alarm.alarm() == AlarmTable.NO_SPACE ? "NOSPACE" : "CORRUPT";

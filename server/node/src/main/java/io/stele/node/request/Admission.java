@@ -163,7 +163,7 @@ final class Admission {
     /** Operators and health checks are served, and nothing that concerns keys or leases. */
     private boolean isServedWhileFollowing(Envelope request) {
         RequestType type = request.type();
-        if (type == RequestType.RANGE || type == RequestType.LEASE_LEASES) {
+        if (type == RequestType.RANGE || type == RequestType.LEASE_LEASES || type == RequestType.WATCH_CREATE) {
             return request.caller().isProbe() || copyingConnections.contains(request.connectionId());
         }
         return switch (type.permission()) {
