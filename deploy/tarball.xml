@@ -121,6 +121,11 @@
   </fileSets>
   <files>
     <file>
+      <source>${project.basedir}/stop-etcd</source>
+      <outputDirectory>deploy</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
       <source>${project.build.directory}/lib/classpath.txt</source>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
