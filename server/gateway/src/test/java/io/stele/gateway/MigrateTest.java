@@ -5,6 +5,7 @@ import static io.stele.gateway.Rpc.delete;
 import static io.stele.gateway.Rpc.put;
 import static io.stele.gateway.Rpc.putOp;
 import static io.stele.gateway.Rpc.range;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -13,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.common.reflect.Reflection;
+import io.stele.gateway.etcdserverpb.AlarmRequest;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthRoleAddRequest;
 import io.stele.gateway.etcdserverpb.AuthRoleListRequest;
@@ -24,6 +26,7 @@ import io.stele.gateway.source.EtcdSourceProvider;
 import io.stele.server.cli.Main;
 import io.stele.server.follow.Clusters;
 import io.stele.server.follow.Comparison;
+import io.stele.server.follow.Consent;
 import io.stele.server.follow.Follower;
 import io.stele.server.follow.TakeOver;
 import io.stele.transport.source.KeySource;
@@ -32,9 +35,13 @@ import io.stele.transport.source.KeySourceProvider;
 import io.stele.transport.source.SourceMember;
 import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -58,7 +65,7 @@ final class MigrateTest {
 
     @BeforeEach
     void restore() throws IOException {
-        etcd = new TestNode(directory.resolve("etcd"), "--grpc-snapshot-format=etcd", "--max-txn-ops=5000");
+        etcd = etcdNode("etcd");
         etcd.put("first", "1");
         etcd.grant(5, 500);
         Path snapshot = Files.write(directory.resolve("etcd.db"), etcd.snapshot());
@@ -96,6 +103,10 @@ final class MigrateTest {
                 KVGrpc.newFutureStub(stele.channel()).range(range("last", "").build());
         assertTrue(stele.post("/v3/kv/range", "{\"key\":\"AA==\"}").body().contains("follows etcd"));
         assertTrue(stele.metrics().contains("\nstele_follows_etcd 1\n"));
+        assertEquals(503, stele.get("/readyz").statusCode());
+        for (String path : List.of("/readyz?exclude=taken_over", "/livez", "/health")) {
+            assertEquals(200, stele.get(path).statusCode(), path);
+        }
 
         takeOver(line -> {
             assertFalse(waiting.isDone());
@@ -112,14 +123,13 @@ final class MigrateTest {
                         .roleList(AuthRoleListRequest.getDefaultInstance())
                         .getRolesList());
         assertEquals(last + 1, stele.put("next", "1"));
-        new TakeOver(clusters, line -> assertTrue(line.contains("serves clients"), line)).run("false");
+        assertEquals(200, stele.get("/readyz").statusCode());
+        TakeOver.of(clusters, "false", Consent.NONE, line -> assertTrue(line.contains("serves clients"), line))
+                .run();
     }
 
     @Test
-    void shouldLiftTheFenceAfterAFailure() throws Exception {
-        assertFails("exit code 3", () -> new TakeOver(clusters, line -> {}).run("exit 3"));
-        etcd.put("after", "a failed stop");
-
+    void shouldLiftTheFenceAfterAFailureBeforeThePointOfNoReturn() throws Exception {
         AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(etcd.channel());
         assertFails("users or roles were changed", () -> takeOver(line -> auth.roleAdd(role("unexpected"))));
         etcd.put("after", "a change of roles");
@@ -127,12 +137,98 @@ final class MigrateTest {
     }
 
     @Test
+    void shouldFenceAgainAndCopyTheWriteOnceTheStopCommandHasStarted() throws Exception {
+        List<String> lines = new ArrayList<>();
+        TakeOver.of(clusters, "exit 3", Consent.NONE, line -> {
+                    lines.add(line);
+                    if (line.contains("exit code 3")) {
+                        assertFails("corrupt cluster", () -> etcd.put("fenced", "1"));
+                        if (lines.stream().anyMatch(each -> each.startsWith(FENCED + " revision 3"))) {
+                            stopEtcd();
+                        } else {
+                            disarm();
+                            etcd.put("late", "1");
+                        }
+                    }
+                })
+                .run();
+        assertEquals(1, stele.kv().range(range("late", "").build()).getCount(), lines.toString());
+    }
+
+    @Test
+    void shouldRefuseRequestsOfEtcdsHistoryThatStelesLimitsWouldRefuse() throws Exception {
+        List<String> lines = new ArrayList<>();
+        etcd.put("fits", "v".repeat(4000));
+        TakeOver.of(clusters, "exit 1", Consent.NONE, lines::add).dryRun();
+        assertTrue(lines.get(lines.size() - 1).startsWith("all checks have passed"), lines.toString());
+
+        etcd.put("long", "v".repeat(5000));
+        etcd.put("long", "overwritten");
+        assertFails("(revision 4), over its --max-request-bytes of 4096", command(clusters, "true")::run);
+
+        TxnRequest.Builder many = TxnRequest.newBuilder();
+        for (int i = 0; i < 129; i++) {
+            many.addSuccess(putOp(put("k" + i, "")));
+        }
+        etcd.kv().txn(many.build());
+        assertFails(", and a transaction of 129 puts (revision 6)", command(clusters, null)::dryRun);
+        etcd.kv().compact(compaction(etcd.put("not", "fenced")).build());
+        assertFails("taken: a transaction of 129 puts (revision 6)", command(clusters, null)::dryRun);
+    }
+
+    @Test
+    void shouldRefuseAStopCommandThatCannotRun() {
+        assertFails("'./absent.sh' is not a program", command(clusters, "./absent.sh e1 e2")::run);
+        assertFails("not a valid shell command", command(clusters, "kill 'unclosed")::run);
+        assertEquals(3, etcd.put("not", "fenced"));
+    }
+
+    @Test
+    void shouldRefuseABacklogThatWouldSlowEtcd() {
+        Clusters ahead = intercept((name, result) -> switch (name) {
+            case "revision" -> 20_003L;
+            case "watch" -> throw new KeySourceException("it watches");
+            default -> result;
+        });
+        assertFails("a backlog of 20001 revisions", command(ahead, "true")::run);
+        for (boolean isAllowed : List.of(false, true)) {
+            try (Follower follower = new Follower(ahead, isAllowed, line -> {})) {
+                assertFails(isAllowed ? "it watches" : "restore a new snapshot", follower::follow);
+            }
+        }
+    }
+
+    @Test
+    void shouldCompareInBoundedPagesAndOnlyAtEtcdsRevision() throws Exception {
+        for (int first = 0; first < 500; first += 100) {
+            TxnRequest.Builder some = TxnRequest.newBuilder();
+            for (int i = first; i < first + 100; i++) {
+                some.addSuccess(putOp(put("k" + i, "")));
+            }
+            etcd.kv().txn(some.build());
+        }
+        assertFails("Stele is behind: it is at revision 2, and etcd at 7", () -> Comparison.run(clusters));
+        command(clusters, null).dryRun();
+
+        List<Integer> pageLengths = new ArrayList<>();
+        Clusters counting = intercept((name, result) -> {
+            if (name.equals("keys")) {
+                pageLengths.add(((List<?>) result).size());
+            }
+            return result;
+        });
+        assertEquals("etcd and Stele have the same 501 keys at revision 7", Comparison.run(counting));
+        assertEquals(List.of(64, 128, 256, 53), pageLengths); // without an end, a page would have one key more
+    }
+
+    @Test
     void shouldNeedTheOperatorsWordOnceEtcdHasStopped() throws Exception {
-        assertFails("etcd still runs", () -> new TakeOver(clusters, line -> {}).finish(2));
+        assertFails("etcd still runs", () -> command(clusters, null).finish(2));
         stopEtcd();
-        assertFails("see --stopped-at", () -> new TakeOver(clusters, line -> {}).run("true"));
-        assertFails("not at revision 3", () -> new TakeOver(clusters, line -> {}).finish(3));
-        new TakeOver(clusters, line -> {}).finish(2);
+        assertFails(
+                "take over with --stopped-at N", () -> command(clusters, "true").run());
+        assertFails("not at revision 3", () -> command(clusters, null).finish(3));
+        command(clusters, null).finish(2);
         assertEquals(3, stele.put("next", "1"));
     }
 
@@ -140,19 +236,19 @@ final class MigrateTest {
     void shouldSayThatEtcdHasCompactedWhatItNeeds() {
         etcd.put("a", "1");
         etcd.kv().compact(compaction(etcd.put("a", "2")).build());
-        try (Follower follower = new Follower(clusters, line -> {})) {
+        try (Follower follower = new Follower(clusters, false, line -> {})) {
             assertFails("compacted its history up to revision 4, and Stele has only revision 2", follower::follow);
         }
     }
 
     @Test
-    void shouldNotTakeOverFromAnotherEtcd() throws IOException {
+    void shouldNotTakeOverFromAnotherEtcd() throws Exception {
         assertEquals("etcd and Stele have the same 1 keys at revision 2", Comparison.run(clusters));
-        try (TestNode other = new TestNode(directory.resolve("other"))) {
+        try (TestNode other = etcdNode("other")) {
             other.put("first", "2");
             Clusters wrong = new Clusters(clusters.provider(), access(other), clusters.stele());
-            KeySourceException failure =
-                    assertThrows(KeySourceException.class, () -> new TakeOver(wrong, line -> {}).run("true"));
+            KeySourceException failure = assertThrows(
+                    KeySourceException.class, () -> command(wrong, "true").run());
             assertTrue(failure.getMessage().contains("differ at revision 2: etcd has 'first'"), failure.getMessage());
             assertEquals(3, other.put("not", "fenced"));
         }
@@ -162,9 +258,9 @@ final class MigrateTest {
     void shouldNotReportSuccessWhileBothClustersServe() throws IOException {
         try (TestNode ordinary = new TestNode(directory.resolve("ordinary"))) {
             Clusters wrong = new Clusters(clusters.provider(), clusters.etcd(), access(ordinary));
-            assertFails("but etcd runs at", () -> new TakeOver(wrong, line -> {}).run("true"));
-            assertFails("but etcd runs at", () -> new TakeOver(wrong, line -> {}).finish(1));
-            try (Follower follower = new Follower(wrong, line -> {})) {
+            assertFails("but etcd runs at", () -> command(wrong, "true").run());
+            assertFails("but etcd runs at", () -> command(wrong, null).finish(1));
+            try (Follower follower = new Follower(wrong, false, line -> {})) {
                 assertFails("but etcd runs at", follower::follow);
             }
         }
@@ -172,12 +268,12 @@ final class MigrateTest {
 
     @Test
     void shouldCopyNothingFromAnotherEtcd() throws Exception {
-        try (TestNode other = new TestNode(directory.resolve("other"))) {
+        try (TestNode other = etcdNode("other")) {
             other.put("foreign", "1");
             other.put("foreign too", "1");
             Clusters wrong = new Clusters(clusters.provider(), access(other), clusters.stele());
-            assertFails("check --endpoints", () -> new TakeOver(wrong, line -> {}).run("true"));
-            try (Follower follower = new Follower(wrong, line -> fail(line))) {
+            assertFails("check --endpoints", () -> command(wrong, "true").run());
+            try (Follower follower = new Follower(wrong, false, line -> fail(line))) {
                 assertFails("check --endpoints", follower::follow);
             }
         }
@@ -189,14 +285,14 @@ final class MigrateTest {
     void shouldKeepALeaseThatASecondFollowersMemberHasNotAppliedYet() throws Exception {
         Runnable overtake = () -> {
             etcd.grant(8, 800);
-            assertFails("exit code 3", () -> new TakeOver(clusters, line -> {}).run("exit 3"));
+            assertDoesNotThrow(() -> command(clusters, null).dryRun());
         };
         Clusters lagging = new Clusters(new Lagging(overtake), clusters.etcd(), clusters.stele());
-        try (Follower follower = new Follower(lagging, line -> {})) {
+        try (Follower follower = new Follower(lagging, false, line -> {})) {
             assertFails("one round", follower::follow);
         }
         stopEtcd();
-        new TakeOver(clusters, line -> {}).finish(2);
+        command(clusters, null).finish(2);
         assertEquals(800, grantedTtl(8));
     }
 
@@ -246,13 +342,54 @@ final class MigrateTest {
                 0, Main.run(new String[] {"migrate", "compare", "--endpoints", both, "--stele-endpoints", own}));
     }
 
+    /** It advertises ports of its own, because a take-over connects to them. */
+    private TestNode etcdNode(String name) throws IOException {
+        String url;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            url = "http://127.0.0.1:" + free.getLocalPort();
+        }
+        return new TestNode(
+                directory.resolve(name),
+                "--grpc-snapshot-format=etcd",
+                "--max-txn-ops=5000",
+                "--listen-peer-urls=" + url,
+                "--initial-advertise-peer-urls=" + url);
+    }
+
+    /** The clusters, with a function of a method's name and result between the command and etcd. */
+    private Clusters intercept(BiFunction<String, Object, Object> change) {
+        KeySourceProvider provider = Reflection.newProxy(KeySourceProvider.class, (unused, open, given) -> {
+            SourceMember member = clusters.provider().openMember((String) given[0], null, TlsSettings.NONE);
+            return Reflection.newProxy(
+                    SourceMember.class,
+                    (proxy, method, arguments) -> change.apply(method.getName(), method.invoke(member, arguments)));
+        });
+        return new Clusters(provider, clusters.etcd(), clusters.stele());
+    }
+
+    private static TakeOver command(Clusters both, String stopCommand) {
+        return TakeOver.of(both, stopCommand, Consent.NONE, line -> {});
+    }
+
     private void takeOver(Consumer<String> onFenced) throws IOException, InterruptedException {
-        new TakeOver(clusters, line -> {
+        TakeOver.of(clusters, null, new Consent(false, true, false), line -> {
                     if (line.startsWith(FENCED)) {
                         onFenced.accept(line);
                     }
                 })
-                .run(null);
+                .run();
+    }
+
+    private void disarm() {
+        AlarmRequest.Builder request = AlarmRequest.newBuilder();
+        etcd.maintenance()
+                .alarm(request.build())
+                .getAlarmsList()
+                .forEach(alarm -> etcd.maintenance()
+                        .alarm(request.setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                                .setMemberID(alarm.getMemberID())
+                                .setAlarm(alarm.getAlarm())
+                                .build()));
     }
 
     private void stopEtcd() {

@@ -2,6 +2,7 @@ package io.stele.server.cli;
 
 import io.stele.server.follow.Clusters;
 import io.stele.server.follow.Comparison;
+import io.stele.server.follow.Consent;
 import io.stele.server.follow.Follower;
 import io.stele.server.follow.TakeOver;
 import io.stele.settings.ConfigException;
@@ -83,6 +84,14 @@ final class MigrateCommand {
         }
     }
 
+    /** The flag of the two commands that copy. */
+    static final class Backlog {
+        @Option(
+                names = "--allow-backlog",
+                description = "Catch up even if Stele is so far behind that this slows etcd's writes.")
+        private boolean isAllowed;
+    }
+
     /** {@code stele migrate follow}. */
     @Command(
             name = "follow",
@@ -93,9 +102,12 @@ final class MigrateCommand {
         @Mixin
         private Both both;
 
+        @Mixin
+        private Backlog backlog;
+
         @Override
         public Integer call() throws IOException, InterruptedException {
-            try (Follower follower = new Follower(both.clusters(), both::print)) {
+            try (Follower follower = new Follower(both.clusters(), backlog.isAllowed, both::print)) {
                 follower.follow();
             }
             return 0;
@@ -107,13 +119,13 @@ final class MigrateCommand {
             name = "compare",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description = "Compare all keys of etcd and Stele at the newest revision that both have.")
+            description = "Compare all keys of etcd and Stele at etcd's present revision. Fails if Stele is behind.")
     static final class Compare implements Callable<Integer> {
         @Mixin
         private Both both;
 
         @Override
-        public Integer call() throws IOException {
+        public Integer call() throws IOException, InterruptedException {
             both.print(Comparison.run(both.clusters()));
             return 0;
         }
@@ -124,8 +136,9 @@ final class MigrateCommand {
             name = "take-over",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description = "Compare the clusters, fence etcd's writes, catch up, and serve once etcd has stopped."
-                    + " Until then, a failure or Ctrl-C lifts the fence.")
+            description = "Check and compare the clusters, fence etcd's writes, and serve once etcd has stopped."
+                    + " A failure or Ctrl-C lifts the fence only until the stop command starts or etcd loses its"
+                    + " quorum.")
     static final class Take implements Callable<Integer> {
         @Mixin
         private Both both;
@@ -143,20 +156,48 @@ final class MigrateCommand {
                         + " revision. You vouch that all of etcd's members have stopped with that fence in place.")
         private Long stoppedAt;
 
+        @Option(names = "--dry-run", description = "Run only the checks, and change nothing in etcd.")
+        private boolean isDryRun;
+
+        @Mixin
+        private Backlog backlog;
+
+        @Option(
+                names = "--allow-lower-limits",
+                description = "Take over even if Stele's limits would refuse a request that etcd has taken.")
+        private boolean allowsLowerLimits;
+
+        @Option(
+                names = "--allow-unchecked-auth",
+                description = "Take over from etcd 3.5.0 to 3.5.35 with authentication, although any client can change"
+                        + " its users and roles while it is fenced.")
+        private boolean allowsUncheckedAuth;
+
         @Override
         public Integer call() throws IOException, InterruptedException {
-            if (stoppedAt != null && stopCommand != null) {
-                throw new ConfigException(
-                        "--stopped-at is for an etcd that has stopped, so it takes no --stop-command");
+            if (stoppedAt != null && (stopCommand != null || isDryRun)) {
+                throw new ConfigException("--stopped-at is for an etcd that has stopped, so it takes no "
+                        + (isDryRun ? "--dry-run" : "--stop-command"));
             }
-            TakeOver takeOver = new TakeOver(both.clusters(), both::print);
+            Consent consent = new Consent(backlog.isAllowed, allowsLowerLimits, allowsUncheckedAuth);
+            TakeOver takeOver = TakeOver.of(both.clusters(), stopCommand, consent, both::print);
             if (stoppedAt != null) {
                 takeOver.finish(stoppedAt);
+            } else if (isDryRun) {
+                takeOver.dryRun();
             } else {
-                Runtime.getRuntime().addShutdownHook(new Thread(takeOver::abort, "stele-abort"));
-                takeOver.run(stopCommand);
+                Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupt(takeOver), "stele-signal"));
+                takeOver.run();
             }
             return 0;
+        }
+
+        private static void interrupt(TakeOver takeOver) {
+            try {
+                takeOver.interrupt();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

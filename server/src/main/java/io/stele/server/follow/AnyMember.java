@@ -43,14 +43,14 @@ final class AnyMember<T extends AutoCloseable> implements AutoCloseable {
         return endpoints.get(position);
     }
 
-    /** The next {@link #get} connects again. */
-    void disconnect() {
-        CloseHelper.quietClose(member);
-        member = null;
+    boolean isConnected() {
+        return member != null;
     }
 
+    /** The next {@link #get} connects again. */
     @Override
     public void close() {
-        disconnect();
+        CloseHelper.quietClose(member);
+        member = null;
     }
 }

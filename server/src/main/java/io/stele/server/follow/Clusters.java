@@ -20,9 +20,18 @@ public record Clusters(KeySourceProvider provider, Access etcd, Access stele) {
         }
     }
 
+    Clusters withEtcdEndpoints(List<String> endpoints) {
+        return new Clusters(provider, new Access(endpoints, etcd.user, etcd.tls), stele);
+    }
+
+    /** It connects at the first call. */
+    SourceMember openEtcd(String endpoint) {
+        return provider.openMember(endpoint, etcd.user, etcd.tls);
+    }
+
     AnyMember<SourceMember> etcdMember() {
         return new AnyMember<>(etcd.endpoints, endpoint -> {
-            SourceMember member = provider.openMember(endpoint, etcd.user, etcd.tls);
+            SourceMember member = openEtcd(endpoint);
             try {
                 member.revision();
                 return member;

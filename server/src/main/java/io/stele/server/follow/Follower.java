@@ -32,6 +32,12 @@ public final class Follower implements AutoCloseable {
     private static final long LINE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int LEASES_PER_REQUEST = FollowRecords.PART_LENGTH / FollowRecords.HEADER_LENGTH;
 
+    /**
+     * etcd sends a watch 1,000 revisions at a time, and reads all that remain for each batch, under the lock that its
+     * writes need. So its work grows with the square of the backlog.
+     */
+    private static final long BACKLOG_MAX = 20_000;
+
     /** A step that can be repeated. */
     interface Step<T> {
         T run() throws IOException;
@@ -40,6 +46,7 @@ public final class Follower implements AutoCloseable {
     final AnyMember<SourceMember> etcd;
     final AnyMember<SteleMember> stele;
     private final Clusters clusters;
+    private final boolean allowsBacklog;
     private final Consumer<String> out;
 
     /** Leases whose TTL has been copied. A put takes its lease out, because the ID may have been granted anew. */
@@ -52,10 +59,11 @@ public final class Follower implements AutoCloseable {
     private PartSender open;
 
     /** {@code out} gets lines for the operator. */
-    public Follower(Clusters clusters, Consumer<String> out) {
+    public Follower(Clusters clusters, boolean allowsBacklog, Consumer<String> out) {
         etcd = clusters.etcdMember();
         stele = clusters.steleMember();
         this.clusters = clusters;
+        this.allowsBacklog = allowsBacklog;
         this.out = out;
     }
 
@@ -66,8 +74,9 @@ public final class Follower implements AutoCloseable {
         }
         long etcdRevision = etcd.get().revision();
         retry(Long.MAX_VALUE, this::checkSource);
-        out.accept("following etcd, which is at revision " + etcdRevision + ", from revision "
-                + stele.get().state().revision());
+        long steleRevision = stele.get().state().revision();
+        checkBacklog(etcdRevision - steleRevision);
+        out.accept("following etcd, which is at revision " + etcdRevision + ", from revision " + steleRevision);
         boolean follows = true;
         while (follows) {
             follows = retry(Long.MAX_VALUE, () -> {
@@ -85,7 +94,7 @@ public final class Follower implements AutoCloseable {
         if (stele.get().state().follows()) {
             return false;
         }
-        List<ListenUrl> running = new EtcdPorts(clusters.etcd().endpoints(), List.of()).running(true);
+        List<ListenUrl> running = new EtcdPorts(clusters).openEndpoints();
         if (!running.isEmpty()) {
             throw new KeySourceException(SERVES + ", but etcd runs at " + running + ". If Stele has taken over, stop"
                     + " etcd; otherwise check --stele-endpoints, and that the restore had --follow-etcd");
@@ -97,9 +106,28 @@ public final class Follower implements AutoCloseable {
     /** A {@link Step} that refuses another etcd. */
     Void checkSource() throws IOException {
         if (stele.get().state().follows()) {
-            Comparison.sample(clusters, etcd, stele.get());
+            Comparison.sample(etcd.get(), stele.get());
         }
         return null;
+    }
+
+    private void checkBacklog(long revisionCount) {
+        if (revisionCount > BACKLOG_MAX && !allowsBacklog) {
+            throw new KeySourceException("Stele has a backlog of " + revisionCount
+                    + " revisions, and sending more than "
+                    + BACKLOG_MAX + " slows etcd's writes and fills its memory; restore a new snapshot of etcd with"
+                    + " --follow-etcd, or accept that with --allow-backlog");
+        }
+    }
+
+    /** Runs a step. After a failure, the next one has new connections. */
+    <T> T once(Step<T> step) throws IOException {
+        try {
+            return step.run();
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
     }
 
     /** Repeats a step on new connections, until it succeeds or the time is over. */
@@ -108,13 +136,12 @@ public final class Follower implements AutoCloseable {
         long nextLineNs = 0;
         while (true) {
             try {
-                T result = step.run();
-                if (nextLineNs > 0) {
+                T result = once(step);
+                if (nextLineNs > 0 && etcd.isConnected()) { // a step also ends if it finds that Stele serves
                     out.accept("connected again");
                 }
                 return result;
             } catch (IOException e) {
-                close();
                 long failingNs = System.nanoTime() - beganNs;
                 if (failingNs >= timeoutNs) {
                     throw e;
@@ -139,11 +166,13 @@ public final class Follower implements AutoCloseable {
         }
         long compactRevision = etcd.get().compactRevision(before.compactRevision());
         SteleMember.State now = stele.get().report(revision, etcd.get().clusterId());
-        if (watchedRevision == 0) { // an open watch may still deliver what is compacted; if not, it ends
-            if (compactRevision > now.revision() + 1) {
-                throw new KeySourceException("etcd has compacted its history up to revision " + compactRevision
-                        + ", and Stele has only revision " + now.revision() + BEGIN_AGAIN);
-            }
+        // An open watch may still deliver what is compacted; if not, it ends.
+        if (watchedRevision == 0 && compactRevision > now.revision() + 1) {
+            throw new KeySourceException("etcd has compacted its history up to revision " + compactRevision
+                    + ", and Stele has only revision " + now.revision() + BEGIN_AGAIN);
+        }
+        checkBacklog(revision - now.revision());
+        if (watchedRevision == 0) {
             watchedRevision = now.revision();
             etcd.get().watch(watchedRevision + 1);
         }

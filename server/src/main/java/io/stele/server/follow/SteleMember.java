@@ -12,10 +12,19 @@ import io.stele.protocol.codec.LeaseItemDecoder;
 import io.stele.protocol.codec.LeaseLeasesReplyDecoder;
 import io.stele.protocol.codec.LeaseLeasesRequestEncoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
+import io.stele.protocol.codec.MetricsReplyDecoder;
+import io.stele.protocol.codec.MetricsRequestEncoder;
 import io.stele.protocol.codec.RangeReplyDecoder;
 import io.stele.protocol.codec.RangeRequestEncoder;
 import io.stele.protocol.codec.SortOrder;
 import io.stele.protocol.codec.SortTarget;
+import io.stele.protocol.codec.WatchCanceledReplyDecoder;
+import io.stele.protocol.codec.WatchCreateRequestEncoder;
+import io.stele.protocol.codec.WatchCreatedReplyDecoder;
+import io.stele.protocol.codec.WatchEventDecoder;
+import io.stele.protocol.codec.WatchEventsDecoder;
+import io.stele.protocol.codec.WatchProgressReplyDecoder;
+import io.stele.protocol.codec.WatchProgressRequestEncoder;
 import io.stele.server.join.AdminConnection;
 import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.PeerAddress;
@@ -30,6 +39,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToIntBiFunction;
 import org.agrona.CloseHelper;
@@ -42,11 +52,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class SteleMember implements AutoCloseable {
     private static final int TIMEOUT_MS = 10_000;
+    private static final long PING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int IN_FLIGHT_MAX = 256;
     private static final byte[] NOTHING = {};
 
     /** The cluster's state as of the newest reply. */
     record State(boolean follows, long revision, long compactRevision, long accessNumber) {}
+
+    /** A member's {@code --max-request-bytes} and {@code --max-txn-ops}. */
+    record Limits(long requestBytesMax, long txnOpsMax) {}
 
     private final String endpoint;
     private final boolean hasUser;
@@ -182,6 +196,83 @@ final class SteleMember implements AutoCloseable {
                     pair.lease()));
         });
         return keys;
+    }
+
+    /** The peer URLs of all members. */
+    List<String> peerUrls() throws IOException {
+        awaitReplies();
+        try {
+            return connection.members(false).members().stream()
+                    .flatMap(member -> member.peerUrls().stream())
+                    .toList();
+        } catch (IOException e) {
+            throw explain(e);
+        }
+    }
+
+    Limits limits() throws IOException {
+        awaitReplies();
+        send((buffer, offset) -> new MetricsRequestEncoder()
+                .wrapAndApplyHeader(buffer, offset, header)
+                .correlationId(++correlationId)
+                .limit());
+        String page = receive(MetricsReplyDecoder.TEMPLATE_ID)
+                .decode(new MetricsReplyDecoder())
+                .page();
+        return new Limits(gauge(page, "stele_max_request_bytes"), gauge(page, "stele_max_txn_ops"));
+    }
+
+    private long gauge(String page, String name) {
+        return page.lines()
+                .filter(line -> line.startsWith(name + ' '))
+                .map(line -> Long.parseLong(line.substring(name.length() + 1)))
+                .findFirst()
+                .orElseThrow(
+                        () -> new KeySourceException("Stele at " + endpoint + " does not report its limits; upgrade"
+                                + " it to this command's release, or skip their check with --allow-lower-limits"));
+    }
+
+    /** Reports the puts since the last compaction. The watch stays open, so this is the connection's last use. */
+    void readHistory(RequestSizes.Pass sizes) throws IOException {
+        long lastRevision = awaitReplies().revision();
+        long readRevision = Math.max(1, state.compactRevision()); // the revision 1 has no events
+        long firstRevision = readRevision + 1;
+        send((buffer, offset) -> {
+            WatchCreateRequestEncoder watch =
+                    new WatchCreateRequestEncoder().wrapAndApplyHeader(buffer, offset, header);
+            watch.correlationId(++correlationId).watchId(0).startRevision(firstRevision);
+            watch.flags().clear();
+            return watch.putKey(NOTHING, 0, 0).putRangeEnd(new byte[1], 0, 1).limit();
+        });
+        WatchEventsDecoder events = new WatchEventsDecoder();
+        WatchEventDecoder event = new WatchEventDecoder();
+        long pingNs = System.nanoTime() + PING_INTERVAL_NS;
+        while (readRevision < lastRevision) {
+            MessageSequence frame = receive(
+                    WatchEventsDecoder.TEMPLATE_ID,
+                    WatchCreatedReplyDecoder.TEMPLATE_ID,
+                    WatchProgressReplyDecoder.TEMPLATE_ID,
+                    WatchCanceledReplyDecoder.TEMPLATE_ID);
+            if (frame.templateId() == WatchCanceledReplyDecoder.TEMPLATE_ID) {
+                throw new IOException("Stele at " + endpoint + " has ended the watch of its history");
+            }
+            if (frame.templateId() == WatchEventsDecoder.TEMPLATE_ID) {
+                readRevision = frame.decode(events).revision() - events.fragment();
+                while (frame.next()) {
+                    if (frame.decode(event).version() != 0) {
+                        sizes.onPut(event.modRevision(), event.skipKey(), event.skipValue());
+                    }
+                }
+            }
+            if (System.nanoTime() - pingNs >= 0) { // the member closes a connection that sends nothing
+                pingNs = System.nanoTime() + PING_INTERVAL_NS;
+                send((buffer, offset) -> new WatchProgressRequestEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .correlationId(++correlationId)
+                        .putWatchIds(NOTHING, 0, 0)
+                        .limit());
+            }
+        }
     }
 
     /** Reads a reply of any number of frames. All of them begin alike, as a {@code Continuation} does. */

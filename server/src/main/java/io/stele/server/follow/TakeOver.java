@@ -1,247 +1,273 @@
 package io.stele.server.follow;
 
-import io.stele.protocol.codec.FollowAction;
-import io.stele.settings.ListenUrl;
 import io.stele.transport.source.KeySourceException;
-import io.stele.transport.source.SourceMember;
 import java.io.IOException;
-import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.agrona.CloseHelper;
 
 /**
- * Moves the clients from etcd to the cluster that follows it.
+ * Moves the clients from etcd to the cluster that follows it, in {@linkplain Step steps}.
  *
- * <pre>
- *   catch up, compare, catch up    etcd serves; this is the part that grows with the data
- *   fence etcd, catch up, check    writes pause; a failure lifts the fence
- *   wait until etcd has stopped    likewise; a fenced etcd still answers reads and keep-alives
- *   serve                          the fence is never lifted again
- * </pre>
+ * <p>The point of no return is the start of the stop command, or the loss of etcd's quorum. Before it, any failure
+ * lifts the fence. After it, a failure only leads back to an earlier step, and the fence is never lifted. A fence that
+ * is found at the start counts as past the point, because an earlier run's stop command may still be at work.
+ *
+ * <p>Stele serves only if the {@link FenceGuard} has seen no change from the last copy until etcd's end. No record can
+ * replace that, because anyone can lift the fence while no command runs.
  */
 public final class TakeOver {
-    /** How long a step is repeated: a few elections. */
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
-
     private static final long POLL_MS = 20;
     private static final long REMINDER_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final String NEEDS_ETCD =
+            "; Stele may lack etcd's last changes, so start etcd's members if they have stopped";
 
-    private enum Phase {
-        PREPARING,
-        FENCED,
-        SERVING,
-        ABORTED
-    }
+    /** In their order. */
+    private enum Step {
+        /** Runs the checks, catches up and compares all keys, while etcd serves. Only this grows with the data. */
+        CHECK(NEEDS_ETCD),
+        /** Makes etcd refuse writes. It still answers reads and keep-alives. */
+        FENCE(NEEDS_ETCD),
+        /** Copies the last changes, and begins to guard the fence at every member. */
+        COPY(NEEDS_ETCD),
+        /** Starts the stop command, if there is one. */
+        STOP(""),
+        /** Guards the fence until every member has stopped. */
+        GUARD(NEEDS_ETCD),
+        /** Makes Stele serve. */
+        SERVE("; etcd has stopped, and the take-over waits for Stele"),
+        DONE("");
 
-    private final Clusters clusters;
-    private final Consumer<String> out;
-    private final Follower follower;
-    private volatile Phase phase = Phase.PREPARING;
-    private volatile String violation;
+        /** What follows the text of a failure after the point of no return. */
+        final String remedy;
 
-    /** {@code out} gets lines for the operator. */
-    public TakeOver(Clusters clusters, Consumer<String> out) {
-        this.clusters = clusters;
-        this.out = out;
-        follower = new Follower(clusters, out);
-    }
-
-    /** {@code stopCommand} stops all of etcd's members; with null, the operator does. */
-    public void run(String stopCommand) throws IOException, InterruptedException {
-        try (follower) {
-            if (follower.isDone()) {
-                return;
-            }
-            long revision;
-            try {
-                revision = stopEtcd(stopCommand);
-                enter(Phase.SERVING);
-            } finally {
-                abort();
-            }
-            serve(revision);
+        Step(String remedy) {
+            this.remedy = remedy;
         }
-    }
 
-    /** Finishes a take-over that ended after etcd had stopped, with the revision that it had printed. */
-    public void finish(long revision) throws IOException, InterruptedException {
-        try (follower) {
-            if (follower.isDone()) {
-                return;
-            }
-            List<ListenUrl> running = new EtcdPorts(clusters.etcd().endpoints(), List.of()).running(true);
-            if (!running.isEmpty()) {
-                throw new KeySourceException("etcd still runs at " + running + "; stop it, or omit --stopped-at");
-            }
-            long reached = follower.stele.get().state().revision();
-            if (reached != revision) {
-                throw new KeySourceException("Stele is not at revision " + revision
-                        + "; start etcd's members again, and take over without --stopped-at");
-            }
-            serve(revision);
+        /** Where the take-over goes on after such a failure. */
+        Step resumption() {
+            return switch (this) {
+                case CHECK, STOP, DONE -> this;
+                case FENCE, COPY, GUARD -> FENCE;
+                case SERVE -> GUARD; // a member of etcd may start again meanwhile
+            };
         }
     }
 
-    /** Returns the revision at which both clusters are. */
-    private long stopEtcd(String stopCommand) throws IOException, InterruptedException {
-        try {
-            if (follower.etcd.get().isFenced()) {
-                enter(Phase.FENCED);
-                out.accept("etcd is still fenced by an earlier take-over");
-            }
-        } catch (IOException e) {
-            throw new IOException(e.getMessage() + "; if an earlier take-over has stopped etcd, see --stopped-at", e);
+    /** Time, which a test replaces. */
+    interface Clock {
+        default long nowNs() {
+            return System.nanoTime();
         }
-        follower.retry(PATIENCE_NS, follower::checkSource);
-        catchUp();
-        follower.close(); // etcd would keep the watch's events meanwhile
-        out.accept(follower.retry(PATIENCE_NS, () -> Comparison.run(clusters)));
-        catchUp();
-        SteleMember.State fenced = follower.retry(PATIENCE_NS, this::fence);
-        EtcdPorts ports = new EtcdPorts(
-                clusters.etcd().endpoints(),
-                follower.retry(PATIENCE_NS, () -> follower.etcd.get().memberUrls()));
-        out.accept("etcd is fenced at revision " + fenced.revision()
-                + ", and Stele has the same revision, leases, users" + " and roles");
-        Thread guard = new Thread(() -> guard(fenced), "stele-take-over");
-        guard.setDaemon(true);
-        guard.start();
-        if (stopCommand != null) {
-            int exitCode = new ProcessBuilder("sh", "-c", stopCommand)
-                    .inheritIO()
-                    .start()
-                    .waitFor();
-            if (exitCode != 0) {
-                throw new KeySourceException("--stop-command has failed with exit code " + exitCode);
-            }
-        }
-        awaitStop(ports, stopCommand != null);
-        return fenced.revision();
-    }
 
-    /** Each round copies what etcd has written during the one before, so it goes on while they get shorter. */
-    private void catchUp() throws IOException, InterruptedException {
-        long previousNs = Long.MAX_VALUE;
-        while (true) {
-            long beganNs = System.nanoTime();
-            boolean hasCaughtUp = follower.retry(PATIENCE_NS, follower::round);
-            long tookNs = System.nanoTime() - beganNs;
-            if (hasCaughtUp && tookNs >= previousNs) {
-                return;
-            }
-            previousNs = hasCaughtUp ? tookNs : Long.MAX_VALUE;
-            if (!hasCaughtUp) {
-                out.accept("catching up: Stele is at revision "
-                        + follower.stele.get().state().revision());
-            }
-        }
-    }
-
-    /** Fences etcd, and copies and checks the rest. */
-    private SteleMember.State fence() throws IOException {
-        SourceMember etcd = follower.etcd.get();
-        long accessNumber = follower.stele.get().state().accessNumber();
-        synchronized (this) { // an abort waits, so that it lifts the fence after this has raised it
-            enter(Phase.FENCED);
-            etcd.fence(true);
-        }
-        if (Follower.accessNumber(etcd) != accessNumber) { // their snapshot would make the pause grow with the data
-            throw new KeySourceException("etcd's users or roles have just changed; take over again");
-        }
-        while (!follower.round()) {
-            out.accept("catching up: Stele is at revision "
-                    + follower.stele.get().state().revision());
-        }
-        SteleMember.State state = follower.stele.get().state();
-        if (!follower.stele.get().leaseIds().containsAll(follower.etcd.get().leaseIds())) {
-            throw new IOException("Stele lacks some of etcd's leases");
-        }
-        String difference = difference(follower.etcd.get(), state);
-        if (difference != null) {
-            throw new KeySourceException(difference);
-        }
-        return state;
-    }
-
-    /** Null if etcd is fenced in this state. */
-    private static String difference(SourceMember etcd, SteleMember.State state) throws IOException {
-        if (!etcd.isFenced() || etcd.revision() != state.revision()) {
-            return "etcd's fence was lifted during the take-over";
-        }
-        return Follower.accessNumber(etcd) == state.accessNumber()
-                ? null
-                : "etcd's users or roles were changed during the take-over";
-    }
-
-    /** The fence does not stop changes of users and roles, nor its own removal. */
-    private void guard(SteleMember.State fenced) {
-        try (AnyMember<SourceMember> etcd = clusters.etcdMember()) {
-            while (phase == Phase.FENCED && violation == null) {
-                try {
-                    violation = difference(etcd.get(), fenced);
-                } catch (IOException stopping) {
-                    etcd.disconnect(); // without a quorum, nothing changes any more
-                }
-                Thread.sleep(POLL_MS);
-            }
-        } catch (RuntimeException | InterruptedException e) {
-            violation = String.valueOf(e.getMessage());
-        }
-    }
-
-    private void awaitStop(EtcdPorts ports, boolean trustsSilence) throws InterruptedException {
-        long remindNs = System.nanoTime() + (trustsSilence ? REMINDER_NS : 0);
-        while (true) {
-            List<ListenUrl> running = ports.running(trustsSilence);
-            if (violation != null) {
-                throw new KeySourceException(violation);
-            }
-            if (running.isEmpty()) {
-                return;
-            }
-            if (System.nanoTime() - remindNs >= 0) {
-                remindNs = System.nanoTime() + REMINDER_NS;
-                out.accept("writes are paused: stop etcd's members, or press Ctrl-C. Waiting for " + running);
-            }
+        default void pause() throws InterruptedException {
             Thread.sleep(POLL_MS);
         }
     }
 
-    private void serve(long revision) throws IOException, InterruptedException {
-        try {
-            follower.retry(PATIENCE_NS, () -> follower.stele.get().call(FollowAction.SERVE, revision));
-        } catch (IOException e) {
-            throw new IOException(e.getMessage() + "; etcd has stopped, so finish with --stopped-at " + revision, e);
-        }
-        out.accept("etcd has stopped, and Stele serves from revision " + revision + "; never start etcd again");
+    private final Parties parties;
+    private final StopCommand stopCommand;
+    private final Clock clock;
+    private final Consumer<String> out;
+    private final CountDownLatch ended = new CountDownLatch(1);
+
+    /** Each thread sets one of these and then reads the other, so an interruption never leaves a liftable fence. */
+    private volatile boolean isInterrupted;
+
+    private volatile boolean mayHaveFenced;
+
+    private boolean isPastThePoint;
+    private FenceGuard guard;
+
+    /** What the take-over has last said that it waits for. */
+    private Object awaited;
+
+    private long reminderNs;
+
+    /**
+     * A take-over between real clusters.
+     *
+     * @param stopCommand stops all of etcd's members; with null, the operator does
+     * @param out gets lines for the operator
+     */
+    public static TakeOver of(Clusters clusters, String stopCommand, Consent consent, Consumer<String> out) {
+        return new TakeOver(
+                new LiveParties(clusters, consent, stopCommand != null, out),
+                new ShellStopCommand(stopCommand),
+                new Clock() {},
+                out);
     }
 
-    private synchronized void enter(Phase next) {
-        if (phase == Phase.ABORTED) {
+    TakeOver(Parties parties, StopCommand stopCommand, Clock clock, Consumer<String> out) {
+        this.parties = parties;
+        this.stopCommand = stopCommand;
+        this.clock = clock;
+        this.out = out;
+    }
+
+    /** Returns when Stele serves. */
+    public void run() throws IOException, InterruptedException {
+        Step step = Step.CHECK;
+        try (parties) {
+            try {
+                while (step != Step.DONE) {
+                    step = attempt(step);
+                }
+            } finally {
+                leave(step);
+            }
+        } finally {
+            ended.countDown();
+        }
+    }
+
+    /** Runs only the checks. They copy changes into Stele, as following does, and change nothing in etcd. */
+    public void dryRun() throws IOException, InterruptedException {
+        try (parties) {
+            if (check() == Step.FENCE) {
+                out.accept("all checks have passed; this dry run has changed nothing in etcd");
+            }
+        }
+    }
+
+    /** Makes Stele serve on the operator's word that etcd has stopped with its fence at this revision. */
+    public void finish(long revision) throws IOException {
+        try (parties) {
+            if (!parties.isDone()) {
+                parties.requireStopped();
+                if (serve(revision) != Step.DONE) {
+                    throw new KeySourceException("Stele is not at revision " + revision
+                            + "; start etcd's members again, and take over without --stopped-at");
+                }
+            }
+        }
+    }
+
+    /**
+     * For a signal, on another thread. Returns when the process may end: before the point of no return once the fence
+     * is lifted, and after it once Stele serves, or once the stop command has ended and nothing else happens.
+     */
+    public void interrupt() throws InterruptedException {
+        requestEnd();
+        if (mayHaveFenced) {
+            ended.await();
+        }
+    }
+
+    void requestEnd() {
+        isInterrupted = true;
+    }
+
+    private Step attempt(Step step) throws IOException, InterruptedException {
+        mayHaveFenced = step != Step.CHECK;
+        if (isInterrupted && !isPastThePoint) {
             throw new KeySourceException("interrupted");
         }
-        phase = next;
+        try {
+            return switch (step) {
+                case CHECK -> check();
+                case FENCE -> fence();
+                case COPY -> copy();
+                case STOP -> stop();
+                case GUARD -> guard();
+                case SERVE -> serve(guard.revision());
+                case DONE -> step;
+            };
+        } catch (IOException e) {
+            if (!isPastThePoint) {
+                throw e;
+            }
+            await(step.remedy, e.getMessage() + step.remedy);
+            return step.resumption();
+        }
     }
 
-    /** Lifts the fence, unless Stele may serve already. Any thread. */
-    public synchronized void abort() {
-        Phase was = phase;
-        if (was == Phase.SERVING) {
+    private Step check() throws IOException, InterruptedException {
+        if (parties.isDone()) {
+            return Step.DONE;
+        }
+        if (parties.isFenced()) {
+            isPastThePoint = true;
+            out.accept("etcd is still fenced by an earlier take-over");
+        }
+        stopCommand.check();
+        parties.check(isPastThePoint);
+        return Step.FENCE;
+    }
+
+    private Step fence() throws IOException, InterruptedException {
+        parties.fence(true);
+        return Step.COPY;
+    }
+
+    private Step copy() throws IOException, InterruptedException {
+        CloseHelper.close(guard);
+        guard = parties.copyRest(isPastThePoint);
+        guard.begin();
+        out.accept("etcd is fenced at revision " + guard.revision()
+                + ", and Stele has the same revision, leases, users and roles");
+        return Step.STOP;
+    }
+
+    private Step stop() throws IOException {
+        isPastThePoint |= stopCommand.start();
+        return Step.GUARD;
+    }
+
+    private Step guard() throws IOException, InterruptedException {
+        StopCommand.Progress progress = stopCommand.progress();
+        FenceGuard.Survey survey = guard.survey(progress.hasSucceeded());
+        isPastThePoint |= !survey.hasQuorum();
+        if (survey.hasStopped()) {
+            return Step.SERVE;
+        }
+        await(progress, "writes are paused: " + progress.text() + ". " + survey.text());
+        return Step.GUARD;
+    }
+
+    private Step serve(long revision) throws IOException {
+        if (!parties.serve(revision)) { // 'stele migrate follow' has copied a write that the guard has not seen
+            return Step.FENCE;
+        }
+        out.accept("etcd has stopped, and Stele serves from revision " + revision + "; never start etcd again");
+        return Step.DONE;
+    }
+
+    /** Says what the take-over waits for: when that changes, and as a reminder. */
+    private void await(Object subject, String line) throws InterruptedException {
+        boolean isReminder = subject.equals(awaited);
+        if (!isReminder || clock.nowNs() - reminderNs >= 0) {
+            awaited = subject;
+            reminderNs = clock.nowNs() + REMINDER_NS;
+            out.accept(line);
+            if (isReminder && isInterrupted && !stopCommand.progress().isRunning()) {
+                throw new KeySourceException("interrupted");
+            }
+        }
+        clock.pause();
+    }
+
+    private void leave(Step step) throws InterruptedException {
+        CloseHelper.close(guard);
+        if (step == Step.DONE) {
             return;
         }
-        phase = Phase.ABORTED;
-        if (was != Phase.FENCED) {
-            return;
+        if (isPastThePoint) {
+            out.accept("the take-over is past its point of no return, and has not lifted the fence; run it again");
+        } else if (mayHaveFenced) {
+            lift();
         }
-        try (Follower other = new Follower(clusters, line -> {})) {
-            other.retry(PATIENCE_NS, () -> {
-                other.etcd.get().fence(false);
-                return null;
-            });
+    }
+
+    private void lift() throws InterruptedException {
+        try {
+            parties.fence(false);
             out.accept("the take-over was given up: etcd takes writes again, and Stele still follows it");
-        } catch (IOException | KeySourceException | InterruptedException e) {
-            out.accept("the take-over was given up, but etcd may still be fenced (" + e.getMessage() + "). Start its"
-                    + " members, and then take over again or run 'etcdctl alarm disarm'");
+        } catch (IOException | KeySourceException e) {
+            out.accept("etcd may still be fenced (" + e.getMessage()
+                    + "); start etcd's members if they have stopped, and run the take-over again");
         }
     }
 }

@@ -20,6 +20,14 @@ public interface SourceMember extends AutoCloseable {
      */
     record Changes(List<SourceKey> events, boolean isCut) {}
 
+    /** An entry of the member list. One that has never started has no name and no client URLs. */
+    record Member(long id, String name, boolean isLearner, List<String> clientUrls, List<String> peerUrls) {}
+
+    /** The member that answers, and its release. */
+    record Identity(long memberId, String version) {}
+
+    Identity identity() throws IOException;
+
     /** The newest revision. The read is linearizable, so the member's later answers are at least as new. */
     long revision() throws IOException;
 
@@ -30,6 +38,9 @@ public interface SourceMember extends AutoCloseable {
 
     /** The revision of the last compaction, or {@code known} if none is later. */
     long compactRevision(long known) throws IOException;
+
+    /** The first keys of a range at a revision. An {@code end} of one zero byte leaves the range open. */
+    List<SourceKey> keys(byte[] from, byte[] end, long revision, int limit) throws IOException;
 
     List<Long> leaseIds() throws IOException;
 
@@ -44,8 +55,7 @@ public interface SourceMember extends AutoCloseable {
 
     void saveSnapshot(Path file) throws IOException;
 
-    /** The client and peer URLs of all members. */
-    List<String> memberUrls() throws IOException;
+    List<Member> members() throws IOException;
 
     /** Raises or lifts the fence, which makes all members refuse writes, also after a restart. */
     void fence(boolean isRaised) throws IOException;

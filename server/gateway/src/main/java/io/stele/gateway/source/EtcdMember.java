@@ -28,6 +28,8 @@ import io.stele.gateway.etcdserverpb.MemberListRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.SnapshotRequest;
 import io.stele.gateway.etcdserverpb.SnapshotResponse;
+import io.stele.gateway.etcdserverpb.StatusRequest;
+import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
@@ -35,6 +37,7 @@ import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
 import io.stele.transport.source.KeySourceException;
+import io.stele.transport.source.SourceKey;
 import io.stele.transport.source.SourceMember;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -50,7 +53,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 
 /** The calls with which a cluster follows etcd 3.5 or later. */
 final class EtcdMember implements SourceMember {
@@ -76,6 +78,13 @@ final class EtcdMember implements SourceMember {
     EtcdMember(String endpoint, EtcdConnection connection) {
         this.endpoint = endpoint;
         this.connection = connection;
+    }
+
+    @Override
+    public Identity identity() throws IOException {
+        StatusResponse status =
+                attempt(() -> call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
+        return new Identity(status.getHeader().getMemberId(), status.getVersion());
     }
 
     @Override
@@ -132,6 +141,21 @@ final class EtcdMember implements SourceMember {
     }
 
     @Override
+    public List<SourceKey> keys(byte[] from, byte[] end, long revision, int limit) throws IOException {
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFrom(from))
+                .setRangeEnd(ByteString.copyFrom(end))
+                .setRevision(revision)
+                .setLimit(limit)
+                .build();
+        return attempt(() -> call(KVGrpc.getRangeMethod(), request, EtcdConnection.TIMEOUT_SECONDS))
+                .getKvsList()
+                .stream()
+                .map(EtcdSource::key)
+                .toList();
+    }
+
+    @Override
     public List<Long> leaseIds() throws IOException {
         return attempt(() -> call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()))
                 .getLeasesList()
@@ -147,7 +171,7 @@ final class EtcdMember implements SourceMember {
             List<Future<LeaseTimeToLiveResponse>> lookups = new ArrayList<>();
             for (long leaseId : some) {
                 lookups.add(ClientCalls.futureUnaryCall(
-                        connection.channel().newCall(LeaseGrpc.getLeaseTimeToLiveMethod(), deadline()),
+                        connection.channel().newCall(LeaseGrpc.getLeaseTimeToLiveMethod(), deadline(TIMEOUT_SECONDS)),
                         LeaseTimeToLiveRequest.newBuilder().setID(leaseId).build()));
             }
             for (Future<LeaseTimeToLiveResponse> lookup : lookups) {
@@ -229,12 +253,16 @@ final class EtcdMember implements SourceMember {
     }
 
     @Override
-    public List<String> memberUrls() throws IOException {
+    public List<Member> members() throws IOException {
         MemberListRequest request =
                 MemberListRequest.newBuilder().setLinearizable(true).build();
         return attempt(() -> call(ClusterGrpc.getMemberListMethod(), request)).getMembersList().stream()
-                .flatMap(
-                        member -> Stream.concat(member.getClientURLsList().stream(), member.getPeerURLsList().stream()))
+                .map(member -> new Member(
+                        member.getID(),
+                        member.getName(),
+                        member.getIsLearner(),
+                        List.copyOf(member.getClientURLsList()),
+                        List.copyOf(member.getPeerURLsList())))
                 .toList();
     }
 
@@ -263,10 +291,15 @@ final class EtcdMember implements SourceMember {
     }
 
     private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+        return call(method, request, TIMEOUT_SECONDS);
+    }
+
+    private <Q, R> R call(MethodDescriptor<Q, R> method, Q request, long timeoutSeconds) {
         if (!hasLoggedIn) {
             logIn();
         }
-        return connection.callWithLogin(channel -> ClientCalls.blockingUnaryCall(channel, method, deadline(), request));
+        return connection.callWithLogin(
+                channel -> ClientCalls.blockingUnaryCall(channel, method, deadline(timeoutSeconds), request));
     }
 
     /** Authentication may be turned on and off while a cluster follows. */
@@ -281,8 +314,8 @@ final class EtcdMember implements SourceMember {
         hasLoggedIn = true;
     }
 
-    private static CallOptions deadline() {
-        return CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    private static CallOptions deadline(long seconds) {
+        return CallOptions.DEFAULT.withDeadlineAfter(seconds, TimeUnit.SECONDS);
     }
 
     private <T> T attempt(Callable<T> work) throws IOException {

@@ -1,0 +1,127 @@
+package io.stele.server.follow;
+
+import io.stele.server.follow.EtcdNetwork.Port;
+import io.stele.settings.ListenUrl;
+import io.stele.transport.source.KeySourceException;
+import io.stele.transport.source.SourceMember;
+import io.stele.transport.source.SourceMember.Member;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Every member of etcd's list, and how this host reaches it. */
+record Roster(List<Seat> seats) {
+    /**
+     * One member.
+     *
+     * @param endpoints where it answers, or may answer when it has started again; none for a learner
+     * @param ports it has stopped when all of them are closed. The peer ports count too: a member that is stopping
+     *     closes its client ports first, and answers keep-alives on the open connections for seconds
+     * @param version empty if it has not answered
+     */
+    record Seat(Member member, List<String> endpoints, List<ListenUrl> ports, String version) {
+        String name() {
+            return member.name().isEmpty() ? id() : member.name();
+        }
+
+        /** As etcdctl takes it. */
+        String id() {
+            return Long.toHexString(member.id());
+        }
+    }
+
+    /**
+     * Asks each member for its ID: at the URLs that it advertises, and then at the given ones.
+     *
+     * @param isStopping whether to accept a member that does not run
+     */
+    static Roster find(EtcdNetwork network, List<String> given, List<Member> members, boolean isStopping)
+            throws IOException {
+        List<Seat> seats = new ArrayList<>();
+        for (Member member : members) {
+            seats.add(seat(network, parse(given), member, isStopping));
+        }
+        return new Roster(List.copyOf(seats));
+    }
+
+    private static Seat seat(EtcdNetwork network, List<ListenUrl> given, Member member, boolean isStopping)
+            throws IOException {
+        List<ListenUrl> advertised = usable(given, member.clientUrls()).stream()
+                .filter(url -> given.stream().anyMatch(other -> other.scheme() == url.scheme())) // as safe for a login
+                .toList();
+        List<ListenUrl> peerPorts = usable(given, member.peerUrls());
+        String failure = "";
+        // A learner refuses logins and nearly all calls, and takes no part in a write.
+        for (ListenUrl url : member.isLearner() ? List.<ListenUrl>of() : join(advertised, given)) {
+            try (SourceMember connection = network.open(url.toString())) {
+                SourceMember.Identity identity = connection.identity();
+                if (identity.memberId() == member.id()) {
+                    return new Seat(member, List.of(url.toString()), join(List.of(url), peerPorts), identity.version());
+                }
+            } catch (IOException | KeySourceException e) {
+                failure = failure.isEmpty() ? " (" + e.getMessage() + ")" : failure;
+            }
+        }
+        List<ListenUrl> ports = join(advertised, peerPorts);
+        Map<ListenUrl, Port> found = network.probe(join(ports, given));
+        boolean runs = ports.stream().anyMatch(url -> found.get(url) == Port.OPEN);
+        if (member.isLearner() && (runs || isStopping)) {
+            return new Seat(member, List.of(), ports, "");
+        }
+        if (isStopping && !runs) {
+            List<ListenUrl> urls = join(
+                    advertised,
+                    given.stream().filter(url -> found.get(url) != Port.OPEN).toList());
+            return new Seat(member, urls.stream().map(ListenUrl::toString).toList(), join(urls, peerPorts), "");
+        }
+        Seat seat = new Seat(member, List.of(), ports, "");
+        throw new IOException("cannot reach etcd's member " + seat.name() + failure + "; start it, add a URL of it to"
+                + " --endpoints, or remove it with 'etcdctl member remove " + seat.id() + "'");
+    }
+
+    /** A member's loopback or wildcard URL names another host, unless etcd is reached at such a URL. */
+    static List<ListenUrl> usable(List<ListenUrl> given, List<String> memberUrls) {
+        boolean isLocal = given.stream().anyMatch(Roster::namesThisHost);
+        return parse(memberUrls).stream()
+                .filter(url -> isLocal || !namesThisHost(url))
+                .toList();
+    }
+
+    static boolean namesThisHost(ListenUrl url) {
+        InetAddress address = url.address().getAddress();
+        return address != null && (address.isLoopbackAddress() || address.isAnyLocalAddress());
+    }
+
+    static List<ListenUrl> parse(List<String> urls) {
+        return urls.stream()
+                .filter(url -> url.matches("https?:.*"))
+                .map(url -> ListenUrl.parse("a member's URL", url))
+                .toList();
+    }
+
+    private static List<ListenUrl> join(List<ListenUrl> first, List<ListenUrl> second) {
+        return Stream.concat(first.stream(), second.stream()).distinct().toList();
+    }
+
+    /** First those that have answered. */
+    List<String> endpoints() {
+        return seats.stream()
+                .sorted(Comparator.comparing(seat -> seat.version.isEmpty()))
+                .flatMap(seat -> seat.endpoints.stream())
+                .distinct()
+                .toList();
+    }
+
+    List<ListenUrl> ports() {
+        return seats.stream().flatMap(seat -> seat.ports.stream()).distinct().toList();
+    }
+
+    /** False if a member was added, promoted or moved. */
+    boolean covers(List<Member> members) {
+        return seats.stream().map(Seat::member).toList().containsAll(members);
+    }
+}
