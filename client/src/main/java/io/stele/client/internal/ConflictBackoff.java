@@ -26,14 +26,9 @@ public final class ConflictBackoff {
         this.random = random;
     }
 
-    /** The limit after a further conflict. It is 0 before the first. */
-    public static long grown(long limitNs, long attemptNs) {
-        return Math.min(LIMIT_NS_MAX, FACTOR * Math.max(limitNs, attemptNs + 1));
-    }
-
     /** The pause after a failed attempt of this duration. */
     public long nextPauseNs(long attemptNs) {
-        limitNs = grown(limitNs, attemptNs);
+        limitNs = Math.min(LIMIT_NS_MAX, FACTOR * Math.max(limitNs, attemptNs + 1));
         long pauseNs = random.applyAsLong(0, Math.min(limitNs, Math.max(shortLimitNs, budgetNs)));
         budgetNs -= pauseNs;
         return pauseNs;

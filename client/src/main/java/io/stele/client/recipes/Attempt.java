@@ -32,15 +32,6 @@ final class Attempt {
         this.result = result;
     }
 
-    /** Runs the action when the call has ended, unless its caller was told that the outcome is unknown. */
-    void unlessCallerIsWarned(Runnable action) {
-        var unused = result.whenComplete((value, failure) -> {
-            if (!Failures.isOutcomeUnknown(failure)) {
-                action.run();
-            }
-        });
-    }
-
     /** Ties a share to this attempt, and completes when its key is placed. */
     CompletableFuture<Claim> own(Share share) {
         onUndo(share::release);

@@ -10,13 +10,10 @@ import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
 import io.stele.client.internal.Unblocked;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -25,9 +22,6 @@ import java.util.function.Predicate;
  * compaction, or when the store changes while the watch has no member. Completing or cancelling it closes the watch.
  */
 final class KeyEvents {
-    /** With more standing events than this, {@link #lasting} does not wait out its time. */
-    private static final int STANDING_MAX = 64;
-
     private static final long POLL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private KeyEvents() {}
@@ -49,29 +43,6 @@ final class KeyEvents {
         return watchUntil(happened, client, key, options, events -> {
             if (events.stream().anyMatch(isAwaited)) {
                 Internals.scheduler(client).complete(happened, true); // stages may block, and this is the watch thread
-            }
-        });
-    }
-
-    /** Like {@link #first}, but awaited events must stand for a time. Any other event on the same key undoes one. */
-    static CompletableFuture<Boolean> lasting(
-            ClientView client, Bytes key, WatchOptions options, Predicate<WatchEvent> isAwaited, long durationNs) {
-        CompletableFuture<Boolean> happened = new CompletableFuture<>();
-        Set<Bytes> standing = new HashSet<>();
-        AtomicReference<Runnable> cancelTimer = new AtomicReference<>(() -> {});
-        var unused = happened.whenComplete((done, failure) -> cancelTimer.get().run());
-        return watchUntil(happened, client, key, options, events -> {
-            for (WatchEvent event : events) {
-                if (!isAwaited.test(event)) {
-                    if (standing.remove(event.pair().key()) && standing.isEmpty()) {
-                        cancelTimer.get().run();
-                    }
-                } else if (standing.add(event.pair().key()) && standing.size() == 1) {
-                    cancelTimer.set(Internals.scheduler(client).schedule(() -> happened.complete(true), durationNs));
-                }
-            }
-            if (standing.size() > STANDING_MAX) {
-                Internals.scheduler(client).complete(happened, true);
             }
         });
     }

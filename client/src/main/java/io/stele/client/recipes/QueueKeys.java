@@ -42,13 +42,8 @@ final class QueueKeys {
     private static final Bytes ORDERED = Bytes.of("~");
     private static final GetOptions KEYS = GetOptions.DEFAULT.withKeysOnly();
 
-    /**
-     * The first items that are not reserved, and all tickets, oldest first.
-     *
-     * @param hasValues whether the items were read with their values
-     * @param hasMore whether further items follow these
-     */
-    record Head(List<KeyValue> free, List<Bytes> tickets, long revision, boolean hasValues, boolean hasMore) {}
+    /** The keys of the first items that are not reserved, and all tickets, oldest first. */
+    record Head(List<KeyValue> free, List<Bytes> tickets, long revision) {}
 
     final ClientView client;
     final Bytes prefix;
@@ -93,7 +88,7 @@ final class QueueKeys {
         return prefix.plus(DEAD_LETTERS).plus(name(item));
     }
 
-    boolean isOrderedByKey(KeyValue item) {
+    private boolean isOrderedByKey(KeyValue item) {
         Bytes name = name(item);
         return name.length() > PRIORITY_LENGTH && name.from(PRIORITY_LENGTH).startsWith(ORDERED);
     }
@@ -110,18 +105,7 @@ final class QueueKeys {
 
     /** Reads the key of a free item for each ticket and of this many more, as far as there are any. */
     CompletableFuture<Head> read(int count) {
-        return read(count, false);
-    }
-
-    /** Like {@link #read(int)}, but with the values, unless the read has to pass reserved items. */
-    CompletableFuture<Head> readForRemoval(int count) {
-        return read(count, true);
-    }
-
-    private CompletableFuture<Head> read(int count, boolean wantsValue) {
-        long limit = 2L * busyCount + count;
-        boolean hasValues = wantsValue && limit == count;
-        GetOptions first = (hasValues ? GetOptions.DEFAULT : KEYS).withLimit(limit);
+        GetOptions first = KEYS.withLimit(2L * busyCount + count);
         return client.kv()
                 .txn()
                 .then(
@@ -143,12 +127,11 @@ final class QueueKeys {
                     busyCount = passed;
                     List<KeyValue> free = without(reserved, items);
                     if (items.more() && free.size() < line.size() + count) {
-                        return read(count, wantsValue);
+                        return read(count);
                     }
                     long revision = result.header().revision();
                     Function<List<KeyValue>, CompletableFuture<Head>> head =
-                            chosen -> CompletableFuture.completedFuture(
-                                    new Head(chosen, line, revision, hasValues, items.more()));
+                            chosen -> CompletableFuture.completedFuture(new Head(chosen, line, revision));
                     if (free.isEmpty() || isOrderedByKey(free.get(0))) {
                         return head.apply(
                                 free.stream().takeWhile(this::isOrderedByKey).toList());
@@ -158,11 +141,11 @@ final class QueueKeys {
                                 busyCount = passed + foreignCount(found);
                                 return without(reserved, found);
                             })
-                            .thenCompose(oldest -> oldest.isEmpty() ? read(count, wantsValue) : head.apply(oldest));
+                            .thenCompose(oldest -> oldest.isEmpty() ? read(count) : head.apply(oldest));
                 });
     }
 
-    /** {@code take} removes an item without its unseen attempts. After a failure, the next read tries. */
+    /** Release 0.10.0 can remove an item without its unseen attempts. After a failure, the next read tries. */
     private void dropIfOrphaned(Bytes unseenKey, GetResult firstItems) {
         Bytes item = prefix.plus(unseenKey.from(unseen.length()));
         if (firstItems.pairs().isEmpty() || firstItems.first().key().compareTo(item) > 0) {
@@ -194,13 +177,11 @@ final class QueueKeys {
         return client.kv().get(priority, first.withPrefix().withSort(SortTarget.CREATE, SortOrder.ASCEND));
     }
 
-    /** Completes when an item may have become free since the read, and has stayed so for a time. */
-    CompletableFuture<Boolean> arrival(Head since, long stayNs) {
+    /** Completes when an item may have become free since the read. */
+    CompletableFuture<Boolean> arrival(Head since) {
         WatchOptions options =
                 WatchOptions.DEFAULT.withRange(reservations.prefixEnd()).withStartRevision(since.revision + 1);
-        return stayNs == 0
-                ? KeyEvents.first(client, prefix, options, this::freesItem)
-                : KeyEvents.lasting(client, prefix, options, this::freesItem, stayNs);
+        return KeyEvents.first(client, prefix, options, this::freesItem);
     }
 
     private boolean freesItem(WatchEvent event) {

@@ -46,7 +46,7 @@ final class QueueReserver {
     QueueReserver(QueueKeys keys) {
         this.keys = keys;
         client = keys.client;
-        idle = new Turns(Internals.scheduler(client), 1);
+        idle = new Turns(Internals.scheduler(client));
     }
 
     CompletableFuture<ReservedItem> reserve(Attempt attempt, long ttl) {
@@ -75,7 +75,7 @@ final class QueueReserver {
             }
             return !head.free().isEmpty() || (wasWoken && !head.tickets().isEmpty())
                     ? CompletableFuture.completedFuture(head)
-                    : attempt.await(() -> keys.arrival(head, 0)).thenCompose(woken -> awaitWork(attempt, turn, true));
+                    : attempt.await(() -> keys.arrival(head)).thenCompose(woken -> awaitWork(attempt, turn, true));
         });
     }
 
@@ -163,7 +163,7 @@ final class QueueReserver {
 
         private CompletableFuture<?> change(Head head, int rank) {
             return rank == 0
-                    ? keys.arrival(head, 0)
+                    ? keys.arrival(head)
                     : KeyEvents.any(List.of(
                             KeyEvents.deletion(client, head.tickets().get(rank - 1), head.revision() + 1),
                             Internals.scheduler(client).delay(STALL_NS + rank * CHECK_STEP_NS)));

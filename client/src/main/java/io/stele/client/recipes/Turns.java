@@ -1,18 +1,16 @@
 package io.stele.client.recipes;
 
 import io.stele.client.internal.Scheduler;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A fair, asynchronous semaphore for the calls of one recipe object. */
+/** A fair, asynchronous lock for the calls of one recipe object. */
 final class Turns {
     private final Scheduler scheduler;
-    private final int permits;
-    private final Set<Turn> holders = new HashSet<>();
     private final Set<Turn> waiters = new LinkedHashSet<>();
+    private Turn holder;
 
     /** One call's turn. */
     final class Turn {
@@ -21,10 +19,10 @@ final class Turns {
         /** Asks for the turn, unless that was done before. Completes when the call has it. */
         CompletableFuture<Void> take() {
             synchronized (Turns.this) {
-                if (holders.size() < permits) {
-                    holders.add(this);
+                if (holder == null) {
+                    holder = this;
                 }
-                if (holders.contains(this)) {
+                if (holder == this) {
                     return CompletableFuture.completedFuture(null);
                 }
                 waiters.add(this);
@@ -36,19 +34,18 @@ final class Turns {
         void end() {
             synchronized (Turns.this) {
                 waiters.remove(this);
-                if (holders.remove(this) && !waiters.isEmpty()) {
-                    Turn next = waiters.iterator().next();
-                    waiters.remove(next);
-                    holders.add(next);
-                    scheduler.complete(next.granted, null);
+                if (holder == this) {
+                    holder = waiters.isEmpty() ? null : waiters.iterator().next();
+                    if (waiters.remove(holder)) {
+                        scheduler.complete(holder.granted, null);
+                    }
                 }
             }
         }
     }
 
-    Turns(Scheduler scheduler, int permits) {
+    Turns(Scheduler scheduler) {
         this.scheduler = scheduler;
-        this.permits = permits;
     }
 
     /** Gives the steps a turn that they may take, and ends it with them. */

@@ -13,19 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A queue for many producers and consumers, ordered by priority and then by age. {@link #take} deletes an item, so it
- * is delivered at most once. {@link #reserve} leaves it in the queue until it is acknowledged, so it is delivered at
- * least once.
+ * A queue for many producers and consumers, ordered by priority and then by age. {@link #reserve} leaves an item in the
+ * queue until it is acknowledged, so it is delivered at least once.
  *
  * <p>The threads of a process should share one object, which lets them wait with a single watch.
  *
  * <p>Workers that reserve at the same moment each get another of the first items, so neighbouring items can start in
  * either order. If a worker dies while it waits, the item that was meant for it is a few seconds late. The queue leaves
  * other keys under its name alone.
- *
- * <p>{@link #take} and {@link #poll} do not spread items evenly over idle consumers, and just after the other consumers
- * have gone, an item can wait up to a second. Under contention, each call reads up to 256 KiB of items, so use {@link
- * #reserve} if many workers compete for long ones.
  */
 public final class WorkQueue {
     private static final int PRIORITY_MAX = 99_999;
@@ -37,7 +32,6 @@ public final class WorkQueue {
     private final ClientView client;
     private final QueueKeys keys;
     private final QueueReserver reserver;
-    private final QueueTaker taker;
     private final long attemptsMax;
 
     /** Orders the items that are put without waiting for each other, and so have the same revision. */
@@ -169,7 +163,6 @@ public final class WorkQueue {
         this.attemptsMax = attemptsMax;
         client = keys.client;
         reserver = new QueueReserver(keys);
-        taker = new QueueTaker(keys);
     }
 
     /**
@@ -265,23 +258,6 @@ public final class WorkQueue {
                                 .then(Op.put(key, item))
                                 .commit()
                                 .thenApply(TxnResult::succeeded));
-    }
-
-    /**
-     * Removes and returns the next item, waiting for one if necessary. To give up, cancel the future or use {@link
-     * #poll}: after a timed-out {@code get}, the pending call still consumes an item.
-     */
-    public CompletableFuture<Bytes> take() {
-        return Acquisition.of(client, Acquisition.NO_RETRY, taker::take).start();
-    }
-
-    /**
-     * Removes and returns the next item, or returns empty in time, like {@link Mutex#tryLock(Duration)}. An item whose
-     * removal is confirmed only after that is put back. Fails with {@link io.stele.client.UnknownOutcomeException} if
-     * the reply to a removal never arrives; after an empty result, that is logged with the item's key.
-     */
-    public CompletableFuture<Optional<Bytes>> poll(Duration timeout) {
-        return Acquisition.optional(client, QueueTaker::mayRetry, taker::take).start(timeout);
     }
 
     /**

@@ -4,6 +4,7 @@ import static io.stele.testkit.Conditions.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
@@ -67,7 +68,7 @@ final class ClosingRecipesTest {
         LATCH(view -> LeaderLatch.start(view, "name", "id", TTL)),
         REGISTRATION(view -> Registration.start(view, "service", "id", VALUE, TTL)),
         BARRIER(view -> closing(new Barrier(view, "name/holder").await(), done -> () -> {})),
-        TAKE(view -> closing(new WorkQueue(view, "empty").take(), item -> () -> {})),
+        RESERVE(view -> closing(new WorkQueue(view, "empty").reserve(TTL), job -> job)),
         PERMIT(view -> closing(new DistributedSemaphore(view, "name", 1, TTL).acquire(), permit -> permit)),
         SESSION(view -> closing(LeaseSession.open(view, TTL.toSeconds()), session -> session)),
         MUTEX(view -> onSession(view, session -> new Mutex(session, "name").lock())),
@@ -161,7 +162,7 @@ final class ClosingRecipesTest {
                     LeaseSession.open(client, TTL.toSeconds()),
                     new DistributedSemaphore(client, "name", 1, TTL).acquire(),
                     new Mutex(session, "name").lock(),
-                    new WorkQueue(client, "queue").take()));
+                    new WorkQueue(client, "queue").reserve(TTL)));
             RecipeAccess.INSTANCE.get().beforeClose(client, () -> closing.complete(null), late);
 
             client.close();
@@ -172,7 +173,13 @@ final class ClosingRecipesTest {
                         assertThrows(CompletionException.class, attempt::join).getCause());
             }
             assertEquals(index, admin.maintenance().status().join().raftIndex());
-            assertEquals(VALUE, new WorkQueue(admin, "queue").take().join());
+            WorkQueue.Reservation job =
+                    new WorkQueue(admin, "queue").reserve(TTL).join();
+            assertEquals(VALUE, job.item());
+            long leaseId =
+                    admin.blocking().get(job.isStillReserved().key()).first().lease();
+            assertTrue(job.acknowledge().join());
+            await(() -> !admin.lease().list().join().leaseIds().contains(leaseId));
             admin.lease().revoke(session.leaseId()).join();
         }
     }

@@ -125,7 +125,7 @@ final class CombinedRecipesTest {
         await(new WorkQueue(client, "queue").put(Bytes.of("e")));
 
         for (String item : List.of("b", "c", "d", "e", "z")) {
-            assertEquals(item, await(queue.take()).utf8());
+            assertEquals(item, await(queue.reserve(TTL)).item().utf8());
         }
         assertThrows(
                 IllegalArgumentException.class,

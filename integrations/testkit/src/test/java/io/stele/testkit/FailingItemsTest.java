@@ -45,7 +45,7 @@ final class FailingItemsTest {
         assertEquals("good", good.item().utf8());
         assertEquals(2, good.attempts());
         assertTrue(good.acknowledge().join());
-        assertEquals(Optional.empty(), queue.poll(Duration.ZERO).join());
+        assertEquals(Optional.empty(), queue.tryReserve(TTL, Duration.ZERO).join());
     }
 
     @Test
@@ -61,9 +61,8 @@ final class FailingItemsTest {
         }
         assertTrue(queue.reserve(TTL).join().deadLetter().join());
 
-        assertEquals(Optional.empty(), queue.poll(Duration.ZERO).join());
-        failing.forEach(
-                item -> assertEquals(item, queue.deadLetters().take().join().utf8()));
+        assertEquals(Optional.empty(), queue.tryReserve(TTL, Duration.ZERO).join());
+        failing.forEach(item -> assertEquals(item, consume(queue.deadLetters()).utf8()));
         assertEquals(
                 0,
                 client.blocking()
@@ -72,15 +71,15 @@ final class FailingItemsTest {
     }
 
     @Test
-    void shouldTakeEachItemOnceFromAServerThatAllowsFewOperations() throws Exception {
+    void shouldReserveEachItemOnceFromAServerThatAllowsFewOperations() throws Exception {
         try (EmbeddedStele stele = EmbeddedStele.start(1, "--max-txn-ops=12");
                 SteleClient client = stele.connect()) {
             WorkQueue queue = new WorkQueue(client, "small");
             IntStream.range(0, 30).forEach(i -> queue.put(Bytes.of("item " + i)).join());
             assertEquals(
                     30,
-                    Stream.generate(queue::take).limit(30).toList().stream()
-                            .map(CompletableFuture::join)
+                    Stream.generate(() -> queue.reserve(TTL)).limit(30).toList().stream()
+                            .map(job -> job.join().item())
                             .distinct()
                             .count());
         }
@@ -97,7 +96,7 @@ final class FailingItemsTest {
             WorkQueue.Reservation dead = queue.deadLetters().reserve(TTL).join();
             assertEquals(1, dead.attempts());
             assertTrue(dead.deadLetter().join());
-            assertEquals(longest, queue.deadLetters().deadLetters().take().join());
+            assertEquals(longest, consume(queue.deadLetters().deadLetters()));
 
             Bytes key = Bytes.of("long/00000/~0"); // as if it were from before the limit was lowered
             Bytes tooLong = putLongest(value -> client.kv().put(key, value));
@@ -109,6 +108,12 @@ final class FailingItemsTest {
             assertEquals("next", queue.reserve(TTL).join().item().utf8());
             assertEquals(tooLong, client.blocking().get(key).first().value());
         }
+    }
+
+    private static Bytes consume(WorkQueue queue) {
+        WorkQueue.Reservation job = queue.reserve(TTL).join();
+        assertTrue(job.acknowledge().join());
+        return job.item();
     }
 
     private static Bytes putLongest(Function<Bytes, CompletableFuture<?>> put) {

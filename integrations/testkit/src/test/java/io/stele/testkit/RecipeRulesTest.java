@@ -116,12 +116,12 @@ final class RecipeRulesTest {
         queue.put(Bytes.of("2")).join();
         queue.put(Bytes.of("3"), 99_999).join();
 
-        assertEquals("1", queue.take().join().utf8());
+        assertEquals("1", queue.reserve(LONG).join().item().utf8());
         assertEquals("2", queue.reserve(LONG).join().item().utf8());
-        assertEquals("3", queue.take().join().utf8());
-        assertEquals(Optional.empty(), queue.poll(Duration.ZERO).join());
+        assertEquals("3", queue.reserve(LONG).join().item().utf8());
+        assertEquals(Optional.empty(), queue.tryReserve(LONG, Duration.ZERO).join());
         for (String name : nested) {
-            assertEquals(name, new WorkQueue(client, name).take().join().utf8());
+            assertEquals(name, new WorkQueue(client, name).reserve(LONG).join().item().utf8());
         }
     }
 
@@ -136,7 +136,7 @@ final class RecipeRulesTest {
         WorkQueue.Reservation first = queue.reserve(LONG).join();
         List<String> items = new ArrayList<>(List.of(first.item().utf8()));
         for (int i = 0; i < 4; i++) {
-            items.add(queue.take().join().utf8());
+            items.add(queue.reserve(LONG).join().item().utf8());
         }
         assertEquals(List.of("1", "2", "3", "4", "5"), items);
     }

@@ -64,7 +64,7 @@ final class RecipeTimeoutsTest {
         SESSION_LOCK,
         LOCK,
         LOCK_WITHOUT_WAITING,
-        POLL;
+        RESERVE;
 
         boolean call(LeaseSession session, Duration timeout) throws InterruptedException {
             ClientView view = session.client();
@@ -78,7 +78,11 @@ final class RecipeTimeoutsTest {
                 case SESSION_LOCK -> new DistributedLock(session, "name").tryLock(timeout);
                 case LOCK -> new DistributedLock(view, "name", NEVER).tryLock(timeout);
                 case LOCK_WITHOUT_WAITING -> new DistributedLock(view, "name", NEVER).tryLock();
-                case POLL -> new WorkQueue(view, "name").poll(timeout).join().isPresent();
+                case RESERVE ->
+                    new WorkQueue(view, "name")
+                            .tryReserve(NEVER, timeout)
+                            .join()
+                            .isPresent();
             };
         }
     }
@@ -108,9 +112,9 @@ final class RecipeTimeoutsTest {
                     .orElseGet(() -> open(view));
         }
 
-        long keys() {
+        long keys(String prefix) {
             return direct.blocking()
-                    .get(Bytes.EMPTY, GetOptions.DEFAULT.withPrefix())
+                    .get(Bytes.of(prefix), GetOptions.DEFAULT.withPrefix())
                     .count();
         }
 
@@ -147,9 +151,7 @@ final class RecipeTimeoutsTest {
             for (int writes = 0; writes < 5; writes++) {
                 int passing = writes;
                 cases.add(() -> pause(new Rig(stele, admin, patient()), timed, passing));
-                if (timed != Timed.POLL) { // a removal whose reply is lost may lose the item
-                    cases.add(() -> pause(new Rig(stele, admin, hasty()), timed, passing));
-                }
+                cases.add(() -> pause(new Rig(stele, admin, hasty()), timed, passing));
             }
         }
         concurrently(cases);
@@ -157,7 +159,7 @@ final class RecipeTimeoutsTest {
 
     private static Void pause(Rig rig, Timed timed, int writes) throws Exception {
         try (rig) {
-            if (timed == Timed.POLL) {
+            if (timed == Timed.RESERVE) {
                 new WorkQueue(rig.direct, "name").put(ITEM).join();
             }
             rig.proxy.pauseAfter(writes);
@@ -173,9 +175,9 @@ final class RecipeTimeoutsTest {
                 LeaseSession other =
                         LeaseSession.open(rig.direct, NEVER.toSeconds()).join();
                 assertTrue(
-                        (timed == Timed.POLL ? timed : Timed.MUTEX).call(other, Duration.ofSeconds(60)),
+                        (timed == Timed.RESERVE ? timed : Timed.MUTEX).call(other, Duration.ofSeconds(60)),
                         timed + " paused after " + writes);
-                await(() -> rig.keys() == (timed == Timed.POLL ? 0 : 1));
+                await(() -> rig.keys(timed == Timed.RESERVE ? "name/~reserved/" : "") == 1);
             }
         }
         return null;
@@ -200,7 +202,7 @@ final class RecipeTimeoutsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"MUTEX", "SEMAPHORE", "SESSION_LOCK", "POLL"})
+    @EnumSource(names = {"MUTEX", "SEMAPHORE", "SESSION_LOCK", "RESERVE"})
     void shouldWaitThroughAnOutageWithinItsTimeout(Timed timed, EmbeddedStele stele, SteleClient admin)
             throws Exception {
         CompletableFuture<Void> failed = new CompletableFuture<>();
@@ -210,7 +212,7 @@ final class RecipeTimeoutsTest {
             }
         });
         try (Rig rig = new Rig(stele, admin, context)) {
-            if (timed == Timed.POLL) {
+            if (timed == Timed.RESERVE) {
                 new WorkQueue(rig.direct, "name").put(ITEM).join();
             }
             rig.proxy.cut();
@@ -233,7 +235,7 @@ final class RecipeTimeoutsTest {
             assertTrue(assertThrows(SteleException.class, lock::unlock).isTransient());
             assertThrows(IllegalMonitorStateException.class, lock::unlock);
             rig.proxy.forwardTo(stele.endpoint(0));
-            await(() -> rig.keys() == 0);
+            await(() -> rig.keys("") == 0);
         }
     }
 
@@ -306,7 +308,6 @@ final class RecipeTimeoutsTest {
                     new Election(rig.view, "election").campaign(rig.session, ITEM),
                     new Election(rig.view, "election").leader(),
                     new Barrier(rig.view, "barrier").await(),
-                    new WorkQueue(rig.view, "queue").take(),
                     PrefixCache.open(rig.view, "cache/"))) {
                 Throwable cause =
                         assertThrows(CompletionException.class, call::join).getCause();

@@ -108,11 +108,14 @@ final class RecipesOnClusterTest {
     }
 
     @Test
-    void shouldNotConsumeAnItemAfterAPollTimedOut(SteleClient client) {
+    void shouldNotConsumeAnItemAfterACallTimedOut(SteleClient client) {
         WorkQueue queue = new WorkQueue(client, "jobs");
-        assertEquals(Optional.empty(), queue.poll(SHORT).join());
+        assertEquals(
+                Optional.empty(), queue.tryReserve(Duration.ofMinutes(1), SHORT).join());
         queue.put(Bytes.of("job")).join();
-        assertEquals(Optional.of(Bytes.of("job")), queue.poll(Duration.ZERO).join());
+        assertEquals(
+                Optional.of(Bytes.of("job")),
+                queue.tryReserve(Duration.ofMinutes(1), Duration.ZERO).join().map(WorkQueue.Reservation::item));
     }
 
     @Test

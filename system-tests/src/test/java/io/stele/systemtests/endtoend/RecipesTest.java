@@ -34,6 +34,7 @@ import java.io.PrintStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @ExtendWith(SteleExtension.class)
 class RecipesTest {
+    private static final Duration RESERVATION = Duration.ofMinutes(1);
     static final GetOptions PREFIX = GetOptions.DEFAULT.withPrefix();
 
     private String endpoint;
@@ -392,17 +394,17 @@ class RecipesTest {
     }
 
     @Test
-    void shouldGiveEachItemOfAQueueToOneTaker() {
+    void shouldGiveEachItemOfAQueueToOneConsumer() {
         WorkQueue queue = new WorkQueue(client, "q");
-        CompletableFuture<Bytes> early = queue.take();
+        CompletableFuture<WorkQueue.Reservation> early = queue.reserve(RESERVATION);
         queue.put(Bytes.of("early")).join();
-        assertEquals("early", early.join().utf8());
+        assertEquals("early", early.join().item().utf8());
         queue.put(Bytes.of("later"), 5).join();
         queue.put(Bytes.of("urgent 1"), 1).join();
         queue.put(Bytes.of("urgent 2"), 1).join();
         List<String> taken = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            taken.add(queue.take().join().utf8());
+            taken.add(queue.reserve(RESERVATION).join().item().utf8());
         }
         assertEquals(List.of("urgent 1", "urgent 2", "later"), taken);
     }
@@ -410,15 +412,15 @@ class RecipesTest {
     @Test
     void shouldNotTakeAnItemForACancelledConsumer() {
         WorkQueue queue = new WorkQueue(client, "q");
-        CompletableFuture<Bytes> impatient = queue.take();
-        CompletableFuture<Bytes> patient = queue.take();
+        CompletableFuture<WorkQueue.Reservation> impatient = queue.reserve(RESERVATION);
+        CompletableFuture<WorkQueue.Reservation> patient = queue.reserve(RESERVATION);
         impatient.cancel(false);
         queue.put(Bytes.of("x")).join();
-        assertEquals("x", patient.join().utf8());
-        CompletableFuture<Bytes> gone = queue.take();
+        assertEquals("x", patient.join().item().utf8());
+        CompletableFuture<WorkQueue.Reservation> gone = queue.reserve(RESERVATION);
         gone.cancel(false);
         queue.put(Bytes.of("y")).join();
-        assertEquals("y", queue.take().join().utf8());
+        assertEquals("y", queue.reserve(RESERVATION).join().item().utf8());
     }
 
     @Test

@@ -50,10 +50,9 @@
  *       while those succeed. That order survives a broken connection, but not a failover or an error that the client
  *       retries.
  *   <li>When a connection breaks, the recipes repeat their writes until the request timeout. An {@code update}, a
- *       {@code Counter} or an {@code Stm} on a key that exists, an {@code Stm} that acknowledges an item, and a {@code
- *       take} or {@code poll} without rivals have an unknown outcome if the key has changed by then. {@code
- *       WorkQueue.put} succeeds if the item is in the queue, and otherwise has an unknown outcome, because a worker may
- *       have had it.
+ *       {@code Counter} or an {@code Stm} on a key that exists, and an {@code Stm} that acknowledges an item have an
+ *       unknown outcome if the key has changed by then. {@code WorkQueue.put} succeeds if the item is in the queue, and
+ *       otherwise has an unknown outcome, because a worker may have had it.
  *   <li>{@code kv().stream} reads pages of about 8 MiB at one revision, and fails if that is compacted meanwhile. A
  *       range with a sort order or revision bounds arrives in one piece.
  *   <li>Releases before 3.4.31 and 3.5.13 can answer a progress request ahead of their events, so the client does not

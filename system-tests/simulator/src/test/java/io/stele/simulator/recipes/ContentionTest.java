@@ -46,8 +46,6 @@ final class ContentionTest {
         DOUBLE_BARRIER,
         RESERVE,
         RESERVE_WHEN_IDLE,
-        TAKE,
-        TAKE_WHEN_IDLE,
         COUNTER
     }
 
@@ -86,18 +84,6 @@ final class ContentionTest {
         assertTrue(many.entries <= growth * one.entries && many.requests <= (growth + 1) * one.requests, text);
     }
 
-    /** A removal reads the values of its candidates, so it can name fewer of them than there are rivals. */
-    @Tag("slow")
-    @Test
-    void shouldBackOffFromItemsThatAreTooLongToReadMany() {
-        Run run = new Run();
-        run.item = Bytes.of(" ".repeat(24 * 1024));
-
-        Cost cost = run.measure(Recipe.TAKE, CONTENDERS, CONTENDERS);
-
-        assertTrue(cost.entries <= 2 * new Run().measure(Recipe.TAKE, 1, 1).entries, cost.toString());
-    }
-
     @Test
     void shouldApplyThousandsOfSimultaneousIncrements() {
         Run run = new Run();
@@ -111,24 +97,6 @@ final class ContentionTest {
             assertEquals(i + 1, run.process.join(sums.get(i)));
         }
         assertInstanceOf(ArithmeticException.class, run.process.join(overflow.handle((sum, failure) -> failure)));
-    }
-
-    @Test
-    void shouldPollAnItemThatArrivesDuringTheBackoff() {
-        Run run = new Run();
-        List<WorkQueue> queues = Stream.generate(
-                        () -> new WorkQueue(new SimProcess(run.events, run.store, "p").client, "q"))
-                .limit(16)
-                .toList();
-        List<CompletableFuture<Bytes>> takes =
-                queues.stream().map(WorkQueue::take).toList();
-        run.produce(queues.size(), 60 * MS);
-        takes.forEach(run.process::join);
-        for (WorkQueue queue : queues) {
-            var poll = queue.poll(Duration.ofMillis(100));
-            run.produce(1, 75 * MS);
-            assertTrue(run.process.join(poll).isPresent());
-        }
     }
 
     @Test
@@ -170,7 +138,6 @@ final class ContentionTest {
         private final Events events = new Events(1);
         private final Store store = new Store(events);
         private final SimProcess process = new SimProcess(events, store, "main");
-        private Bytes item = Bytes.EMPTY;
 
         Cost measure(Recipe recipe, int count, int processCount) {
             int rounds = Math.max(4, 32 / count);
@@ -186,7 +153,7 @@ final class ContentionTest {
                     .toList();
             long entries = store.entryCount();
             long requests = store.requestCount;
-            if (recipe == Recipe.RESERVE || recipe == Recipe.TAKE) {
+            if (recipe == Recipe.RESERVE) {
                 produce(count * rounds, 0);
             }
             List<CompletableFuture<?>> workers = new ArrayList<>();
@@ -200,7 +167,7 @@ final class ContentionTest {
                 }
                 workers.add(worker);
             }
-            if (recipe == Recipe.RESERVE_WHEN_IDLE || recipe == Recipe.TAKE_WHEN_IDLE) {
+            if (recipe == Recipe.RESERVE_WHEN_IDLE) {
                 produce(count * rounds, 60 * MS);
             }
             workers.forEach(process::join);
@@ -211,7 +178,7 @@ final class ContentionTest {
         private void produce(int count, long pauseNs) {
             for (int i = 0; i < count; i++) {
                 events.runUntil(() -> false, pauseNs);
-                process.join(new WorkQueue(process.client, "q").put(item));
+                process.join(new WorkQueue(process.client, "q").put(Bytes.EMPTY));
             }
         }
 
@@ -240,7 +207,6 @@ final class ContentionTest {
                     queue.tryReserve(TTL, Duration.ofSeconds(1))
                             .thenCompose(job -> job.orElseThrow().acknowledge());
                 case RESERVE_WHEN_IDLE -> queue.reserve(TTL).thenCompose(WorkQueue.Reservation::acknowledge);
-                case TAKE, TAKE_WHEN_IDLE -> queue.take();
                 case COUNTER -> client.kv().counter("n").increment();
             };
             return done.thenRun(() -> {});

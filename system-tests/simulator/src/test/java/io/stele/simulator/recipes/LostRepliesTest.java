@@ -28,7 +28,6 @@ import io.stele.machine.FeatureLevel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -75,6 +74,14 @@ final class LostRepliesTest {
         IntStream.range(0, count).forEach(i -> other.join(producer.put(item(i, length))));
     }
 
+    private static CompletableFuture<Bytes> consume(WorkQueue queue) {
+        return queue.reserve(TTL)
+                .thenCompose(job -> job.acknowledge().thenApply(isDone -> {
+                    assertTrue(isDone);
+                    return job.item();
+                }));
+    }
+
     /** Breaks the worker's connection at the first reply to a transaction after each of the next changes of a key. */
     private void loseReplies(int count) {
         long[] revision = {store.revision()};
@@ -91,12 +98,12 @@ final class LostRepliesTest {
     @ValueSource(ints = {0, STORED_REPLY_MAX - 200, STORED_REPLY_MAX, 8 * STORED_REPLY_MAX})
     void shouldDeliverEachItemToAWorkerThatIsAlone(int length) {
         fill(3, length);
-        loseReplies(3);
+        loseReplies(9);
 
-        assertEquals(item(0, length), worker.join(queue.poll(TTL)).orElseThrow());
-        assertEquals(item(1, length), worker.join(queue.take()));
-        assertEquals(item(2, length), worker.join(queue.poll(TTL)).orElseThrow());
-        assertEquals(3, lostCount);
+        for (int i = 0; i < 3; i++) {
+            assertEquals(item(i, length), worker.join(consume(queue)));
+        }
+        assertEquals(9, lostCount);
         assertEquals(List.of(), store.under("q/"));
     }
 
@@ -106,8 +113,8 @@ final class LostRepliesTest {
         other.join(new WorkQueue(other.client, "q").reserve(TTL));
         loseReplies(2);
 
-        assertEquals(item(1, LONG), worker.join(queue.take()));
-        assertEquals(item(2, LONG), worker.join(queue.take()));
+        assertEquals(item(1, LONG), worker.join(consume(queue)));
+        assertEquals(item(2, LONG), worker.join(consume(queue)));
         assertEquals(2, lostCount);
     }
 
@@ -117,27 +124,23 @@ final class LostRepliesTest {
         other.join(other.client.kv().put(Bytes.of("q/00000/a"), item(1, LONG)));
         loseReplies(2);
 
-        assertEquals(item(0, LONG), worker.join(queue.take()));
-        assertEquals(item(1, LONG), worker.join(queue.take()));
+        assertEquals(item(0, LONG), worker.join(consume(queue)));
+        assertEquals(item(1, LONG), worker.join(consume(queue)));
         assertEquals(2, lostCount);
     }
 
-    /** The calls collide, and then name as many items as a removal can. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1024, LONG})
     void shouldDeliverItemsToCallsThatCompete(int length) {
         fill(100, length);
         loseReplies(4);
 
-        var polls = Stream.generate(() -> queue.poll(TTL)).limit(16).toList();
+        var calls = Stream.generate(() -> consume(queue)).limit(16).toList();
 
         assertEquals(
                 IntStream.range(0, 16).mapToObj(i -> item(i, length)).sorted().toList(),
-                polls.stream()
-                        .map(poll -> worker.join(poll).orElseThrow())
-                        .sorted()
-                        .toList());
-        assertTrue(lostCount > 1, "no removal with several candidates lost its reply");
+                calls.stream().map(worker::join).sorted().toList());
+        assertTrue(lostCount > 1, "too few replies were lost");
         assertEquals(84, store.under("q/").size());
     }
 
@@ -148,20 +151,17 @@ final class LostRepliesTest {
         begin(featureLevel);
         fill(40, length);
         AtomicInteger replies = new AtomicInteger();
-        List<CompletableFuture<Optional<Bytes>>> polls = new ArrayList<>();
+        List<CompletableFuture<Bytes>> calls = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             SimProcess rival = new SimProcess(events, store, "rival" + i);
             rival.losesReply = replyLength -> replies.incrementAndGet() % 5 == 0 && compact();
             WorkQueue own = new WorkQueue(rival.client, "q");
-            Stream.generate(() -> own.poll(TTL)).limit(8).forEach(polls::add);
+            Stream.generate(() -> consume(own)).limit(8).forEach(calls::add);
         }
 
         assertEquals(
                 IntStream.range(0, 32).mapToObj(i -> item(i, length)).sorted().toList(),
-                polls.stream()
-                        .map(poll -> worker.join(poll).orElseThrow())
-                        .sorted()
-                        .toList());
+                calls.stream().map(worker::join).sorted().toList());
         assertEquals(8, store.under("q/").size());
     }
 

@@ -136,12 +136,6 @@ final class PlantedRecipeFaultsTest {
                         "recipes/ReservedItem.java",
                         "Op.put(keys.unseen(item), Bytes.EMPTY)",
                         ""),
-                new Fault(
-                        "the reply to a removal carries the item",
-                        9,
-                        "recipes/QueueRemoval.java",
-                        "Op.delete(item.key())",
-                        "Op.delete(item.key(), io.stele.client.DeleteOptions.DEFAULT.withPrevious())"),
                 // This one is rare, so its search begins at a seed that has found it.
                 new Fault(
                         "a late creation brings back a released key",
@@ -236,12 +230,6 @@ final class PlantedRecipeFaultsTest {
                         "recipes/WorkQueue.java",
                         "Math::max",
                         "(own, other) -> own"),
-                new Fault(
-                        "an item is not put back",
-                        9,
-                        "recipes/QueueTaker.java",
-                        "attempt.onUndo(() -> putBack(round.item));",
-                        ""),
                 new Fault("a reservation ignores another", 9, "recipes/QueueReserver.java", "keys.isFree(wanted)", ""));
     }
 

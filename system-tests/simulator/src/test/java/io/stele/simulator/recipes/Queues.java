@@ -2,7 +2,6 @@ package io.stele.simulator.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.SteleException;
-import io.stele.client.UnknownOutcomeException;
 import io.stele.client.recipes.WorkQueue;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.simulator.recipes.Holders.Holder;
@@ -13,22 +12,18 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Two work queues. The items of one are reserved: none goes unless it was acknowledged, none stays reserved, and only
- * attempts that a worker got are counted. Those of the other are taken: none is delivered twice, and none goes before
- * an item whose put had returned before its own began. In the end, each item of both is delivered, is still there, or
- * its possible loss was reported.
+ * A work queue. No item goes unless it was acknowledged, none stays reserved, and only attempts that a worker got are
+ * counted. An item stands behind each one whose put had returned before its own began.
  *
  * <p>Half of the items are too long for a reply that a deduplication session stores. Connections break at replies,
- * mostly at long ones, and the history may be compacted before the retry. With deduplication, that excuses no loss.
+ * mostly at long ones, and the history may be compacted before the retry.
  */
 final class Queues implements Workload, Store.Observer {
     private static final int ATTEMPTS_MAX = 2;
@@ -63,28 +58,6 @@ final class Queues implements Workload, Store.Observer {
 
     private final Map<String, Bytes> values = new HashMap<>();
 
-    /** When each item was last deleted. */
-    private final Map<String, Long> deletedNs = new HashMap<>();
-
-    private final List<Removal> removals = new ArrayList<>();
-
-    /** A call of {@code take} or {@code poll}. */
-    private static final class Removal {
-        private final App app;
-        private final long startNs;
-        private boolean isDelivered;
-        private boolean isReported;
-
-        Removal(App app, long startNs) {
-            this.app = app;
-            this.startNs = startNs;
-        }
-
-        boolean mayHaveLostItem() {
-            return isReported || (!isDelivered && app.process.isDead);
-        }
-    }
-
     Queues(Events events, Store store, Holders holders) {
         this.events = events;
         this.store = store;
@@ -98,20 +71,17 @@ final class Queues implements Workload, Store.Observer {
         String handle = app.process + "-" + events.random.nextInt(2);
         WorkQueue jobs = handles.computeIfAbsent(
                 "jobs" + handle, name -> new WorkQueue(app.client, "jobs").withMaxAttempts(ATTEMPTS_MAX));
-        WorkQueue mail = handles.computeIfAbsent("mail" + handle, name -> new WorkQueue(app.client, "mail"));
-        return switch (events.random.nextInt(8)) {
+        return switch (events.random.nextInt(4)) {
             case 0, 1 -> several(app, () -> put(app, jobs));
             case 2 ->
                 several(
                         app,
                         () -> app.impatient(reserving(app, limited(jobs.reserve(app.ttl))))
                                 .thenCompose(job -> work(app, job, false)));
-            case 3 ->
+            default ->
                 App.ifPresent(
                         reserving(app, app.timed(timeout -> jobs.tryReserve(app.ttl, timeout))),
                         job -> work(app, job, true));
-            case 4, 5 -> several(app, () -> put(app, mail));
-            default -> several(app, () -> remove(app, events.oneIn(4) ? take(app, mail) : app.timed(mail::poll)));
         };
     }
 
@@ -149,25 +119,6 @@ final class Queues implements Workload, Store.Observer {
         return app.unfenced(queue.put(values.get(item))).thenRun(() -> {
             putNs.put(item, events.now());
             events.check(stored.contains(item), "queue", () -> item + " was never stored");
-        });
-    }
-
-    private CompletableFuture<Optional<Bytes>> take(App app, WorkQueue mail) {
-        return app.impatient(limited(mail.take())).thenApply(Optional::of);
-    }
-
-    private CompletableFuture<Void> remove(App app, CompletableFuture<Optional<Bytes>> call) {
-        Removal removal = new Removal(app, events.now());
-        removals.add(removal);
-        var ended = call.exceptionallyCompose(failure -> {
-            removal.isReported = App.cause(failure) instanceof UnknownOutcomeException;
-            return CompletableFuture.failedFuture(failure);
-        });
-        return App.ifPresent(app.unfenced(ended), value -> {
-            String item = nameOf(value);
-            removal.isDelivered = true;
-            events.check(taken.add(item), "queue", () -> item + " was taken twice");
-            return CompletableFuture.completedFuture(null);
         });
     }
 
@@ -246,12 +197,14 @@ final class Queues implements Workload, Store.Observer {
             return;
         }
         if (!stored.add(pair.value())) {
-            attemptCounts.merge(pair.value(), pair.key().startsWith("jobs/") ? 1 : 0, Integer::sum);
+            attemptCounts.merge(pair.value(), 1, Integer::sum);
             return;
         }
-        for (Pair other : store.under(pair.key().substring(0, "jobs/0".length()))) {
+        for (Pair other : store.under("jobs/0")) {
+            boolean isOrdered = sources.get(pair.value()).equals(sources.get(other.value()))
+                    || putNs.getOrDefault(other.value(), Long.MAX_VALUE) < Long.parseLong(pair.value());
             events.check(
-                    !sources.get(pair.value()).equals(sources.get(other.value()))
+                    !isOrdered
                             || Integer.signum(pair.key().compareTo(other.key()))
                                     == Long.compare(Long.parseLong(pair.value()), Long.parseLong(other.value())),
                     "queue",
@@ -260,7 +213,7 @@ final class Queues implements Workload, Store.Observer {
     }
 
     @Override
-    public void checkEnd(int warningCount) {
+    public void checkEnd() {
         int unseenCount = attemptCounts.entrySet().stream()
                 .mapToInt(counted -> Math.max(0, counted.getValue() - deliveryCounts.getOrDefault(counted.getKey(), 0)))
                 .sum();
@@ -271,45 +224,17 @@ final class Queues implements Workload, Store.Observer {
                                 .count(),
                 "attempts",
                 () -> attemptCounts + " were counted, but workers got " + deliveryCounts);
-        checkMissing(warningCount);
-    }
-
-    /** Each item that is neither delivered nor queued needs a report of its own, from a call that could remove it. */
-    private void checkMissing(int warningCount) {
-        Set<String> missing = new TreeSet<>(stored);
-        missing.removeAll(taken);
-        missing.removeAll(acknowledged);
-        store.keys.values().forEach(pair -> missing.remove(pair.value()));
-        List<Long> lossesNs = missing.stream().map(deletedNs::get).sorted().toList();
-        for (int i = 0; i < lossesNs.size(); i++) {
-            long lossNs = lossesNs.get(i);
-            long reportCount = removals.stream()
-                    .filter(removal -> removal.startNs < lossNs && removal.mayHaveLostItem())
-                    .count();
-            events.check(i < reportCount + warningCount, "queue", () -> missing + " were dropped");
-        }
     }
 
     @Override
     public void onDelete(Pair pair, boolean isByOperator) {
-        deletedNs.put(pair.value(), events.now());
         if (!mayStay(pair.key()) || pair.key().startsWith(UNSEEN) || !removed.add(pair.value())) {
             return;
         }
-        if (pair.key().startsWith("jobs/")) {
-            boolean isDead =
-                    (attemptCounts.getOrDefault(pair.value(), 0) >= ATTEMPTS_MAX || lastAttempts.contains(pair.value()))
-                            && store.keys.containsKey(pair.key().replace("jobs/", DEAD));
-            events.check(isDead || acknowledged.contains(pair.value()), "queue", () -> pair + " went unacknowledged");
-            return;
-        }
-        for (Pair other : store.under("mail/")) {
-            events.check(
-                    removed.contains(other.value()) // it was put back
-                            || putNs.getOrDefault(other.value(), Long.MAX_VALUE) > Long.parseLong(pair.value()),
-                    "queue",
-                    () -> pair + " went before " + other);
-        }
+        boolean isDead =
+                (attemptCounts.getOrDefault(pair.value(), 0) >= ATTEMPTS_MAX || lastAttempts.contains(pair.value()))
+                        && store.keys.containsKey(pair.key().replace("jobs/", DEAD));
+        events.check(isDead || acknowledged.contains(pair.value()), "queue", () -> pair + " went unacknowledged");
     }
 
     @Override

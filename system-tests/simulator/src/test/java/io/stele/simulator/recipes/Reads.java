@@ -52,7 +52,7 @@ final class Reads implements Workload {
     }
 
     @Override
-    public void checkEnd(int warningCount) {
+    public void checkEnd() {
         readers.values().forEach(Reader::finish);
     }
 

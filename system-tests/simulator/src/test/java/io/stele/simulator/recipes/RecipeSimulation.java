@@ -7,7 +7,6 @@ import io.stele.client.internal.RecipeAccess;
 import io.stele.client.recipes.DistributedSemaphore;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.Mutex;
-import io.stele.client.recipes.WorkQueue;
 import io.stele.machine.FeatureLevel;
 import io.stele.simulator.recipes.SimProcess.Contract;
 import io.stele.simulator.recipes.Store.Pair;
@@ -35,8 +34,6 @@ public final class RecipeSimulation implements LongUnaryOperator {
     private static final long FAULTS_NS = 2 * SECOND;
     private static final Logger CLIENT_LOG = Logger.getLogger("io.stele.client");
 
-    private static final Logger QUEUE_LOG = Logger.getLogger(WorkQueue.class.getName());
-
     private final Contract contract;
 
     /** Takes the name of a {@link Contract}, because the caller may have another class loader. */
@@ -48,13 +45,7 @@ public final class RecipeSimulation implements LongUnaryOperator {
     @Override
     public long applyAsLong(long seed) {
         CLIENT_LOG.setLevel(Level.OFF);
-        Run run = new Run(seed, contract);
-        QUEUE_LOG.setLevel(Level.WARNING);
-        QUEUE_LOG.setFilter(warning -> {
-            run.warningCount++;
-            return false;
-        });
-        return run.run();
+        return new Run(seed, contract).run();
     }
 
     private static final class Run {
@@ -69,8 +60,6 @@ public final class RecipeSimulation implements LongUnaryOperator {
         private App blocked;
 
         private boolean hasFaults = true;
-
-        private int warningCount;
 
         Run(long seed, Contract contract) {
             this.contract = contract;
@@ -124,7 +113,7 @@ public final class RecipeSimulation implements LongUnaryOperator {
             finishCalls();
             checkLeftovers();
             events.runUntil(() -> false, 3 * SECOND); // for a request that is being repeated
-            workload.checkEnd(warningCount);
+            workload.checkEnd();
             apps.stream().filter(Run::isRunning).toList().forEach(this::closeAtRest);
             expect("leftovers", 10, () -> threadCount() == 0, () -> threadCount() + " threads outlive their clients");
             return events.hash();

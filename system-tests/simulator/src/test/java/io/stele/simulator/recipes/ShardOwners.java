@@ -181,7 +181,7 @@ final class ShardOwners implements Workload, Store.Observer {
     }
 
     @Override
-    public void checkEnd(int warningCount) {
+    public void checkEnd() {
         for (Pair item : store.under(ITEMS)) {
             events.check(!store.keys.containsKey("done/" + item.value()), "jobs", () -> item + " is done, and stays");
         }

@@ -6,26 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.Bytes;
-import io.stele.client.SteleException;
 import io.stele.client.recipes.WorkQueue;
 import io.stele.simulator.recipes.SimProcess.Contract;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A worker on a slow network gives up at each point of a reservation. The next attempt has the right number. */
 final class SlowQueueTest {
     private static final Duration TTL = Duration.ofSeconds(6);
-
-    private static final Logger QUEUE_LOG = Logger.getLogger(WorkQueue.class.getName());
 
     private enum End {
         TIMEOUT,
@@ -62,44 +53,8 @@ final class SlowQueueTest {
             var next = fast.join(new WorkQueue(fast.client, "q").reserve(TTL));
             boolean mayBeUncounted = end == End.OUTAGE && next.attempts() == 1;
             assertEquals(job.isEmpty() || mayBeUncounted ? 1 : 2, next.attempts(), "step " + step);
-            fast.join(next.release());
-            WorkQueue taker = new WorkQueue(fast.client, "q");
-            fast.join(taker.take());
-            fast.join(taker.poll(Duration.ofMillis(100)));
+            assertTrue(fast.join(next.acknowledge()));
             assertEquals(List.of(), store.under("q/"), "step " + step);
         }
-    }
-
-    /** The connection breaks at each point of a take, and the client closes at that moment. */
-    @Test
-    @Tag("slow")
-    void shouldReportAnItemWhoseRemovalIsCutOffByAClosingClient() {
-        List<LogRecord> warnings = new ArrayList<>();
-        QUEUE_LOG.setLevel(Level.WARNING);
-        QUEUE_LOG.setFilter(warning -> !warnings.add(warning));
-        int lostCount = 0;
-        for (int step = 0; step < 100; step++) {
-            warnings.clear();
-            Events events = new Events(step);
-            Store store = new Store(events);
-            SimProcess slow = new SimProcess(events, store, "slow", Contract.ETCD, Duration.ofSeconds(10));
-            WorkQueue queue = new WorkQueue(slow.client, "q");
-            slow.join(queue.put(Bytes.of("job")));
-            slow.slowDown(10 * MS, 5 * SECOND);
-
-            var isCallerTold = queue.take()
-                    .handle((item, failure) ->
-                            failure == null || (failure instanceof SteleException e && e.isOutcomeUnknown()));
-            events.runUntil(() -> false, step * MS);
-            slow.cutOff(20 * SECOND);
-            slow.closeClient();
-            events.runUntil(() -> false, 30 * SECOND);
-
-            if (!slow.join(isCallerTold) && store.under("q/").isEmpty()) {
-                lostCount++;
-                assertEquals(1, warnings.size(), "step " + step);
-            }
-        }
-        assertTrue(lostCount > 0, "no removal lost its reply");
     }
 }

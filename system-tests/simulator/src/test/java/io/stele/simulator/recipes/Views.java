@@ -156,7 +156,7 @@ final class Views implements Workload, Store.Observer {
     }
 
     @Override
-    public void checkEnd(int warningCount) {
+    public void checkEnd() {
         long moved = -number("from");
         events.check(
                 moved >= certainCount

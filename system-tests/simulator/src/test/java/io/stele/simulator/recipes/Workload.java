@@ -13,8 +13,8 @@ interface Workload {
     /** Ends the waits that only another step would end. Called repeatedly once the applications stop. */
     default void drain() {}
 
-    /** Checks the final state. {@code warningCount}: how often a client has logged that it may have lost an item. */
-    default void checkEnd(int warningCount) {}
+    /** Checks the final state. */
+    default void checkEnd() {}
 
     /** Whether a key may stay at the end. */
     default boolean mayStay(String key) {
