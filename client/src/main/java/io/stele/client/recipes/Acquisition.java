@@ -171,19 +171,15 @@ final class Acquisition<R> {
         } else if (cause instanceof Claim.LostException) {
             scheduler.execute(this::run);
             return;
-        } else if (cause instanceof Claim.TakenException || mayRetry.test(cause)) {
+        } else if (mayRetry.test(cause)) {
             pause();
             return;
-        } else if (cause instanceof CancellationException || (empty != null && isWithdrawal(cause))) {
+        } else if (cause instanceof CancellationException) {
             giveUp();
         } else {
             result.completeExceptionally(cause);
         }
         over.complete(null);
-    }
-
-    private static boolean isWithdrawal(Throwable cause) {
-        return cause instanceof RecipeException e && e.reason() == RecipeException.Reason.WITHDRAWN;
     }
 
     private void pause() {

@@ -32,11 +32,16 @@ final class Attempt {
         this.result = result;
     }
 
-    /** Ties a share to this attempt, and completes when its key is placed. */
-    CompletableFuture<Claim> own(Share share) {
-        onUndo(share::release);
-        var unused = share.failure.thenAccept(broken::completeExceptionally);
-        return share.claim.placed.thenApply(placed -> share.claim);
+    /** Whether the call has failed or was given up. The attempt may not have been abandoned yet. */
+    boolean hasCallFailed() {
+        return result.isCompletedExceptionally();
+    }
+
+    /** Ties a claim to this attempt, and completes when its key is placed. */
+    CompletableFuture<Claim> own(Claim claim) {
+        onUndo(claim::release);
+        var unused = claim.lossCause.thenAccept(broken::completeExceptionally);
+        return claim.placed.thenApply(placed -> claim);
     }
 
     /** Adds an action that runs when the attempt is abandoned, or at once if it has been. */

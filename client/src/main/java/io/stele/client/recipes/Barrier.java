@@ -41,10 +41,10 @@ public final class Barrier {
 
     /** {@code last} holds the end of the latest claim, or of the earlier calls. */
     private CompletableFuture<Void> raise(Attempt attempt, AtomicReference<CompletableFuture<Void>> last) {
-        Share share = Claim.start(ClaimRequest.permanent(
+        Claim claim = Claim.start(ClaimRequest.permanent(
                 client, key, () -> new RecipeException(RecipeException.Reason.HELD), last.get()));
-        last.set(share.claim.over);
-        return attempt.own(share).thenAccept(raised -> {});
+        last.set(claim.over);
+        return attempt.own(claim).thenAccept(raised -> {});
     }
 
     /** Lowers the barrier, whichever client raised it. If the deletion fails, it is retried in the background. */

@@ -10,9 +10,7 @@ import io.stele.client.PutOptions;
 import io.stele.client.TxnResult;
 import io.stele.protocol.codec.CompareResult;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,11 +34,11 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>So each write can be sent again when its connection breaks: see {@link FencedWrite}.
  *
  * <p>A key that belongs on a session's lease, or on none, is moved there by its first update. The own lease is then
- * revoked. A claim watches its key and its lease, and is lost when either goes. Callers hold it through {@link Share}s.
+ * revoked. A claim watches its key and its lease, and is lost when either goes. It has one holder.
  */
 final class Claim {
     private static final long REREAD_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    static final String RELEASED = "another call released the key";
+    static final String RELEASED = "the key was released";
     private static final String DELETED = "the key was deleted";
 
     /** The key or its lease has gone. A new claim may succeed. */
@@ -52,20 +50,17 @@ final class Claim {
         }
     }
 
-    /** A session's key exists on another lease, as after its process died while placing it. */
-    static final class TakenException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        TakenException() {
-            super("the key is taken", null, false, false);
-        }
-    }
-
     /** Completes when the key exists on its final lease, and fails if the claim ends first. */
     final CompletableFuture<Void> placed = new CompletableFuture<>();
 
     /** Completes when the claim is released, its key is gone, and none of its writes can be applied any more. */
     final CompletableFuture<Void> over = new CompletableFuture<>();
+
+    /** Completes with the reason if the claim ends other than by {@link #release}. */
+    final CompletableFuture<String> lost = new CompletableFuture<>();
+
+    /** Completes at the same time, with the failure for a call that still waits. */
+    final CompletableFuture<Throwable> lossCause = new CompletableFuture<>();
 
     private final ClaimRequest request;
     private final ClientView client;
@@ -76,7 +71,6 @@ final class Claim {
     private final CompletableFuture<Void> leaseRevoked = new CompletableFuture<>();
 
     // Guarded by this:
-    private final Set<Share> shares = new LinkedHashSet<>();
     private CompletableFuture<LeaseSession> grant;
     private CompletableFuture<Boolean> released;
     private Settlement settlement;
@@ -95,29 +89,16 @@ final class Claim {
     private volatile boolean isKeyGone;
     private volatile boolean isCreationRepeated;
     private volatile boolean isRemovalSent;
-    private volatile boolean hasHadTurn;
 
     Claim(ClaimRequest request) {
         this.request = request;
         client = request.client();
     }
 
-    /** Starts a claim that has a single share. */
-    static Share start(ClaimRequest request) {
+    static Claim start(ClaimRequest request) {
         Claim claim = new Claim(request);
-        Share share = claim.share();
         claim.place();
-        return share;
-    }
-
-    /** Returns a further share, or null if the claim has ended. */
-    synchronized Share share() {
-        if (hasEnded || isClosed) {
-            return null;
-        }
-        Share share = new Share(this);
-        shares.add(share);
-        return share;
+        return claim;
     }
 
     ClientView client() {
@@ -160,13 +141,8 @@ final class Claim {
         return hasEnded ? whyEnded : otherwise;
     }
 
-    /** Whether the key has reached the front of its queue. */
-    boolean hasHadTurn() {
-        return hasHadTurn;
-    }
-
-    void onTurn() {
-        hasHadTurn = true;
+    boolean hasEnded() {
+        return hasEnded;
     }
 
     // ---- placing the key
@@ -223,12 +199,9 @@ final class Claim {
         return onLease(request.creation().create(lease.leaseId()), false).thenAccept(this::onCreated);
     }
 
-    /** A key that is already on the session's lease was left by an earlier user of that lease, and is inherited. */
     private void onCreated(Creation.Created created) {
         KeyValue pair = created.pair();
-        LeaseSession session = request.session();
-        if (pair == null
-                || (pair.lease() != ownLease.leaseId() && (session == null || pair.lease() != session.leaseId()))) {
+        if (pair == null || pair.lease() != ownLease.leaseId()) {
             throw request.refusal().get();
         }
         isCreationRepeated = created.isRepeated();
@@ -362,7 +335,7 @@ final class Claim {
     RuntimeException onKeyGone() {
         isKeyGone = true;
         end(DELETED, new LostException(DELETED));
-        var unused = release();
+        var unused = remove();
         return endCause();
     }
 
@@ -370,21 +343,27 @@ final class Claim {
         return endCause instanceof RecipeException e ? e : new LostException(whyEnded);
     }
 
-    /** Tells the remaining shares that the claim is lost. The key stays until it is released or its lease expires. */
+    /** Tells the holder that the claim is lost. The key stays until it is released or its lease expires. */
     void end(String why, Throwable cause) {
-        List<Share> losers;
+        if (stop(why, cause)) {
+            Internals.scheduler(client).complete(lossCause, cause);
+            Internals.scheduler(client).complete(lost, why);
+        }
+    }
+
+    /** Returns false if the claim had ended before. */
+    private boolean stop(String why, Throwable cause) {
         synchronized (this) {
             if (hasEnded) {
-                return;
+                return false;
             }
             hasEnded = true;
             whyEnded = why;
             endCause = cause;
-            losers = List.copyOf(shares);
         }
         ended.complete(null);
         Internals.scheduler(client).fail(placed, cause);
-        losers.forEach(share -> share.onLost(why, cause));
+        return true;
     }
 
     /** Ends the claim, and leaves its key to expire. Returns false if it has never had a lease, and so no key. */
@@ -398,28 +377,29 @@ final class Claim {
 
     // ---- releasing it
 
-    /** Gives up a share, and with the last one the key. Returns whether the key still existed. */
-    CompletableFuture<Boolean> release(Share share, boolean endsAll, Settlement wanted) {
+    /** Gives up the key. Returns whether it still existed, as far as is known. May be repeated. */
+    CompletableFuture<Boolean> release() {
+        return release(null);
+    }
+
+    /** The settlement, unless it is null, replaces the deletion. */
+    CompletableFuture<Boolean> release(Settlement wanted) {
         synchronized (this) {
-            shares.remove(share);
-            if (!shares.isEmpty() && !endsAll && released == null) {
-                return CompletableFuture.completedFuture(!hasEnded);
-            }
             if (isClosed && wanted != null && !wanted.equals(settlement)) { // the key was given up in another way
                 return CompletableFuture.completedFuture(false);
             }
             settlement = isClosed ? settlement : wanted;
             isClosed = true;
         }
-        return release();
+        return remove();
     }
 
     /**
      * Deletes the key, and fences the claim's writes. The result is that of the first request. If that fails, the claim
      * repeats it in the background.
      */
-    CompletableFuture<Boolean> release() {
-        end(RELEASED, new LostException(RELEASED));
+    private CompletableFuture<Boolean> remove() {
+        stop(RELEASED, new LostException(RELEASED));
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         CompletableFuture<Boolean> earlier;
         CompletableFuture<LeaseSession> granted;

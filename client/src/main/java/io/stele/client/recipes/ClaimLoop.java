@@ -34,7 +34,7 @@ final class ClaimLoop {
          *
          * @param end completes with the reason when the round must end; the round may complete it too
          */
-        CompletableFuture<?> run(Share share, CompletableFuture<String> end);
+        CompletableFuture<?> run(Claim claim, CompletableFuture<String> end);
     }
 
     private final ClientView client;
@@ -51,7 +51,7 @@ final class ClaimLoop {
     private volatile CompletableFuture<?> step = finished.copy();
 
     // Each step of the loop starts the next, so these need no lock.
-    private final ArrayDeque<Share> kept = new ArrayDeque<>();
+    private final ArrayDeque<Claim> kept = new ArrayDeque<>();
     private long pauseMaxNs;
     private int failureCount;
     private long nextWarningNs;
@@ -101,7 +101,7 @@ final class ClaimLoop {
     }
 
     private void finish() {
-        var unused = CompletableFuture.allOf(kept.stream().map(Share::release).toArray(CompletableFuture<?>[]::new))
+        var unused = CompletableFuture.allOf(kept.stream().map(Claim::release).toArray(CompletableFuture<?>[]::new))
                 .whenComplete((released, retriedLater) -> finished.complete(null));
     }
 
@@ -119,36 +119,36 @@ final class ClaimLoop {
         ClaimRequest request = requests.get();
         // After an outage the cluster gives a kept claim's lease one more TTL.
         pauseMaxNs = Math.min(PAUSE_MAX_NS, TimeUnit.SECONDS.toNanos(request.ttl()) / 4);
-        Share share = Claim.start(request);
-        var unusedLoss = share.lost.thenAccept(own::complete);
-        var unused = CompletableFuture.anyOf(share.claim.placed, own)
-                .thenComposeAsync(first -> own.isDone() ? own : run(share, own), scheduler)
+        Claim claim = Claim.start(request);
+        var unusedLoss = claim.lost.thenAccept(own::complete);
+        var unused = CompletableFuture.anyOf(claim.placed, own)
+                .thenComposeAsync(first -> own.isDone() ? own : run(claim, own), scheduler)
                 .exceptionally(Failures::message)
                 .thenCompose(why -> {
                     own.complete(why);
                     failureCount = scheduler.nanoTime() - startNs > PAUSE_MAX_NS ? 0 : failureCount;
-                    return handover == Handover.OVERWRITE ? keep(share, why) : share.release();
+                    return handover == Handover.OVERWRITE ? keep(claim, why) : claim.release();
                 })
-                .whenCompleteAsync((released, retriedLater) -> again(share.claim, own.join()), scheduler);
+                .whenCompleteAsync((released, retriedLater) -> again(claim, own.join()), scheduler);
     }
 
-    private CompletableFuture<Boolean> keep(Share share, String why) {
-        if (!share.claim.orphan(why)) {
-            return share.release();
+    private CompletableFuture<Boolean> keep(Claim claim, String why) {
+        if (!claim.orphan(why)) {
+            return claim.release();
         }
-        kept.add(share);
+        kept.add(claim);
         return kept.size() > KEPT_MAX ? kept.remove().release() : CompletableFuture.completedFuture(true);
     }
 
     /** The round begins when no write of an earlier claim can undo its own. */
-    private CompletableFuture<String> run(Share share, CompletableFuture<String> own) {
+    private CompletableFuture<String> run(Claim claim, CompletableFuture<String> own) {
         CompletableFuture<?> fenced = CompletableFuture.completedFuture(null);
-        for (Share earlier = kept.poll(); earlier != null; earlier = kept.poll()) {
+        for (Claim earlier = kept.poll(); earlier != null; earlier = kept.poll()) {
             var unused = earlier.release();
-            fenced = CompletableFuture.allOf(fenced, earlier.claim.over);
+            fenced = CompletableFuture.allOf(fenced, earlier.over);
         }
         return CompletableFuture.anyOf(fenced, own)
-                .thenCompose(first -> own.isDone() ? own : round.run(share, own).thenApply(done -> "ended"));
+                .thenCompose(first -> own.isDone() ? own : round.run(claim, own).thenApply(done -> "ended"));
     }
 
     private <T> CompletableFuture<T> stoppable(CompletableFuture<T> next) {

@@ -27,7 +27,7 @@ record ClaimRequest(
     /** Bounds how long a key stays if its process dies before moving it. */
     private static final long MOVE_TTL_MAX = 60;
 
-    private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(null);
+    static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(null);
 
     /** A key under a queue's prefix, named after the claim's own lease. */
     static ClaimRequest inQueue(ClientView client, long ttl, Bytes prefix, Bytes value) {
@@ -55,17 +55,24 @@ record ClaimRequest(
         return new ClaimRequest(client, ttl, creation, value, ClaimRequest::retry, true, null, NOW);
     }
 
-    /** A key on the session's lease. */
+    /**
+     * A key under a queue's prefix and on the session's lease. No other claim has its name, which is etcd's only for the
+     * one claim of a single-use session.
+     */
     static ClaimRequest on(
-            LeaseSession session, ClientView client, Bytes key, Bytes value, CompletableFuture<?> after) {
-        long ttl = Math.min(MOVE_TTL_MAX, session.ttl());
+            LeaseSession session, ClientView client, Bytes prefix, Bytes value, CompletableFuture<?> after) {
+        boolean isOnlyUse = session.takeSingleUse();
+        String suffix = isOnlyUse && !session.isAdopted()
+                ? ""
+                : "-" + Long.toHexString(Internals.scheduler(client).random(0, Long.MAX_VALUE));
+        Bytes key = WaitQueue.keyOf(prefix, session.leaseId()).plus(suffix);
         return new ClaimRequest(
                 client,
-                ttl,
+                Math.min(MOVE_TTL_MAX, session.ttl()),
                 id -> Creation.put(client, key, value, id, 0),
                 value,
-                Claim.TakenException::new,
-                session.isSingleUse(),
+                ClaimRequest::retry,
+                isOnlyUse,
                 session,
                 after);
     }

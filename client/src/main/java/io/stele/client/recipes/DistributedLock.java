@@ -1,6 +1,5 @@
 package io.stele.client.recipes;
 
-import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.internal.Scheduler;
 import java.time.Duration;
@@ -42,7 +41,7 @@ public final class DistributedLock implements Lock {
     public DistributedLock(LeaseSession session, String name) {
         this.name = name;
         scheduler = Internals.scheduler(session.client());
-        acquirer = timeout -> ownMutex(session, name).tryLock(timeout);
+        acquirer = new Mutex(session, name)::tryLock;
     }
 
     /**
@@ -111,10 +110,9 @@ public final class DistributedLock implements Lock {
             }
             // A deletion whose reply is lost cannot tell any more whether the key was there. This read can.
             CompletableFuture<Boolean> seen =
-                    isResultNeeded && wasValid ? hold.share().claim.exists() : CompletableFuture.completedFuture(false);
-            CompletableFuture<Boolean> released = hold.share()
-                    .release()
-                    .thenCompose(deleted -> deleted ? CompletableFuture.completedFuture(true) : seen);
+                    isResultNeeded && wasValid ? hold.claim().exists() : CompletableFuture.completedFuture(false);
+            CompletableFuture<Boolean> released =
+                    hold.release().thenCompose(deleted -> deleted ? CompletableFuture.completedFuture(true) : seen);
             if (wasValid) {
                 scheduler.awaitUninterruptibly(released);
             }
@@ -170,11 +168,6 @@ public final class DistributedLock implements Lock {
 
     private static void discard(Mutex.Held unwanted) {
         var unused = unwanted.unlock();
-    }
-
-    /** Each acquisition has a key of its own, so that the threads of a session exclude each other. */
-    private Mutex ownMutex(LeaseSession session, String lockName) {
-        return new Mutex(session, Bytes.of(lockName), "-" + Long.toHexString(scheduler.random(0, Long.MAX_VALUE)));
     }
 
     private static <T> T resultOf(CompletableFuture<T> done) {

@@ -18,9 +18,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Lets a fixed number of participants start together and finish together.
  *
- * <p>Each participant owns the key {@code NAME/waiters/LEASE} on its session's lease, so one that dies does not block
- * the others from leaving. The last to enter writes {@code NAME/ready}, whose revision identifies the round. On
- * leaving, participants wait for the oldest, which waits for the youngest; only the last departure wakes them all.
+ * <p>Each object is one participant. It owns a key under {@code NAME/waiters/} on its session's lease, so one that dies
+ * does not block the others from leaving. The last to enter writes {@code NAME/ready}, whose revision identifies the
+ * round. On leaving, participants wait for the oldest, which waits for the youngest; only the last departure wakes them
+ * all.
  */
 public final class DoubleBarrier {
     private static final WatchOptions PUTS = WatchOptions.DEFAULT.withoutDeletions();
@@ -28,11 +29,15 @@ public final class DoubleBarrier {
     private final ClientView client;
     private final LeaseSession session;
     private final Bytes prefix;
-    private final Bytes own;
     private final Bytes ready;
     private final int count;
 
-    /** Creates this session's handle on a barrier for {@code count} participants. */
+    /** The latest call of {@link #enter}, and its key; null before the first. */
+    private CompletableFuture<Void> entry;
+
+    private volatile Claim entered;
+
+    /** Creates one of the {@code count} participants of a barrier. */
     public DoubleBarrier(LeaseSession session, String name, int count) {
         if (count < 1) {
             throw new IllegalArgumentException("count must be at least 1, not " + count);
@@ -41,7 +46,6 @@ public final class DoubleBarrier {
         this.session = session;
         this.count = count;
         prefix = Bytes.of(name + "/waiters/");
-        own = WaitQueue.keyOf(prefix, session.leaseId());
         ready = Bytes.of(name + "/ready");
     }
 
@@ -49,16 +53,22 @@ public final class DoubleBarrier {
      * Completes when all participants have entered. Fails with {@link RecipeException.Reason#TOO_MANY} if the barrier
      * is full, or {@link RecipeException.Reason#SESSION_EXPIRED} if the lease ended first. Cancel the future to
      * withdraw.
+     *
+     * @throws IllegalStateException if this participant has entered, or waits to, and has not left
      */
     public CompletableFuture<Void> enter() {
-        return start(attempt -> attempt.own(session.claims.share(client, own, Bytes.EMPTY))
-                .thenCompose(claim -> awaitAll(attempt, claim)));
-    }
-
-    private CompletableFuture<Void> start(Acquisition.Steps<Void> steps) {
-        return Acquisition.of(client, Acquisition.NO_RETRY, steps)
-                .during(session)
-                .start();
+        Acquisition<Void> call = Acquisition.of(client, Acquisition.NO_RETRY, attempt -> {
+            entered = session.claims.startAfterWithdrawals(attempt, prefix);
+            return attempt.own(entered).thenCompose(claim -> awaitAll(attempt, claim));
+        });
+        synchronized (this) {
+            if (entry != null && !entry.isCompletedExceptionally() && (!entry.isDone() || !entered.hasEnded())) {
+                throw new IllegalStateException("this participant is already in " + prefix
+                        + "; leave first, or give each participant a DoubleBarrier of its own");
+            }
+            entry = call.result;
+        }
+        return call.during(session).start();
     }
 
     private CompletableFuture<Void> awaitAll(Attempt attempt, Claim claim) {
@@ -100,33 +110,41 @@ public final class DoubleBarrier {
                 });
     }
 
-    /** Completes when every participant has called this method or lost its session. */
+    /**
+     * Completes when every participant has called this method or lost its session. An object that has never entered
+     * leaves for the session's oldest participant.
+     */
     public CompletableFuture<Void> leave() {
-        return start(attempt -> client.kv().get(ready).thenCompose(found -> {
+        Claim own = entered != null ? entered : session.claims.firstActive(prefix);
+        Acquisition.Steps<Void> steps = attempt -> client.kv().get(ready).thenCompose(found -> {
             KeyValue opened = found.first();
-            return opened == null ? depart(attempt) : leave(attempt, opened.modRevision());
-        }));
+            return opened == null ? depart(own) : leave(attempt, own, opened.modRevision());
+        });
+        return Acquisition.of(client, Acquisition.NO_RETRY, steps).during(session).start();
     }
 
-    private CompletableFuture<Void> leave(Attempt attempt, long round) {
+    private CompletableFuture<Void> leave(Attempt attempt, Claim own, long round) {
         return waiters(round - 1).thenCompose(found -> {
+            attempt.requireActive();
             List<KeyValue> waiters = found.pairs();
-            boolean isOldest = !waiters.isEmpty() && waiters.get(0).key().equals(own);
+            boolean isOldest = own != null && !waiters.isEmpty() && waiters.get(0).key().equals(own.key());
             if (waiters.size() == (isOldest ? 1 : 0)) {
-                return depart(attempt).thenCompose(left -> close(round));
+                return depart(own).thenCompose(left -> close(round));
             }
             Bytes awaited = waiters.get(isOldest ? waiters.size() - 1 : 0).key();
             long next = found.header().revision() + 1;
-            return (isOldest ? CompletableFuture.<Void>completedFuture(null) : depart(attempt))
+            return (isOldest ? CompletableFuture.<Void>completedFuture(null) : depart(own))
                     .thenCompose(left -> attempt.await(() -> KeyEvents.deletion(client, awaited, next)))
-                    .thenCompose(gone -> leave(attempt, round));
+                    .thenCompose(gone -> leave(attempt, own, round));
         });
     }
 
-    /** A call that was given up must not remove the key of the session's next round. */
-    private CompletableFuture<Void> depart(Attempt attempt) {
-        attempt.requireActive();
-        return session.claims.remove(own);
+    private static CompletableFuture<Void> depart(Claim own) {
+        if (own == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        own.end(Claim.RELEASED, new RecipeException(RecipeException.Reason.WITHDRAWN));
+        return own.release().thenAccept(existed -> {});
     }
 
     /** Deletes this round's ready key, but not a later round's. */

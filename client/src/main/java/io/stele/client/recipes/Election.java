@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Leader election among sessions, compatible with etcd's. The oldest candidate leads and publishes a value. */
+/** Leader election, compatible with etcd's. The oldest candidate leads and publishes a value. */
 public final class Election {
     private final ClientView client;
     private final Bytes prefix;
@@ -27,41 +27,40 @@ public final class Election {
     /** One term as leader. It lasts until it is resigned, its key is deleted or the session ends. */
     @SuppressWarnings("ClassCanBeStatic") // it was released as an inner class
     public final class Leadership {
-        private final Share share;
+        private final Claim claim;
 
-        private Leadership(Share share) {
-            this.share = share;
+        private Leadership(Claim claim) {
+            this.claim = claim;
         }
 
         /** The leader's key in the election, whose value is what it has proclaimed. */
         public Bytes key() {
-            return share.claim.key();
+            return claim.key();
         }
 
         /** Returns the fencing token, which is greater than that of every earlier leader. */
         public long revision() {
-            return share.claim.revision();
+            return claim.revision();
         }
 
         /** Returns a transaction condition that holds only during this term. */
         public Compare isStillLeading() {
-            return share.claim.isOwned();
+            return claim.isOwned();
         }
 
         /** Whether the term is believed to last still. See {@link Mutex.Held#isValid}. */
         public boolean isValid() {
-            return share.isValid();
+            return claim.isValid();
         }
 
         /** Completes with the reason if the term ends other than by this object's {@link #resign}. */
         public CompletableFuture<String> lost() {
-            return share.lost.copy();
+            return claim.lost.copy();
         }
 
         /** Publishes a new value. Fails with {@link RecipeException.Reason#NOT_LEADER} after the term. */
         public CompletableFuture<Void> proclaim(Bytes value) {
-            return share.claim
-                    .update(value)
+            return claim.update(value)
                     .thenAccept(revision -> {})
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                             Failures.cause(failure) instanceof Claim.LostException
@@ -70,15 +69,15 @@ public final class Election {
                                     : failure));
         }
 
-        /** Ends this term, also for the session's other campaigns. Has no effect if it has already ended. */
+        /** Ends this term. Has no effect if it has already ended. */
         public CompletableFuture<Void> resign() {
-            return share.release(true, null).thenAccept(wasLeading -> {});
+            return claim.release().thenAccept(wasLeading -> {});
         }
     }
 
     /**
-     * Completes when the session becomes leader. If it is already a candidate, its value is updated. Cancel the future
-     * to withdraw.
+     * Completes when this call becomes the leader. Each call is a candidate of its own, also among the calls of one
+     * session. Cancel the future to withdraw.
      */
     public CompletableFuture<Leadership> campaign(LeaseSession session, Bytes value) {
         return Acquisition.of(client, Acquisition.NO_RETRY, attempt -> campaign(attempt, session, value))
@@ -87,16 +86,9 @@ public final class Election {
     }
 
     private CompletableFuture<Leadership> campaign(Attempt attempt, LeaseSession session, Bytes value) {
-        Share share = session.claims.share(client, WaitQueue.keyOf(prefix, session.leaseId()), value);
-        return attempt.own(share)
-                .thenCompose(claim -> {
-                    attempt.requireActive();
-                    return value.equals(claim.value())
-                            ? CompletableFuture.completedFuture(claim)
-                            : claim.update(value).thenApply(revision -> claim);
-                })
-                .thenCompose(claim -> new WaitQueue(client, prefix).awaitTurn(attempt, claim))
-                .thenApply(turn -> new Leadership(share));
+        return new WaitQueue(client, prefix)
+                .acquire(attempt, session.claims.start(attempt, client, prefix, value))
+                .thenApply(Leadership::new);
     }
 
     /** Returns the leader's key and value, if there is a leader. */

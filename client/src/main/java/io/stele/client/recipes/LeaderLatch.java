@@ -203,16 +203,16 @@ public final class LeaderLatch implements AutoCloseable {
         return loop.finished();
     }
 
-    private CompletableFuture<?> campaign(Share share, CompletableFuture<String> end) {
+    private CompletableFuture<?> campaign(Claim claim, CompletableFuture<String> end) {
         Attempt attempt = new Attempt();
         CompletableFuture<Void> won = attempt.await(
                         () -> Internals.scheduler(client).delay(restoreWait.remainingNs()))
-                .thenCompose(passed -> queue.awaitTurn(attempt, share.claim));
+                .thenCompose(passed -> queue.awaitTurn(attempt, claim));
         var unused = end.thenRun(() -> {
             attempt.stopWaiting();
             won.cancel(false);
         });
-        return won.thenCompose(turn -> lead(new Term(share.claim, end, ttlNs / MARGINS_PER_TTL)));
+        return won.thenCompose(turn -> lead(new Term(claim, end, ttlNs / MARGINS_PER_TTL)));
     }
 
     private CompletableFuture<?> lead(Term granted) {

@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A lease that is renewed in the background, on which locks and elections put their keys. If the process dies or is cut
@@ -30,12 +31,14 @@ public final class LeaseSession implements AutoCloseable {
     private final Set<Runnable> waits = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private final long restoreCount;
-    private volatile boolean isSingleUse;
+    private final boolean isAdopted;
+    private final AtomicBoolean isSingleUse = new AtomicBoolean();
 
     /** Completes with the reason when the session has ended. */
     private final CompletableFuture<String> ended = new CompletableFuture<>();
 
-    private LeaseSession(ClientView client, LeaseKeeping keeping, long ttl) {
+    private LeaseSession(ClientView client, LeaseKeeping keeping, long ttl, boolean isAdopted) {
+        this.isAdopted = isAdopted;
         this.ttl = ttl;
         this.client = client;
         this.keeping = keeping;
@@ -103,7 +106,7 @@ public final class LeaseSession implements AutoCloseable {
                                         : failure);
                         return;
                     }
-                    LeaseSession session = new LeaseSession(client, kept, ttl);
+                    LeaseSession session = new LeaseSession(client, kept, ttl, false);
                     if (!opened.complete(session)) {
                         session.close();
                     }
@@ -113,9 +116,12 @@ public final class LeaseSession implements AutoCloseable {
         return opened;
     }
 
-    /** Keeps an existing lease alive. The session's calls take over the locks and candidacies that are on it. */
+    /**
+     * Keeps an existing lease alive. The locks and candidacies that are already on it stay their holders', and this
+     * session's calls wait for them like any other. To free those of a dead process, revoke its lease instead.
+     */
     public static LeaseSession on(ClientView client, long leaseId) {
-        return new LeaseSession(client, client.lease().keepAlive(leaseId, why -> {}), TTL_UNKNOWN);
+        return new LeaseSession(client, client.lease().keepAlive(leaseId, why -> {}), TTL_UNKNOWN, true);
     }
 
     /**
@@ -123,12 +129,18 @@ public final class LeaseSession implements AutoCloseable {
      * The lease can then fence that call by itself, which saves three writes. Returns this session.
      */
     public LeaseSession singleUse() {
-        isSingleUse = true;
+        isSingleUse.set(true);
         return this;
     }
 
-    boolean isSingleUse() {
-        return isSingleUse;
+    /** True for the first claim after {@link #singleUse}. */
+    boolean takeSingleUse() {
+        return isSingleUse.getAndSet(false);
+    }
+
+    /** Whether another session may have granted the lease, and put keys on it. */
+    boolean isAdopted() {
+        return isAdopted;
     }
 
     /** The client or namespace in which this session's recipes keep their keys. */

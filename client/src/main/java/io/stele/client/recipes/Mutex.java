@@ -3,20 +3,16 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
-import io.stele.protocol.codec.CompareResult;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A fair, asynchronous lock between sessions, compatible with etcd's. <b>It does not exclude threads that share a
- * session</b>: use {@link DistributedLock} for that. The session keeps the lock until each of its acquisitions has been
- * unlocked.
+ * A fair, asynchronous lock, compatible with etcd's. Each acquisition excludes all others, also those of its own
+ * session and thread, so the lock is not reentrant. {@link DistributedLock} is.
  *
  * <p>A holder that is paused for longer than its TTL loses the lock before it can notice. Make writes to Stele
  * conditional on {@link Held#isStillHeld}. Pass {@link Held#revision} to other systems, and have them reject a token
@@ -25,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 public final class Mutex {
     private final LeaseSession session;
     private final WaitQueue queue;
-    private final Bytes key;
-    private final Set<Acquisition<?>> pending = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /** Creates this session's handle on the named lock. */
     public Mutex(LeaseSession session, String name) {
@@ -38,50 +32,54 @@ public final class Mutex {
      * lease.
      */
     public Mutex(LeaseSession session, Bytes name) {
-        this(session, name, "");
-    }
-
-    /** Mutexes of one session exclude each other if their key suffixes differ. */
-    Mutex(LeaseSession session, Bytes name, String keySuffix) {
         this.session = session;
         queue = new WaitQueue(session.client(), name.plus("/"));
-        key = WaitQueue.keyOf(queue.prefix(), session.leaseId()).plus(keySuffix);
     }
 
     /** One acquisition of a lock. */
     public static final class Held {
-        private final Bytes key;
-        private final long revision;
-        private final Share share;
+        private final Claim claim;
 
-        private Held(Share share) {
-            key = share.claim.key();
-            revision = share.claim.revision();
-            this.share = share;
+        /** The acquisitions that need the key: more than one only after {@link ReadWriteLock#readLock(Held)}. */
+        private final AtomicInteger userCount;
+
+        private final AtomicBoolean isUnlocked = new AtomicBoolean();
+        private volatile boolean wasUnlockedInTime;
+
+        private Held(Claim claim, AtomicInteger userCount) {
+            this.claim = claim;
+            this.userCount = userCount;
         }
 
-        static Held of(Share share) {
-            return new Held(share);
+        static Held of(Claim claim) {
+            return new Held(claim, new AtomicInteger(1));
+        }
+
+        /** Returns an acquisition that keeps the key after this one is unlocked, or null if this one has ended. */
+        Held extend() {
+            return isValid() && userCount.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0
+                    ? new Held(claim, userCount)
+                    : null;
         }
 
         /** The key that exists while the lock is held. */
         public Bytes key() {
-            return key;
+            return claim.key();
         }
 
         /** The fencing token, greater than that of every earlier holder. */
         public long revision() {
-            return revision;
+            return claim.revision();
         }
 
         /** The view to which the key belongs. */
         public ClientView client() {
-            return share.claim.client();
+            return claim.client();
         }
 
         /** Returns a transaction condition that holds only while the key exists. */
         public Compare isStillHeld() {
-            return Compare.createRevision(key, CompareResult.EQUAL, revision);
+            return claim.isOwned();
         }
 
         /**
@@ -93,12 +91,14 @@ public final class Mutex {
          * the lease would have expired.
          */
         public boolean isValid() {
-            return share.isValid();
+            return !isUnlocked.get() && claim.isValid();
         }
 
         /** Completes with the reason if the lock is lost before it is unlocked. */
         public CompletableFuture<String> lost() {
-            return share.lost.copy();
+            return claim.lost.thenCompose(why -> wasUnlockedInTime
+                    ? new CompletableFuture<String>()
+                    : CompletableFuture.completedFuture(why));
         }
 
         /**
@@ -106,30 +106,25 @@ public final class Mutex {
          * this fails, and is retried in the background.
          */
         public CompletableFuture<Void> unlock() {
-            return share.release().thenAccept(wasHeld -> {});
+            return release().thenAccept(wasHeld -> {});
         }
 
-        Share share() {
-            return share;
+        /** Returns whether the key still existed, as far as is known. */
+        CompletableFuture<Boolean> release() {
+            if (!claim.hasEnded()) {
+                wasUnlockedInTime = true;
+            }
+            int left = isUnlocked.getAndSet(true) ? userCount.get() : userCount.decrementAndGet();
+            return left == 0 ? claim.release() : CompletableFuture.completedFuture(!claim.hasEnded());
         }
 
-        /** Acquisitions of one key with one token are equal. */
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Held held
-                    && key.equals(held.key)
-                    && revision == held.revision
-                    && client().equals(held.client());
-        }
-
-        @Override
-        public int hashCode() {
-            return Objects.hash(key, revision);
+        Claim claim() {
+            return claim;
         }
 
         @Override
         public String toString() {
-            return "Held[key=" + key + ", revision=" + revision + "]";
+            return "Held[key=" + key() + ", revision=" + revision() + "]";
         }
     }
 
@@ -139,7 +134,7 @@ public final class Mutex {
      * queue.
      */
     public CompletableFuture<Held> lock() {
-        return track(Acquisition.of(session.client(), Acquisition.NO_RETRY, this::acquire))
+        return Acquisition.of(session.client(), Acquisition.NO_RETRY, this::acquire).during(session)
                 .start();
     }
 
@@ -149,7 +144,7 @@ public final class Mutex {
      */
     public CompletableFuture<Optional<Held>> tryLock() {
         Acquisition<Optional<Held>> call =
-                track(Acquisition.optional(session.client(), Acquisition.NO_RETRY, this::acquire));
+                Acquisition.optional(session.client(), Acquisition.NO_RETRY, this::acquire).during(session);
         call.stopWaiting();
         return call.start();
     }
@@ -161,26 +156,12 @@ public final class Mutex {
      */
     public CompletableFuture<Optional<Held>> tryLock(Duration timeout) {
         Objects.requireNonNull(timeout);
-        return track(Acquisition.optional(session.client(), Failures::isUnavailable, this::acquire))
+        return Acquisition.optional(session.client(), Failures::isUnavailable, this::acquire).during(session)
                 .start(timeout);
     }
 
     private CompletableFuture<Held> acquire(Attempt attempt) {
-        return queue.acquire(attempt, session.claims.share(session.client(), key, Bytes.EMPTY))
+        return queue.acquire(attempt, session.claims.start(attempt, session.client(), queue.prefix(), Bytes.EMPTY))
                 .thenApply(Held::of);
-    }
-
-    private <R> Acquisition<R> track(Acquisition<R> call) {
-        pending.add(call);
-        var unused = call.result.whenComplete((value, failure) -> pending.remove(call));
-        return call.during(session);
-    }
-
-    /** Ends all of the session's acquisitions of this lock, held or pending. A pending {@link #lock} fails. */
-    public CompletableFuture<Void> abandon() {
-        List<Acquisition<?>> calls = List.copyOf(pending);
-        CompletableFuture<Void> removed = session.claims.remove(key);
-        calls.forEach(Acquisition::giveUp);
-        return removed;
     }
 }

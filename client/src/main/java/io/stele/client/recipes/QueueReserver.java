@@ -53,9 +53,9 @@ final class QueueReserver {
         return idle.with(turn -> awaitWork(attempt, turn, false).thenCompose(head -> {
             attempt.requireActive();
             Search search = new Search(attempt, head);
-            Share share = Claim.start(ClaimRequest.onOwnLease(client, ttl, search, Bytes.EMPTY));
-            return attempt.own(share)
-                    .thenApply(placed -> new ReservedItem(keys, search.item, search.unseenCount, share));
+            Claim claim = Claim.start(ClaimRequest.onOwnLease(client, ttl, search, Bytes.EMPTY));
+            return attempt.own(claim)
+                    .thenApply(placed -> new ReservedItem(keys, search.item, search.unseenCount, claim));
         }));
     }
 

@@ -1,87 +1,124 @@
 package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
+import io.stele.client.Op;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A fair lock between sessions for one writer or many readers. A reader waits for earlier writers, and a writer for all
- * earlier requests. Cancel a future to stop waiting. Like {@link Mutex}, it does not exclude threads that share a
- * session, so a session never waits for its own locks.
+ * A fair lock for one writer or many readers. A reader waits for earlier writers, and a writer for all earlier
+ * requests, also for those of its own session and thread. So the holder of one side passes its acquisition when it asks
+ * for the other. Cancel a future to stop waiting.
  */
 public final class ReadWriteLock {
     private final LeaseSession session;
-    private final Bytes readKey;
-    private final Bytes writeKey;
-    private final WaitQueue otherWriters;
-    private final WaitQueue allOthers;
+    private final Bytes readPrefix;
+    private final WaitQueue writers;
+    private final WaitQueue all;
 
     /** Creates this session's handle on the named lock. */
     public ReadWriteLock(LeaseSession session, String name) {
         this.session = session;
-        Bytes prefix = Bytes.of(name + "/");
-        readKey = WaitQueue.keyOf(prefix.plus("read/"), session.leaseId());
-        writeKey = WaitQueue.keyOf(prefix.plus("write/"), session.leaseId());
-        otherWriters = new WaitQueue(session.client(), prefix.plus("write/"), 1, writeKey);
-        allOthers = new WaitQueue(session.client(), prefix, 1, readKey);
+        all = new WaitQueue(session.client(), Bytes.of(name + "/"));
+        writers = new WaitQueue(session.client(), all.prefix().plus("write/"));
+        readPrefix = all.prefix().plus("read/");
     }
 
-    /**
-     * Completes when the session may read. A session that holds the write lock gets the read lock at once, and can then
-     * unlock the write lock without letting another writer in between.
-     */
+    /** Completes when the caller may read. */
     public CompletableFuture<Mutex.Held> readLock() {
-        return start(attempt -> {
-            Share write = session.claims.shareIfHeld(writeKey);
-            return write == null ? otherWriters.acquire(attempt, share(readKey)) : downgrade(attempt, write);
-        });
+        return start(
+                attempt -> writers.acquire(attempt, claim(attempt, readPrefix)).thenApply(Mutex.Held::of));
     }
 
     /**
-     * Completes when the session may write. If the session holds the read lock and another writer is already waiting
-     * for that, each would wait for the other, so this fails with {@link RecipeException.Reason#LOCKED}.
+     * Gives the holder of the write lock a read lock too, without waiting. It can then unlock the write lock, and no
+     * other writer comes in between. Fails with {@link RecipeException.Reason#NOT_HELD} if the write lock has ended.
      */
-    public CompletableFuture<Mutex.Held> writeLock() {
-        return start(attempt -> {
-            Share write = share(writeKey);
-            return attempt.own(write)
-                    .thenCompose(this::refuseDeadlock)
-                    .thenCompose(none -> allOthers.awaitTurn(attempt, write.claim))
-                    .thenApply(turn -> write);
-        });
+    public CompletableFuture<Mutex.Held> readLock(Mutex.Held write) {
+        requireUnder(writers.prefix(), write);
+        return start(attempt -> downgrade(attempt, write));
     }
 
-    private CompletableFuture<Mutex.Held> start(Acquisition.Steps<Share> steps) {
-        Acquisition.Steps<Mutex.Held> held = attempt -> steps.apply(attempt).thenApply(Mutex.Held::of);
-        return Acquisition.of(session.client(), Acquisition.NO_RETRY, held)
+    /** Completes when the caller may write. */
+    public CompletableFuture<Mutex.Held> writeLock() {
+        return start(attempt ->
+                all.acquire(attempt, claim(attempt, writers.prefix())).thenApply(Mutex.Held::of));
+    }
+
+    /**
+     * Gives the holder of a read lock the write lock too, once the other readers have left. If another writer is
+     * already waiting, each would wait for the other, so this fails with {@link RecipeException.Reason#LOCKED}. It
+     * fails with {@link RecipeException.Reason#NOT_HELD} if the read lock has ended.
+     */
+    public CompletableFuture<Mutex.Held> writeLock(Mutex.Held read) {
+        requireUnder(all.prefix(), read);
+        return start(attempt -> upgrade(attempt, read));
+    }
+
+    private void requireUnder(Bytes prefix, Mutex.Held held) {
+        if (!held.client().equals(session.client()) || !held.key().startsWith(prefix)) {
+            throw new IllegalArgumentException(held + " is not under " + prefix + " in this client or namespace");
+        }
+    }
+
+    private CompletableFuture<Mutex.Held> start(Acquisition.Steps<Mutex.Held> steps) {
+        return Acquisition.of(session.client(), Acquisition.NO_RETRY, steps)
                 .during(session)
                 .start();
     }
 
-    private Share share(Bytes key) {
-        return session.claims.share(session.client(), key, Bytes.EMPTY);
+    private Claim claim(Attempt attempt, Bytes prefix) {
+        return session.claims.start(attempt, session.client(), prefix, Bytes.EMPTY);
     }
 
     /** A writer that is queued ahead of the new read key does not wait for it. Then the write key serves the reader. */
-    private CompletableFuture<Share> downgrade(Attempt attempt, Share write) {
-        var unused = attempt.own(write);
-        Share read = share(readKey);
-        return attempt.own(read).thenCompose(otherWriters::ahead).thenCompose(writers -> {
-            Share kept = writers.keys().isEmpty() ? read : write;
-            var unusedRelease = (kept == read ? write : read).release();
-            return otherWriters.awaitTurn(attempt, kept.claim).thenApply(turn -> kept);
-        });
+    private CompletableFuture<Mutex.Held> downgrade(Attempt attempt, Mutex.Held write) {
+        Mutex.Held extended = write.extend();
+        if (extended == null) {
+            throw notHeld(write);
+        }
+        attempt.onUndo(extended::unlock);
+        return placeBeside(attempt, extended, readPrefix)
+                .thenCompose(read -> writers.ignoring(write.key()).ahead(read).thenApply(ahead -> {
+                    boolean isOvertaken = !ahead.keys().isEmpty();
+                    var unused = isOvertaken ? read.release() : extended.release();
+                    return isOvertaken ? extended : Mutex.Held.of(read);
+                }));
     }
 
-    private CompletableFuture<Void> refuseDeadlock(Claim write) {
-        if (!session.claims.isHeld(readKey)) {
-            return CompletableFuture.completedFuture(null);
+    private CompletableFuture<Mutex.Held> upgrade(Attempt attempt, Mutex.Held read) {
+        if (!read.isValid()) {
+            throw notHeld(read);
         }
-        return otherWriters.ahead(write).thenAccept(writers -> {
-            if (!writers.keys().isEmpty() && session.claims.isHeld(readKey)) {
-                throw new RecipeException(
-                        RecipeException.Reason.LOCKED,
-                        "another writer waits for this session's read lock; unlock that first");
-            }
-        });
+        return placeBeside(attempt, read, writers.prefix())
+                .thenCompose(write -> writers.ahead(write).thenCompose(ahead -> {
+                    if (!ahead.keys().isEmpty()) {
+                        throw new RecipeException(
+                                RecipeException.Reason.LOCKED,
+                                "another writer waits for the caller's read lock; unlock that first");
+                    }
+                    return all.ignoring(read.key()).awaitTurn(attempt, write).thenApply(turn -> Mutex.Held.of(write));
+                }));
+    }
+
+    /** Places a new key, and makes sure that the held one has outlasted its creation, so that no writer had a turn. */
+    private CompletableFuture<Claim> placeBeside(Attempt attempt, Mutex.Held held, Bytes prefix) {
+        return attempt.own(claim(attempt, prefix))
+                .thenCompose(placed -> session.client()
+                        .kv()
+                        .txn()
+                        .when(held.isStillHeld())
+                        .then(Op.get(
+                                held.key())) // etcd answers a transaction without a read from a member that may lag
+                        .commit()
+                        .thenApply(result -> {
+                            if (!result.succeeded()) {
+                                throw notHeld(held);
+                            }
+                            return placed;
+                        }));
+    }
+
+    private static RecipeException notHeld(Mutex.Held held) {
+        return new RecipeException(RecipeException.Reason.NOT_HELD, held + " was unlocked or lost");
     }
 }

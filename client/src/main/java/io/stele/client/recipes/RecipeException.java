@@ -6,7 +6,7 @@ public final class RecipeException extends RuntimeException {
 
     /** Why the recipe failed. */
     public enum Reason {
-        /** Another session holds the lock. */
+        /** Another writer waits for the read lock of a caller that has asked for the write lock. */
         LOCKED("mutex: Locked by another session"),
         /** The session's lease expired or was revoked. */
         SESSION_EXPIRED("mutex: session is expired"),
@@ -19,7 +19,7 @@ public final class RecipeException extends RuntimeException {
         TOO_MANY("too many clients"),
         /** Every attempt of an {@link Stm} transaction conflicted with other writes. */
         CONFLICT("stm: too many conflicts"),
-        /** The session left the lock or barrier, by another call, while this one was waiting. */
+        /** The participant left the double barrier while this call was waiting to enter it. */
         WITHDRAWN("withdrawn by another call of the session"),
         /** A condition of {@link Stm#require} does not hold, as after the loss of a lock. Nothing was written. */
         NOT_HELD("stm: a required condition does not hold");

@@ -115,8 +115,8 @@ public final class Registration implements AutoCloseable {
         return ClaimRequest.replacing(client, ttl, key, value);
     }
 
-    private CompletableFuture<?> maintain(Share share, CompletableFuture<String> end) {
-        write(share.claim, end, true);
+    private CompletableFuture<?> maintain(Claim claim, CompletableFuture<String> end) {
+        write(claim, end, true);
         return end.thenRun(() -> {
             synchronized (this) {
                 holder = null;

@@ -31,7 +31,7 @@ final class ReservedItem {
     /** As the reservation has found it. */
     final KeyValue item;
 
-    final Share share;
+    final Claim claim;
 
     /** Includes this one. */
     final long attempts;
@@ -43,16 +43,16 @@ final class ReservedItem {
     /** Whether a transaction is known to have acknowledged the item. Pending during its commit. */
     private volatile CompletableFuture<Boolean> committed = CompletableFuture.completedFuture(false);
 
-    ReservedItem(QueueKeys keys, KeyValue item, long unseenCount, Share share) {
+    ReservedItem(QueueKeys keys, KeyValue item, long unseenCount, Claim claim) {
         this.keys = keys;
         this.item = item;
-        this.share = share;
+        this.claim = claim;
         client = keys.client;
         attempts = Math.max(1, item.version() - unseenCount);
     }
 
     Compare isStillReserved() {
-        return Compare.modRevision(share.claim.key(), Relation.EQUAL, share.claim.revision());
+        return Compare.modRevision(claim.key(), Relation.EQUAL, claim.revision());
     }
 
     /** Completes when the item is to be handed to the caller. If the write has failed, the release repeats it. */
@@ -80,11 +80,11 @@ final class ReservedItem {
                 List.of(Compare.modRevision(item.key(), Relation.GREATER, item.modRevision())),
                 List.of(Op.put(keys.unseen(item), Bytes.EMPTY)),
                 List.of());
-        return share.release(true, new Settlement(List.of(discount, Op.delete(share.claim.key())), null));
+        return claim.release(new Settlement(List.of(discount, Op.delete(claim.key())), null));
     }
 
     CompletableFuture<Boolean> release() {
-        return isCounted ? share.release() : leave(Op.delete(share.claim.key()), null);
+        return isCounted ? claim.release() : leave(Op.delete(claim.key()), null);
     }
 
     /** Moves the reservation to a lease that is not renewed. */
@@ -97,12 +97,12 @@ final class ReservedItem {
 
     private CompletableFuture<Op.Put> hiding(long seconds) {
         return FencedWrite.send(client, copy -> copy.lease().grant(seconds))
-                .thenApply(timer ->
-                        new Op.Put(share.claim.key(), Bytes.EMPTY, PutOptions.DEFAULT.withLease(timer.leaseId())));
+                .thenApply(
+                        timer -> new Op.Put(claim.key(), Bytes.EMPTY, PutOptions.DEFAULT.withLease(timer.leaseId())));
     }
 
     private CompletableFuture<Boolean> leave(Op last, Compare evidence) {
-        return share.release(true, new Settlement(isCounted ? List.of(last) : List.of(counting(), last), evidence));
+        return claim.release(new Settlement(isCounted ? List.of(last) : List.of(counting(), last), evidence));
     }
 
     CompletableFuture<Boolean> acknowledge() {
@@ -119,7 +119,7 @@ final class ReservedItem {
             }
             var unused = outcome.thenAccept(isDone -> {
                 if (isDone) {
-                    var unusedLoss = share.claim.onKeyGone();
+                    var unusedLoss = claim.onKeyGone();
                 }
             });
         });
@@ -127,7 +127,7 @@ final class ReservedItem {
 
     /** The claim takes a transaction's deletion of its key for a loss, and may see it before the reply arrives. */
     CompletableFuture<String> lost() {
-        return share.lost.thenCompose(why -> committed.thenCompose(
+        return claim.lost.thenCompose(why -> committed.thenCompose(
                 isDone -> isDone ? new CompletableFuture<String>() : CompletableFuture.completedFuture(why)));
     }
 
@@ -136,11 +136,11 @@ final class ReservedItem {
     }
 
     private CompletableFuture<Boolean> remove(Op.Put copy) {
-        return share.release(true, new Settlement(removal(), Compare.absent(item.key()), copy));
+        return claim.release(new Settlement(removal(), Compare.absent(item.key()), copy));
     }
 
     private List<Op> removal() {
-        return List.of(Op.delete(share.claim.key()), Op.delete(item.key()), Op.delete(keys.unseen(item)));
+        return List.of(Op.delete(claim.key()), Op.delete(item.key()), Op.delete(keys.unseen(item)));
     }
 
     /** Gets an item without further attempts out of the way, even if the cluster refuses it as a dead letter. */
@@ -155,7 +155,7 @@ final class ReservedItem {
                     item.key(),
                     SET_ASIDE_SECONDS,
                     Failures.message(failure));
-            Compare isOwnOrGone = Compare.modRevision(share.claim.key(), Relation.LESS, share.claim.revision() + 1);
+            Compare isOwnOrGone = Compare.modRevision(claim.key(), Relation.LESS, claim.revision() + 1);
             return hiding(SET_ASIDE_SECONDS)
                     .thenCompose(move ->
                             client.kv().txn().when(isOwnOrGone).then(move).commit())

@@ -2,118 +2,76 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
-import io.stele.client.KeyValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The claims of one session. A key has one claim at a time, and the next begins when that is over. */
+/** The claims of one session, from their start until they are over. They end with the session. */
 final class SessionClaims {
-    private record Name(ClientView client, Bytes key) {}
-
-    /** The claim is null while a key that an earlier user of the lease left is being removed. */
-    private record Owner(Claim claim, CompletableFuture<Void> over) {}
-
-    private static final Owner NONE = new Owner(null, CompletableFuture.completedFuture(null));
+    private record Use(Bytes prefix, Attempt attempt) {}
 
     private final LeaseSession session;
-    private final Map<Name, Owner> owners = new LinkedHashMap<>();
+    private final Map<Claim, Use> claims = new LinkedHashMap<>();
     private String whyEnded;
 
     SessionClaims(LeaseSession session) {
         this.session = session;
     }
 
-    /** Returns a share of the session's claim on the key, and starts a claim if none is active. */
-    Share share(ClientView client, Bytes key, Bytes value) {
-        Name name = new Name(client, key);
-        Owner earlier;
-        Claim claim;
-        Share share;
+    /** Starts a claim on a new key under the prefix. */
+    Claim start(Attempt attempt, ClientView client, Bytes prefix, Bytes value) {
+        return start(attempt, prefix, ClaimRequest.on(session, client, prefix, value, ClaimRequest.NOW));
+    }
+
+    /** For keys that are counted. The new one never stands beside one that a call of the session has given up. */
+    Claim startAfterWithdrawals(Attempt attempt, Bytes prefix) {
+        CompletableFuture<?> gone = ClaimRequest.NOW;
+        for (Claim earlier : under(prefix, true)) {
+            var unused = earlier.release();
+            gone = CompletableFuture.allOf(gone, earlier.over);
+        }
+        return start(attempt, prefix, ClaimRequest.on(session, session.client(), prefix, Bytes.EMPTY, gone));
+    }
+
+    private Claim start(Attempt attempt, Bytes prefix, ClaimRequest request) {
+        Claim claim = new Claim(request);
         synchronized (this) {
             if (whyEnded != null) {
                 throw new RecipeException(RecipeException.Reason.SESSION_EXPIRED, whyEnded);
             }
-            earlier = owners.getOrDefault(name, NONE);
-            share = earlier.claim == null ? null : earlier.claim.share();
-            if (share != null) {
-                return share;
-            }
-            claim = new Claim(ClaimRequest.on(session, client, key, value, earlier.over));
-            share = claim.share();
-            record(name, new Owner(claim, claim.over));
+            claims.put(claim, new Use(prefix, attempt));
         }
-        if (earlier.claim != null) { // it may be lost without having been released
-            var unused = earlier.claim.release();
-        }
+        var unused = claim.over.thenRun(() -> forget(claim));
         claim.place();
-        return share;
+        return claim;
     }
 
-    /** Returns a share of the claim on the key if that is at the front of its queue, and otherwise null. */
-    synchronized Share shareIfHeld(Bytes key) {
-        return isHeld(key) ? owners.get(new Name(session.client(), key)).claim.share() : null;
+    /** The oldest claim under the prefix that is held or waited for, or null. */
+    Claim firstActive(Bytes prefix) {
+        return under(prefix, false).stream().findFirst().orElse(null);
     }
 
-    synchronized boolean isHeld(Bytes key) {
-        Claim claim = owners.getOrDefault(new Name(session.client(), key), NONE).claim;
-        return claim != null && claim.hasHadTurn() && claim.isValid();
+    private synchronized List<Claim> under(Bytes prefix, boolean isGivenUp) {
+        return claims.entrySet().stream()
+                .filter(each -> each.getValue().prefix.equals(prefix))
+                .filter(each -> isGivenUp
+                        == (each.getKey().hasEnded() || each.getValue().attempt.hasCallFailed()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
-    /** Deletes the session's key, whichever of its calls hold it. */
-    CompletableFuture<Void> remove(Bytes key) {
-        Name name = new Name(session.client(), key);
-        Owner removal = new Owner(null, new CompletableFuture<>());
-        Owner earlier;
-        synchronized (this) {
-            earlier = owners.getOrDefault(name, NONE);
-            if (earlier.claim == null) {
-                record(name, removal);
-            }
-        }
-        if (earlier.claim != null) {
-            earlier.claim.end(Claim.RELEASED, new RecipeException(RecipeException.Reason.WITHDRAWN));
-            return earlier.claim.release().thenAccept(existed -> {});
-        }
-        Cleanup<Void> cleanup = new Cleanup<>(
-                session.client(),
-                () -> removeInherited(key),
-                failure -> Failures.isUnavailable(failure) && session.isLive());
-        var unused = CompletableFuture.allOf(earlier.over, cleanup.over).thenRun(() -> removal.over.complete(null));
-        return cleanup.first;
-    }
-
-    private CompletableFuture<Void> removeInherited(Bytes key) {
-        ClientView client = session.client();
-        return client.kv().get(key).thenCompose(found -> {
-            KeyValue pair = found.first();
-            return pair == null || pair.lease() != session.leaseId() || session.isOfOldCluster()
-                    ? CompletableFuture.completedFuture(null)
-                    : Cleanup.deleteIfCreated(client, key, pair.createRevision());
-        });
-    }
-
-    private void record(Name name, Owner owner) {
-        owners.put(name, owner);
-        var unused = owner.over.thenRun(() -> forget(name, owner));
-    }
-
-    private synchronized void forget(Name name, Owner owner) {
-        owners.remove(name, owner);
+    private synchronized void forget(Claim claim) {
+        claims.remove(claim);
     }
 
     /** The session has ended, and its keys go with its lease. */
     void end(String why) {
-        List<Owner> all;
+        List<Claim> all;
         synchronized (this) {
             whyEnded = why;
-            all = List.copyOf(owners.values());
+            all = List.copyOf(claims.keySet());
         }
-        for (Owner owner : all) {
-            if (owner.claim != null) {
-                owner.claim.end(why, new RecipeException(RecipeException.Reason.SESSION_EXPIRED, why));
-            }
-        }
+        all.forEach(claim -> claim.end(why, new RecipeException(RecipeException.Reason.SESSION_EXPIRED, why)));
     }
 }

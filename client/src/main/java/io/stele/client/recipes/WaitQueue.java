@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * those. So a release wakes at most that many waiters.
  *
  * @param permits how many of the oldest keys hold at once
- * @param ignored a key of the same session that is no obstacle, or null
+ * @param ignored a key of the same holder that is no obstacle, or null
  */
 record WaitQueue(ClientView client, Bytes prefix, int permits, Bytes ignored) {
     /** A waiter with more predecessors to watch picks their events from one watch on the prefix. */
@@ -31,7 +31,12 @@ record WaitQueue(ClientView client, Bytes prefix, int permits, Bytes ignored) {
         this(client, prefix, 1, null);
     }
 
-    /** A contender's key: the prefix and a lease ID in hexadecimal. */
+    /** This queue, for the holder of a key that is in it. */
+    WaitQueue ignoring(Bytes key) {
+        return new WaitQueue(client, prefix, permits, key);
+    }
+
+    /** The start of a contender's key: the prefix and a lease ID in hexadecimal. */
     static Bytes keyOf(Bytes prefix, long leaseId) {
         return prefix.plus(Long.toHexString(leaseId));
     }
@@ -45,17 +50,16 @@ record WaitQueue(ClientView client, Bytes prefix, int permits, Bytes ignored) {
         return client.kv().get(prefix, options).thenApply(GetResult::first);
     }
 
-    /** Completes when the share's key is placed, and fewer than {@code permits} keys are older. */
-    CompletableFuture<Share> acquire(Attempt attempt, Share share) {
-        return attempt.own(share)
-                .thenCompose(claim -> awaitTurn(attempt, claim))
-                .thenApply(turn -> share);
+    /** Completes when the claim's key is placed, and fewer than {@code permits} keys are older. */
+    CompletableFuture<Claim> acquire(Attempt attempt, Claim claim) {
+        return attempt.own(claim)
+                .thenCompose(placed -> awaitTurn(attempt, claim))
+                .thenApply(turn -> claim);
     }
 
     CompletableFuture<Void> awaitTurn(Attempt attempt, Claim claim) {
         return ahead(claim).thenCompose(ahead -> {
             if (ahead.keys.size() < permits) {
-                claim.onTurn();
                 return CompletableFuture.completedFuture(null);
             }
             return attempt.await(() -> departure(ahead)).thenCompose(woken -> awaitTurn(attempt, claim));

@@ -75,7 +75,7 @@ public final class WorkQueue {
 
         /** Whether the item is believed to be reserved still. See {@link Mutex.Held#isValid}. */
         public boolean isValid() {
-            return reserved.share.isValid();
+            return reserved.claim.isValid();
         }
 
         /** Completes with the reason if the reservation is lost before it is acknowledged or released. */
@@ -290,7 +290,7 @@ public final class WorkQueue {
                     throw new Claim.LostException("the item's last consumer has not released it");
                 });
             }
-            if (!reserved.share.isValid()) {
+            if (!reserved.claim.isValid()) {
                 throw new Claim.LostException("the reservation was confirmed too late");
             }
             offered.set(reserved);

@@ -44,7 +44,6 @@ final class LateWritesTest {
 
     private enum Recipe {
         MUTEX,
-        ABANDONED_MUTEX,
         WRITE_LOCK,
         ELECTION,
         DOUBLE_BARRIER;
@@ -54,7 +53,6 @@ final class LateWritesTest {
             DoubleBarrier barrier = new DoubleBarrier(session, name, 1);
             return switch (this) {
                 case MUTEX -> mutex.lock().thenApply(held -> held::unlock);
-                case ABANDONED_MUTEX -> mutex.lock().thenApply(held -> mutex::abandon);
                 case WRITE_LOCK -> new ReadWriteLock(session, name).writeLock().thenApply(held -> held::unlock);
                 case ELECTION ->
                     new Election(session.client(), name)
@@ -125,7 +123,7 @@ final class LateWritesTest {
         for (boolean hasArrived = false; !hasArrived; ) {
             try (Rig rig = new Rig(stele, admin, isExactlyOnce)) {
                 rig.timeOut(0, () -> recipe.acquire(rig.session, rig.name));
-                retried(retried(() -> recipe.acquire(rig.session, rig.name))); // this waits for the withdrawal
+                retried(retried(() -> recipe.acquire(rig.session, rig.name)));
                 hasArrived = rig.proxy.deliverDelayed();
                 assertEquals(List.of(), rig.keys());
             }

@@ -10,6 +10,7 @@ import io.stele.client.Bytes;
 import io.stele.client.GetOptions;
 import io.stele.client.PutResult;
 import io.stele.client.SteleClient;
+import io.stele.client.recipes.DoubleBarrier;
 import io.stele.client.recipes.LeaderLatch;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.Mutex;
@@ -39,59 +40,70 @@ final class RecipeRulesTest {
     }
 
     @Test
-    void shouldKeepALockUntilEachCallOfTheSessionHasUnlocked(SteleClient client) {
-        LeaseSession session = session(client);
-        Mutex rival = new Mutex(session(client), "shared");
-        Mutex.Held first = new Mutex(session, "shared").lock().join();
-        Mutex.Held second = new Mutex(session, "shared").lock().join();
-        assertEquals(first, second);
-        first.unlock().join();
-        first.unlock().join();
-        assertTrue(second.isValid());
-        assertEquals(Optional.empty(), rival.tryLock().join());
-        second.unlock().join();
-        assertTrue(rival.tryLock().join().isPresent());
+    void shouldExcludeTheCallsOfOneSessionAndOfOneLease(SteleClient client) throws InterruptedException {
+        LeaseSession session = session(client).singleUse();
+        Mutex mutex = new Mutex(session, "shared");
+        Mutex.Held first = mutex.lock().join();
+        assertEquals(
+                "shared/" + Long.toHexString(session.leaseId()), first.key().utf8()); // as etcd names it
+
+        assertEquals(Optional.empty(), mutex.tryLock().join());
+        LeaseSession adopted = LeaseSession.on(client, session.leaseId());
+        assertEquals(Optional.empty(), new Mutex(adopted, "shared").tryLock().join());
+        CompletableFuture<Mutex.Held> waiter = new Mutex(adopted.singleUse(), "shared").lock();
+        GetOptions all = GetOptions.DEFAULT.withPrefix();
+        Conditions.await(() -> client.blocking().get(Bytes.of("shared/"), all).count() == 2);
+        assertTrue(first.isValid());
+        assertFalse(waiter.isDone());
+        session.close();
     }
 
     @Test
-    void shouldTakeOverTheLocksOfAResumedLease(SteleClient client) {
-        LeaseSession old = session(client);
-        Mutex.Held held = new Mutex(old, "resumed").lock().join();
-        Mutex.Held unwanted = new Mutex(old, "unwanted").lock().join();
-        assertEquals(old.leaseId(), client.blocking().get(held.key()).first().lease());
-        old.orphan();
-        LeaseSession resumed = LeaseSession.on(client, old.leaseId());
-        assertEquals(held, new Mutex(resumed, "resumed").lock().join());
-        new Mutex(resumed, "unwanted").abandon().join();
-        assertEquals(0, client.blocking().get(unwanted.key()).count());
+    void shouldCountEachDoubleBarrierOfASessionAsAParticipant(SteleClient client) {
+        LeaseSession session = session(client);
+        DoubleBarrier first = new DoubleBarrier(session, "pair", 2);
+        DoubleBarrier second = new DoubleBarrier(session, "pair", 2);
+        for (int round = 0; round < 2; round++) {
+            CompletableFuture.allOf(first.enter(), second.enter()).join();
+            assertThrows(IllegalStateException.class, first::enter);
+            CompletableFuture.allOf(first.leave(), second.leave()).join();
+        }
     }
 
     @Test
     void shouldDowngradeAheadOfAWaitingWriterAndRefuseToUpgradeBehindIt(SteleClient client) {
         ReadWriteLock lock = new ReadWriteLock(session(client), "rw");
         Mutex.Held write = lock.writeLock().join();
-        Mutex.Held read = lock.readLock().join();
+        Mutex.Held read = lock.readLock(write).join();
         write.unlock().join();
         new ReadWriteLock(session(client), "rw").readLock().join().unlock().join();
-        write = lock.writeLock().join();
+        write = lock.writeLock(read).join();
         read.unlock().join();
 
         CompletableFuture<Mutex.Held> rival = queueWriter(client);
-        read = lock.readLock().join();
+        read = lock.readLock(write).join();
         write.unlock().join();
+        write.unlock().join();
+        assertFalse(write.isValid());
+        assertTrue(read.isValid());
         assertTrue(client.kv().txn().when(read.isStillHeld()).commit().join().succeeded());
         assertFalse(rival.isDone());
         read.unlock().join();
         rival.join().unlock().join();
 
-        read = lock.readLock().join();
+        Mutex.Held last = lock.readLock().join();
         rival = queueWriter(client);
-        assertEquals(
-                RecipeException.Reason.LOCKED,
-                assertThrows(RecipeException.class, () -> BlockingClient.await(lock.writeLock()))
-                        .reason());
-        read.unlock().join();
+        assertEquals(RecipeException.Reason.LOCKED, reasonOf(lock.writeLock(last)));
+        assertThrows(IllegalArgumentException.class, () -> lock.readLock(last));
+        last.unlock().join();
         rival.join();
+        assertEquals(RecipeException.Reason.NOT_HELD, reasonOf(lock.writeLock(last)));
+        assertEquals(RecipeException.Reason.NOT_HELD, reasonOf(lock.readLock(write)));
+    }
+
+    private static RecipeException.Reason reasonOf(CompletableFuture<?> call) {
+        return assertThrows(RecipeException.class, () -> BlockingClient.await(call))
+                .reason();
     }
 
     private static CompletableFuture<Mutex.Held> queueWriter(SteleClient client) {
@@ -121,7 +133,9 @@ final class RecipeRulesTest {
         assertEquals("3", queue.reserve(LONG).join().item().utf8());
         assertEquals(Optional.empty(), queue.tryReserve(LONG, Duration.ZERO).join());
         for (String name : nested) {
-            assertEquals(name, new WorkQueue(client, name).reserve(LONG).join().item().utf8());
+            assertEquals(
+                    name,
+                    new WorkQueue(client, name).reserve(LONG).join().item().utf8());
         }
     }
 

@@ -84,10 +84,10 @@ class LocksTest {
         Mutex impatient = new Mutex(session(), "lock");
         CompletableFuture<Mutex.Held> waiting = impatient.lock();
         awaitKeys(client, "lock/", 2);
-        impatient.abandon().join();
-        assertThrows(CompletionException.class, waiting::join);
+        waiting.cancel(false);
         held.unlock().join();
-        assertEquals(0, client.blocking().get(Bytes.of("lock/"), PREFIX).count());
+        impatient.lock().join();
+        assertEquals(1, client.blocking().get(Bytes.of("lock/"), PREFIX).count());
     }
 
     @Test
@@ -149,7 +149,7 @@ class LocksTest {
             CompletableFuture<Mutex.Held> first = mutex.lock();
             CompletableFuture<Mutex.Held> again = first.exceptionallyCompose(cancelled -> mutex.lock());
             first.cancel(false);
-            Mutex.Held held = (i % 2 == 0 ? again : mutex.lock()).join();
+            Mutex.Held held = again.join();
             assertTrue(
                     client.kv().txn().when(held.isStillHeld()).commit().join().succeeded());
             held.unlock().join();

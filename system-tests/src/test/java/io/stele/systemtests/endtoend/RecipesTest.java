@@ -145,7 +145,7 @@ class RecipesTest {
             assertEquals("begun", holder.inputReader().readLine());
             CompletableFuture<Mutex.Held> next = new Mutex(session, "signalled").lock();
             holder.destroy();
-            assertThrows(TimeoutException.class, () -> next.get(500, TimeUnit.MILLISECONDS));
+            assertThrows(TimeoutException.class, () -> next.copy().get(500, TimeUnit.MILLISECONDS));
             end.writeBytes("end\n");
             next.join();
             assertEquals(3, holder.waitFor());
@@ -229,7 +229,7 @@ class RecipesTest {
         CompletableFuture<Election.Leadership> patient = election.campaign(session(), Bytes.of("c"));
         awaitKeys(client, "e/", 3);
         impatient.cancel(false);
-        election.campaign(leader, Bytes.of("a2")).cancel(false); // it leads all the same
+        election.campaign(leader, Bytes.of("a2")).cancel(false); // that is another candidate
         assertFalse(patient.isDone());
         first.resign().join();
         patient.join();
@@ -431,11 +431,8 @@ class RecipesTest {
         client.kv().put("other", "1").join();
         long revision = client.kv().put("other", "2").join().header().revision();
         whole.kv().compact(revision, true).join();
-        CompletableFuture<Void> again = new DoubleBarrier(early, "barrier", 2).enter();
-        assertThrows(TimeoutException.class, () -> again.get(300, TimeUnit.MILLISECONDS));
-        assertFalse(first.isDone());
+        assertThrows(TimeoutException.class, () -> first.copy().get(300, TimeUnit.MILLISECONDS));
         new DoubleBarrier(session(), "barrier", 2).enter().join();
-        again.join();
         first.join();
     }
 

@@ -32,9 +32,6 @@ final class App {
     boolean isStopping;
     int threadCount;
 
-    /** Whether a thread has made a call that ends all of the session's acquisitions of a name. */
-    boolean hasEndedAll;
-
     private CompletableFuture<LeaseSession> session;
 
     App(Events events, Store store, SimProcess process) {

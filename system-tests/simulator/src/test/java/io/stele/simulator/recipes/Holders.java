@@ -17,6 +17,7 @@ import java.util.function.BooleanSupplier;
  * Checks what a holder is promised, against the keys in the store.
  *
  * <ul>
+ *   <li>Exclusion: no two holders have one key, whether or not they share a session.
  *   <li>Order: no conflicting key is older than a holder's, when it is granted and when its guarded write is applied.
  *   <li>Tokens: those of exclusive holders' writes never fall.
  *   <li>Ownership: only an operator or a restore takes the key of a holder that believes it holds.
@@ -74,6 +75,9 @@ final class Holders implements Store.Observer {
     /** By queue, that of the last exclusive writer. */
     private final Map<String, Long> tokens = new HashMap<>();
 
+    /** For each lock of a downgrade or an upgrade, the key of the one that its caller had before. */
+    private final Map<String, String> earlierKeys = new HashMap<>();
+
     int grantCount;
 
     Holders(Events events, Store store) {
@@ -92,9 +96,19 @@ final class Holders implements Store.Observer {
                 .thenRun(() -> active.remove(holder));
     }
 
+    /** The second lock was asked for with the first, and does not wait for it. */
+    void pair(Mutex.Held first, Mutex.Held second) {
+        earlierKeys.put(second.key().utf8(), first.key().utf8());
+    }
+
     private void begin(Holder holder) {
         events.log(() -> holder.process + " holds " + holder.id());
         grantCount++;
+        events.check(
+                wasTaken(holder)
+                        || active.stream().noneMatch(other -> other.id().equals(holder.id())),
+                "exclusion",
+                () -> "two calls hold " + holder.id());
         active.add(holder);
         if (store.has(holder.key, holder.revision)) {
             checkOrder(holder);
@@ -147,13 +161,12 @@ final class Holders implements Store.Observer {
     }
 
     private void checkOrder(Holder holder) {
-        String session = holder.key.substring(holder.key.lastIndexOf('/'));
         List<Pair> ahead = store.under(holder.queue()).stream()
                 .filter(pair -> pair.createRevision() < holder.revision)
+                .filter(pair -> !pair.key().equals(earlierKeys.get(holder.key)))
                 .filter(pair -> switch (holder.kind) {
-                    case EXCLUSIVE, SHARD, ONE_OF_TWO -> true;
-                    case READER -> !pair.key().endsWith(session) && pair.key().contains("/write/");
-                    case WRITER -> !pair.key().endsWith(session);
+                    case EXCLUSIVE, SHARD, ONE_OF_TWO, WRITER -> true;
+                    case READER -> pair.key().contains("/write/");
                     case UNORDERED -> false;
                 })
                 .toList();

@@ -51,9 +51,6 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
     }
 
     private CompletableFuture<Void> hold(App app, Kind kind, Mutex.Held held) {
-        var unused = held.lost()
-                .thenAccept(why -> events.check(
-                        app.hasEndedAll || !why.contains("another call"), "ownership", () -> held.key() + ": " + why));
         return holders.use(Holder.of(app.process, kind, held)).thenCompose(used -> {
             if (events.oneIn(4)) { // a second unlock must not reach another acquisition
                 app.process.after(events.duration(SECOND), () -> ignore(app, held.unlock()));
@@ -74,12 +71,6 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
 
     private CompletableFuture<Void> mutex(App app, LeaseSession session) {
         Mutex mutex = new Mutex(session, NAME);
-        if (events.oneIn(12)) {
-            app.process.after(events.duration(SECOND), () -> {
-                app.hasEndedAll = true;
-                ignore(app, mutex.abandon());
-            });
-        }
         return switch (events.random.nextInt(4)) {
             case 0 -> App.ifPresent(app.impatient(mutex.tryLock()), held -> hold(app, Kind.EXCLUSIVE, held));
             case 1 -> App.ifPresent(app.persistent(app.timed(mutex::tryLock)), held -> hold(app, Kind.EXCLUSIVE, held));
@@ -88,7 +79,7 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
     }
 
     private CompletableFuture<Void> campaign(App app, LeaseSession session) {
-        String subject = Long.toHexString(session.leaseId());
+        String subject = "campaign-" + events.now();
         return order.write(subject, value -> app.impatient(new Election(app.client, NAME).campaign(session, value)))
                 .thenCompose(term -> {
                     Holder holder = new Holder(
@@ -105,7 +96,6 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
                             .handle((done, failure) -> events.duration(SECOND))
                             .thenCompose(events::sleep)
                             .thenCompose(slept -> used)
-                            .thenRun(() -> app.hasEndedAll = true)
                             .thenCompose(done -> release(app, term.resign()));
                 });
     }
@@ -120,19 +110,18 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
     private CompletableFuture<Void> readOrWrite(App app, LeaseSession session) {
         ReadWriteLock lock = new ReadWriteLock(session, NAME);
         boolean isWrite = events.oneIn(2);
-        return take(app, lock, isWrite).thenCompose(first -> {
+        return app.impatient(isWrite ? lock.writeLock() : lock.readLock()).thenCompose(first -> {
             if (!events.oneIn(3)) {
                 return hold(app, kind(isWrite), first);
             }
             return holders.use(Holder.of(app.process, kind(isWrite), first))
-                    .thenCompose(used -> take(app, lock, !isWrite))
+                    .thenCompose(used -> app.impatient(isWrite ? lock.readLock(first) : lock.writeLock(first)))
                     .whenComplete((second, failure) -> ignore(app, first.unlock()))
-                    .thenCompose(second -> hold(app, kind(!isWrite), second));
+                    .thenCompose(second -> {
+                        holders.pair(first, second);
+                        return hold(app, kind(!isWrite), second);
+                    });
         });
-    }
-
-    private static CompletableFuture<Mutex.Held> take(App app, ReadWriteLock lock, boolean isWrite) {
-        return app.impatient(isWrite ? lock.writeLock() : lock.readLock());
     }
 
     private static Kind kind(boolean isWrite) {

@@ -27,8 +27,15 @@ final class PlantedRecipeFaultsTest {
     private static final Path ETCD_SOURCES = Path.of("../../integrations/client-etcd/src/main/java/io/stele/client");
     private static final int SEEDS_MAX = 1000;
 
-    /** Replaces a text in a file. Every tenth seed runs, because the last digit selects the workload. */
-    record Fault(String name, int firstSeed, String file, String text, String replacement) {
+    /** Replaces a text in a file. */
+    record Edit(String file, String text, String replacement) {}
+
+    /** Every tenth seed runs, because the last digit selects the workload. Each edit has another file. */
+    record Fault(String name, int firstSeed, List<Edit> edits) {
+        Fault(String name, int firstSeed, String file, String text, String replacement) {
+            this(name, firstSeed, List.of(new Edit(file, text, replacement)));
+        }
+
         @Override
         public String toString() {
             return name;
@@ -38,13 +45,18 @@ final class PlantedRecipeFaultsTest {
     @SuppressWarnings("checkstyle:MethodLength") // a table
     static List<Fault> faults() {
         String claim = "recipes/Claim.java";
+        Edit sameKey = new Edit("recipes/ClaimRequest.java", ".plus(suffix)", "");
+        Edit adoption = new Edit(
+                claim,
+                "pair.lease() != ownLease.leaseId()",
+                "(pair.lease() != ownLease.leaseId() && pair.lease() != lease().leaseId())");
         return List.of(
                 new Fault(
-                        "a call that gives up deletes the key of another call",
+                        "the calls of a session share a mutex",
                         0,
-                        claim,
-                        "if (!shares.isEmpty() && !endsAll && released == null)",
-                        "if (shares.remove(share))"),
+                        List.of(sameKey, adoption)),
+                new Fault("the calls of a session share a write lock", 3, List.of(sameKey, adoption)),
+                new Fault("the campaigns of a session lead together", 1, List.of(sameKey, adoption)),
                 new Fault(
                         "a holder does not notice that its key was deleted",
                         0,
@@ -61,15 +73,10 @@ final class PlantedRecipeFaultsTest {
                         "a downgrade waits for its own write lock",
                         3,
                         "recipes/ReadWriteLock.java",
-                        "Share write = session.claims.shareIfHeld(writeKey); return write == null ? otherWriters",
-                        "Share write = null; return write == null"
-                                + " ? new WaitQueue(session.client(), otherWriters.prefix())"),
-                new Fault(
-                        "the next acquisition adopts a key that is being released",
-                        0,
-                        "recipes/SessionClaims.java",
-                        "key, value, earlier.over)",
-                        "key, value, NONE.over)"),
+                        "Mutex.Held extended = write.extend();",
+                        "Mutex.Held extended = write.extend(); if (extended != null) {"
+                                + " return writers.acquire(attempt, claim(attempt, readPrefix))"
+                                + ".thenApply(Mutex.Held::of); }"),
                 new Fault(
                         "a timed-out put arrives after its withdrawal and leaves a key",
                         0,
@@ -90,7 +97,7 @@ final class PlantedRecipeFaultsTest {
                         "this::delete, failure -> false"),
                 new Fault(
                         "a late release deletes the next acquisition's key",
-                        0,
+                        7,
                         claim,
                         "new ArrayList<>(List.of(isOwned()))",
                         "new ArrayList<>()"),
@@ -165,7 +172,7 @@ final class PlantedRecipeFaultsTest {
                         "a shard has its next owner before the last has left",
                         12,
                         "recipes/LeaderLatch.java",
-                        "queue.awaitTurn(attempt, share.claim)",
+                        "queue.awaitTurn(attempt, claim)",
                         "CompletableFuture.<Void>completedFuture(null)"),
                 new Fault("an instance keeps too many shards", 12, "recipes/Shards.java", "!isWanted &&", "false &&"),
                 new Fault("a restore goes unnoticed", 0, "Timeline.java", "onRestore.run();", ""));
@@ -246,7 +253,9 @@ final class PlantedRecipeFaultsTest {
     }
 
     private static void find(Fault fault, String contract, Path directory) throws Exception {
-        compile(fault, directory);
+        for (Edit edit : fault.edits) {
+            compile(edit, directory);
+        }
         LongUnaryOperator simulation = (LongUnaryOperator) new FaultyClient(directory)
                 .loadClass(RecipeSimulation.class.getName())
                 .getConstructor(String.class)
@@ -267,14 +276,14 @@ final class PlantedRecipeFaultsTest {
     }
 
     /** The text may be wrapped in any way. */
-    private static void compile(Fault fault, Path directory) throws IOException {
-        Path original = (fault.file.startsWith("etcd/") ? ETCD_SOURCES : SOURCES).resolve(fault.file);
+    private static void compile(Edit edit, Path directory) throws IOException {
+        Path original = (edit.file.startsWith("etcd/") ? ETCD_SOURCES : SOURCES).resolve(edit.file);
         String source = Files.readString(original);
-        var text = Pattern.compile(Pattern.quote(fault.text).replace(" ", "\\E\\s*\\Q"))
+        var text = Pattern.compile(Pattern.quote(edit.text).replace(" ", "\\E\\s*\\Q"))
                 .matcher(source);
-        assertTrue(text.find(), fault.file + " no longer contains " + fault.text);
+        assertTrue(text.find(), edit.file + " no longer contains " + edit.text);
         Path changed = directory.resolve(original.getFileName());
-        Files.writeString(changed, text.replaceAll(fault.replacement));
+        Files.writeString(changed, text.replaceAll(edit.replacement));
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         String[] arguments = {
             "-proc:none", "-d", directory.toString(), "-cp", System.getProperty("java.class.path"), changed.toString()

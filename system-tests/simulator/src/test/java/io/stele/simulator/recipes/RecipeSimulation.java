@@ -247,7 +247,7 @@ public final class RecipeSimulation implements LongUnaryOperator {
                                 && (!waiter.isCompletedExceptionally()
                                         || store.under("closing/").stream()
                                                 .noneMatch(pair ->
-                                                        pair.key().endsWith(Long.toHexString(session.leaseId())))),
+                                                        pair.key().contains(Long.toHexString(session.leaseId())))),
                         "closing",
                         () -> "a waiter outlives its client");
                 return;
