@@ -4,7 +4,9 @@ import io.stele.client.Request.Trait;
 import io.stele.protocol.MessageSequence;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
 /** Grants, renews and revokes leases. Keys attached to a lease are deleted when it expires or is revoked. */
@@ -88,7 +90,7 @@ public sealed class LeaseClient permits NamespacedLease {
 
     /**
      * Grants a lease and keeps it alive. The TTL, in seconds, counts from this call: if the grant takes longer, the
-     * lease is reported lost at once.
+     * lease is reported lost at once. A {@code get} that times out cancels the call.
      */
     public CompletableFuture<LeaseKeeping> grantAndKeepAlive(long ttl, LeaseListener listener) {
         long sentNs = client.scheduler().nanoTime();
@@ -109,6 +111,20 @@ public sealed class LeaseClient permits NamespacedLease {
                     }
                 });
                 return keeping;
+            }
+
+            /** A caller that has stopped waiting would never stop the renewals. */
+            @Override
+            public LeaseKeeping get(long timeout, TimeUnit unit)
+                    throws InterruptedException, ExecutionException, TimeoutException {
+                try {
+                    return super.get(timeout, unit);
+                } catch (TimeoutException e) {
+                    if (cancel(false)) {
+                        throw e;
+                    }
+                    return super.get();
+                }
             }
         };
         return client.start(call, callOptions);

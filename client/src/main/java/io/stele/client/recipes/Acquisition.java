@@ -3,6 +3,7 @@ package io.stele.client.recipes;
 import io.stele.client.ClientView;
 import io.stele.client.internal.Scheduler;
 import io.stele.client.internal.Unblocked;
+import io.stele.client.internal.WithdrawingFuture;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -15,6 +16,7 @@ import java.util.function.Predicate;
 /**
  * One call that acquires something, as a series of {@link Attempt}s. What an attempt has acquired is either delivered
  * to the caller or given back, however the call ends: by a failure, a timeout, a cancellation or the client's closing.
+ * A caller that stops waiting for the result cancels it: see {@link WithdrawingFuture}.
  *
  * <p>At the timeout the attempt stops waiting for other clients and withdraws. If the cluster does not answer within
  * the grace period, the result becomes empty anyway, and the withdrawal goes on in the background.
@@ -35,7 +37,7 @@ final class Acquisition<R> {
     /** The requests of one attempt. */
     interface Steps<T> extends Function<Attempt, CompletableFuture<T>> {}
 
-    final CompletableFuture<R> result = new CompletableFuture<>();
+    final CompletableFuture<R> result;
 
     private final ClientView client;
     private final Scheduler scheduler;
@@ -48,11 +50,14 @@ final class Acquisition<R> {
     /** Completes when the last attempt has sent its last request. */
     private final CompletableFuture<Void> over = new CompletableFuture<>();
 
-    private volatile Attempt current = new Attempt(result);
+    private volatile Attempt current;
     private volatile Attempt offered;
     private volatile boolean isExpired;
 
-    private Acquisition(ClientView client, Predicate<Throwable> mayRetry, Steps<R> steps, R empty) {
+    private Acquisition(
+            ClientView client, Predicate<Throwable> mayRetry, Steps<R> steps, R empty, CompletableFuture<R> result) {
+        this.result = result;
+        current = new Attempt(result);
         this.client = client;
         this.mayRetry = mayRetry;
         this.steps = steps;
@@ -62,13 +67,22 @@ final class Acquisition<R> {
 
     /** A call that waits until it succeeds, fails or is cancelled. */
     static <T> Acquisition<T> of(ClientView client, Predicate<Throwable> mayRetry, Steps<T> steps) {
-        return new Acquisition<>(client, mayRetry, steps, null);
+        return new Acquisition<>(client, mayRetry, steps, null, new WithdrawingFuture<>());
+    }
+
+    /** A call that acquires nothing, and so goes on when a wait for its result times out. */
+    static Acquisition<Void> ofNothing(ClientView client, Steps<Void> steps) {
+        return new Acquisition<>(client, NO_RETRY, steps, null, new CompletableFuture<>());
     }
 
     /** A call whose result is empty once it has stopped waiting. */
     static <T> Acquisition<Optional<T>> optional(ClientView client, Predicate<Throwable> mayRetry, Steps<T> steps) {
         return new Acquisition<>(
-                client, mayRetry, attempt -> steps.apply(attempt).thenApply(Optional::of), Optional.empty());
+                client,
+                mayRetry,
+                attempt -> steps.apply(attempt).thenApply(Optional::of),
+                Optional.empty(),
+                new WithdrawingFuture<>());
     }
 
     /** Fails the call when the session ends. */

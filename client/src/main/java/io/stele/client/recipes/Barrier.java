@@ -23,7 +23,7 @@ public final class Barrier {
 
     /**
      * Raises the barrier. Fails with {@link RecipeException.Reason#HELD} if it is already held. A call that fails or is
-     * cancelled is undone.
+     * given up is undone.
      */
     public CompletableFuture<Void> hold() {
         CompletableFuture<Void> earlier = new CompletableFuture<>();
@@ -61,7 +61,7 @@ public final class Barrier {
 
     /** Completes when the barrier is not held. Cancel the future to stop waiting. */
     public CompletableFuture<Void> await() {
-        return Acquisition.of(client, Acquisition.NO_RETRY, this::awaitRelease).start();
+        return Acquisition.ofNothing(client, this::awaitRelease).start();
     }
 
     private CompletableFuture<Void> awaitRelease(Attempt attempt) {

@@ -120,14 +120,15 @@ public final class DoubleBarrier {
             KeyValue opened = found.first();
             return opened == null ? depart(own) : leave(attempt, own, opened.modRevision());
         });
-        return Acquisition.of(client, Acquisition.NO_RETRY, steps).during(session).start();
+        return Acquisition.ofNothing(client, steps).during(session).start();
     }
 
     private CompletableFuture<Void> leave(Attempt attempt, Claim own, long round) {
         return waiters(round - 1).thenCompose(found -> {
             attempt.requireActive();
             List<KeyValue> waiters = found.pairs();
-            boolean isOldest = own != null && !waiters.isEmpty() && waiters.get(0).key().equals(own.key());
+            boolean isOldest =
+                    own != null && !waiters.isEmpty() && waiters.get(0).key().equals(own.key());
             if (waiters.size() == (isOldest ? 1 : 0)) {
                 return depart(own).thenCompose(left -> close(round));
             }

@@ -2,6 +2,7 @@ package io.stele.client.recipes;
 
 import io.stele.client.ClientView;
 import io.stele.client.LeaseKeeping;
+import io.stele.client.internal.WithdrawingFuture;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -88,9 +89,9 @@ public final class LeaseSession implements AutoCloseable {
         return keeping.remaining();
     }
 
-    /** Grants a lease with a TTL in seconds and keeps it alive. Cancelling the future revokes the lease. */
+    /** Grants a lease with a TTL in seconds and keeps it alive. Giving up the wait revokes the lease. */
     public static CompletableFuture<LeaseSession> open(ClientView client, long ttl) {
-        CompletableFuture<LeaseSession> opened = new CompletableFuture<>();
+        CompletableFuture<LeaseSession> opened = new WithdrawingFuture<>();
         CompletableFuture<Void> registered = new CompletableFuture<>();
         CompletableFuture<?> handled = registered
                 .thenCompose(now -> {

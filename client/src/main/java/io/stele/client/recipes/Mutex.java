@@ -96,9 +96,8 @@ public final class Mutex {
 
         /** Completes with the reason if the lock is lost before it is unlocked. */
         public CompletableFuture<String> lost() {
-            return claim.lost.thenCompose(why -> wasUnlockedInTime
-                    ? new CompletableFuture<String>()
-                    : CompletableFuture.completedFuture(why));
+            return claim.lost.thenCompose(why ->
+                    wasUnlockedInTime ? new CompletableFuture<String>() : CompletableFuture.completedFuture(why));
         }
 
         /**
@@ -130,11 +129,11 @@ public final class Mutex {
 
     /**
      * Completes when the lock is acquired. Fails with {@link RecipeException.Reason#SESSION_EXPIRED} if the lease ends
-     * first. To give up, cancel the future or use {@link #tryLock(Duration)}: a timed-out {@code get} stays in the
-     * queue.
+     * first. Cancelling the future, or a {@code get} that times out or is interrupted, leaves the queue.
      */
     public CompletableFuture<Held> lock() {
-        return Acquisition.of(session.client(), Acquisition.NO_RETRY, this::acquire).during(session)
+        return Acquisition.of(session.client(), Acquisition.NO_RETRY, this::acquire)
+                .during(session)
                 .start();
     }
 
@@ -143,8 +142,8 @@ public final class Mutex {
      * undoes the attempt.
      */
     public CompletableFuture<Optional<Held>> tryLock() {
-        Acquisition<Optional<Held>> call =
-                Acquisition.optional(session.client(), Acquisition.NO_RETRY, this::acquire).during(session);
+        Acquisition<Optional<Held>> call = Acquisition.optional(session.client(), Acquisition.NO_RETRY, this::acquire)
+                .during(session);
         call.stopWaiting();
         return call.start();
     }
@@ -156,7 +155,8 @@ public final class Mutex {
      */
     public CompletableFuture<Optional<Held>> tryLock(Duration timeout) {
         Objects.requireNonNull(timeout);
-        return Acquisition.optional(session.client(), Failures::isUnavailable, this::acquire).during(session)
+        return Acquisition.optional(session.client(), Failures::isUnavailable, this::acquire)
+                .during(session)
                 .start(timeout);
     }
 

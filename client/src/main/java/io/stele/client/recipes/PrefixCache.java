@@ -7,6 +7,7 @@ import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
 import io.stele.client.KvClient;
 import io.stele.client.WatchEvent;
+import io.stele.client.internal.WithdrawingFuture;
 import io.stele.client.recipes.CacheContents.Version;
 import java.lang.ref.WeakReference;
 import java.util.NavigableMap;
@@ -83,7 +84,7 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     private CompletableFuture<PrefixCache> open() {
-        CompletableFuture<PrefixCache> opened = new CompletableFuture<>();
+        CompletableFuture<PrefixCache> opened = new WithdrawingFuture<>();
         var unused = follower.open().whenComplete((done, failure) -> {
             if (failure != null) {
                 opened.completeExceptionally(client.isClosed() ? Failures.clientClosed() : failure);

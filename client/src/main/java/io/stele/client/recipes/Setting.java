@@ -5,6 +5,7 @@ import io.stele.client.Codec;
 import io.stele.client.CodecException;
 import io.stele.client.TypedKv;
 import io.stele.client.WatchEvent;
+import io.stele.client.internal.WithdrawingFuture;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public final class Setting<T> implements AutoCloseable {
      */
     public static <T> CompletableFuture<Setting<T>> open(ClientView client, String key, Codec<T> codec, T fallback) {
         Setting<T> setting = new Setting<>(client, key, codec, fallback);
-        CompletableFuture<Setting<T>> opened = new CompletableFuture<>();
+        CompletableFuture<Setting<T>> opened = new WithdrawingFuture<>();
         var unused = setting.cache.open().whenComplete((done, unread) -> {
             State<T> first = setting.state;
             Throwable failure = unread == null && first.value == null ? first.failure : unread;

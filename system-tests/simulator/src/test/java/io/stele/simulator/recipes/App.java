@@ -14,6 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -146,12 +149,36 @@ final class App {
         }
     }
 
-    /** Cancels one call in four, at any point. */
+    /** Gives up one call in four, at any point and in any of the ways that a future offers. */
     <T> CompletableFuture<T> impatient(CompletableFuture<T> call) {
         if (events.oneIn(4)) {
-            process.after(events.duration(200 * process.latencyNs), () -> call.cancel(false));
+            long patienceNs = events.duration(200 * process.latencyNs);
+            process.after(patienceNs, () -> {
+                if (!call.isDone()) {
+                    giveUp(call, (int) (patienceNs % 8));
+                    var unused = call.thenRun(
+                            () -> events.check(false, "abandoned", () -> "a call that was given up has succeeded"));
+                }
+            });
         }
         return call;
+    }
+
+    private void giveUp(CompletableFuture<?> call, int way) {
+        CompletableFuture<?> awaited = way < 4 ? call : call.thenApply(Optional::ofNullable);
+        try {
+            switch (way % 4) {
+                case 0 -> awaited.cancel(false);
+                case 1 -> awaited.completeExceptionally(new CancellationException()); // as orTimeout does
+                case 2 -> awaited.get(0, TimeUnit.NANOSECONDS);
+                default -> {
+                    Thread.currentThread().interrupt();
+                    awaited.get();
+                }
+            }
+        } catch (TimeoutException | InterruptedException | ExecutionException e) {
+            events.log(() -> process + " has given up a call: " + e);
+        }
     }
 
     /** Makes a call with a timeout, and checks that it returns in time. */

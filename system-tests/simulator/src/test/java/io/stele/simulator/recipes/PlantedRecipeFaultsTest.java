@@ -45,6 +45,7 @@ final class PlantedRecipeFaultsTest {
     @SuppressWarnings("checkstyle:MethodLength") // a table
     static List<Fault> faults() {
         String claim = "recipes/Claim.java";
+        String future = "internal/WithdrawingFuture.java";
         Edit sameKey = new Edit("recipes/ClaimRequest.java", ".plus(suffix)", "");
         Edit adoption = new Edit(
                 claim,
@@ -57,6 +58,9 @@ final class PlantedRecipeFaultsTest {
                         List.of(sameKey, adoption)),
                 new Fault("the calls of a session share a write lock", 3, List.of(sameKey, adoption)),
                 new Fault("the campaigns of a session lead together", 1, List.of(sameKey, adoption)),
+                new Fault("a timed-out get takes an item later", 9, future, "if (call.withdraw() || !isDone()) { throw e;", "if (!isDone()) { throw e;"),
+                new Fault("an interrupted get takes a lock later", 0, future, "if (call.withdraw() || !isDone()) { throw interrupt;", "if (!isDone()) { throw interrupt;"),
+                new Fault("a stage that was given up takes a permit later", 4, future, "new WithdrawingFuture<>(call)", "new CompletableFuture<>()"),
                 new Fault(
                         "a holder does not notice that its key was deleted",
                         0,
