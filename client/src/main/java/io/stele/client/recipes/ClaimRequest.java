@@ -30,8 +30,12 @@ record ClaimRequest(
     static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(null);
 
     /** A key under a queue's prefix, named after the claim's own lease. */
-    static ClaimRequest inQueue(ClientView client, long ttl, Bytes prefix, Bytes value) {
-        return onOwnLease(client, ttl, id -> Creation.put(client, WaitQueue.keyOf(prefix, id), value, id, 0), value);
+    static ClaimRequest inQueue(ClientView client, long ttl, Bytes prefix, String suffix, Bytes value) {
+        return onOwnLease(
+                client,
+                ttl,
+                id -> Creation.put(client, WaitQueue.keyOf(prefix, id).plus(suffix), value, id, 0),
+                value);
     }
 
     /** A key on the claim's own lease that is written even if it exists. */
@@ -56,8 +60,8 @@ record ClaimRequest(
     }
 
     /**
-     * A key under a queue's prefix and on the session's lease. No other claim has its name, which is etcd's only for the
-     * one claim of a single-use session.
+     * A key under a queue's prefix and on the session's lease. No other claim has its name, which is etcd's only for
+     * the one claim of a single-use session.
      */
     static ClaimRequest on(
             LeaseSession session, ClientView client, Bytes prefix, Bytes value, CompletableFuture<?> after) {

@@ -82,7 +82,7 @@ public final class DistributedSemaphore {
     }
 
     private CompletableFuture<Mutex.Held> hold(Attempt attempt) {
-        Claim claim = Claim.start(ClaimRequest.inQueue(client, ttl, queue.prefix(), Bytes.EMPTY));
+        Claim claim = Claim.start(ClaimRequest.inQueue(client, ttl, queue.prefix(), "", Bytes.EMPTY));
         return queue.acquire(attempt, claim).thenApply(Mutex.Held::of);
     }
 }

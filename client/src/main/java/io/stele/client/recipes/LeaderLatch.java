@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Keeps a process in an {@link Election} until closed: it campaigns again after every loss of its lease or key.
@@ -50,6 +51,14 @@ public final class LeaderLatch implements AutoCloseable {
      * @param token the fencing token that its term has or will have
      */
     public record Participant(String id, long token, boolean isLeader) {}
+
+    /**
+     * What a latch waits for before its turn in the queue counts.
+     *
+     * @param keySuffix follows the lease ID in the name of each key
+     * @param admission completes when the claim may lead; it is cancelled if the claim ends first
+     */
+    record Rules(RestoreWait restoreWait, String keySuffix, Function<Claim, CompletableFuture<Void>> admission) {}
 
     /** One period as leader. */
     public static final class Term {
@@ -106,17 +115,17 @@ public final class LeaderLatch implements AutoCloseable {
     private final Listener listener;
     private final Notifications notifications;
     private final ClaimLoop loop;
-    private final RestoreWait restoreWait;
+    private final Rules rules;
     private volatile Term term;
     private volatile boolean isClosed;
 
     private LeaderLatch(
-            ClientView client, String name, String id, Duration ttl, Listener listener, RestoreWait restoreWait) {
+            ClientView client, String name, String id, Duration ttl, Listener listener, Rules rules) {
         this.client = client;
-        this.restoreWait = restoreWait;
+        this.rules = rules;
         this.listener = Objects.requireNonNull(listener);
         queue = new WaitQueue(client, Bytes.of(name + "/"));
-        ClaimRequest request = ClaimRequest.inQueue(client, LeaseSession.seconds(ttl), queue.prefix(), Bytes.of(id));
+        ClaimRequest request = ClaimRequest.inQueue(client, LeaseSession.seconds(ttl), queue.prefix(), rules.keySuffix, Bytes.of(id));
         notifications = new Notifications(Internals.scheduler(client), "the leader latch " + name);
         loop = new ClaimLoop(
                 client, "the leader latch " + name, () -> request, ClaimLoop.Handover.RELEASE, this::campaign);
@@ -130,12 +139,12 @@ public final class LeaderLatch implements AutoCloseable {
      * @param ttl whole seconds; a dead leader is replaced after this time
      */
     public static LeaderLatch start(ClientView client, String name, String id, Duration ttl, Listener listener) {
-        return start(client, name, id, ttl, listener, new RestoreWait(client, ttl));
+        return start(client, name, id, ttl, listener, new Rules(new RestoreWait(client, ttl), "", claim -> CompletableFuture.completedFuture(null)));
     }
 
     static LeaderLatch start(
-            ClientView client, String name, String id, Duration ttl, Listener listener, RestoreWait restoreWait) {
-        LeaderLatch latch = new LeaderLatch(client, name, id, ttl, listener, restoreWait);
+            ClientView client, String name, String id, Duration ttl, Listener listener, Rules rules) {
+        LeaderLatch latch = new LeaderLatch(client, name, id, ttl, listener, rules);
         Internals.report(client, RecipeListener.Condition.LEADER, name, latch::isLeader, latch.finished());
         latch.loop.start();
         return latch;
@@ -206,8 +215,9 @@ public final class LeaderLatch implements AutoCloseable {
     private CompletableFuture<?> campaign(Claim claim, CompletableFuture<String> end) {
         Attempt attempt = new Attempt();
         CompletableFuture<Void> won = attempt.await(
-                        () -> Internals.scheduler(client).delay(restoreWait.remainingNs()))
-                .thenCompose(passed -> queue.awaitTurn(attempt, claim));
+                        () -> Internals.scheduler(client).delay(rules.restoreWait.remainingNs()))
+                .thenCompose(passed -> attempt.await(() -> rules.admission.apply(claim)))
+                .thenCompose(admitted -> queue.awaitTurn(attempt, claim));
         var unused = end.thenRun(() -> {
             attempt.stopWaiting();
             won.cancel(false);

@@ -2,14 +2,10 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
-import io.stele.client.KeyValue;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -28,10 +24,8 @@ import java.util.zip.CRC32;
  * <p>The owner of a shard is the leader of that shard's {@link LeaderLatch}, so it has a {@link LeaderLatch.Term} with
  * a fencing token and a condition for its writes. Instances that disagree on who should own a shard only queue for it.
  *
- * <pre>
- *   NAME/instances/ID     the {@link Registration} of an instance; its value is that instance's number of shards
- *   NAME/shards/7/LEASE   a key of the latch of shard 7; its value is the ID
- * </pre>
+ * <p>Under two numbers of shards, a key belongs to two latches. So a latch also waits until every older key of another
+ * number has gone, and each key has one owner at a time even then.
  */
 public final class Shards implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Shards.class.getName());
@@ -41,14 +35,17 @@ public final class Shards implements AutoCloseable {
     private final String id;
     private final Duration ttl;
     private final List<LeaderLatch.Listener> listeners;
-    private final Bytes count;
-    private final RestoreWait restoreWait;
+    private final int count;
+    private final LeaderLatch.Rules rules;
     private final Notifications planning;
     private final Registration registration;
     private final CacheFollower cache;
 
     /** A stopped latch stays until it has finished, so that the calls of its shard's listener keep their order. */
     private final Map<Integer, LeaderLatch> latches = new ConcurrentSkipListMap<>();
+
+    /** The keys of the latches that have not been seen to be older than all keys of other numbers of shards. */
+    private final Map<Claim, CompletableFuture<Void>> admissions = new LinkedHashMap<>();
 
     private boolean isPlanDue;
     private boolean isStandingBy;
@@ -60,11 +57,11 @@ public final class Shards implements AutoCloseable {
         this.id = id;
         this.ttl = ttl;
         this.listeners = listeners;
-        count = Bytes.of(Integer.toString(listeners.size()));
-        restoreWait = new RestoreWait(client, ttl);
+        count = listeners.size();
+        rules = new LeaderLatch.Rules(new RestoreWait(client, ttl), ShardKeys.latchKeySuffix(count), this::admission);
         planning = new Notifications(Internals.scheduler(client), "the shards " + name);
         synchronized (this) {
-            registration = Registration.start(client, name + "/instances", id, count, ttl);
+            registration = Registration.start(client, ShardKeys.instances(name), id, Bytes.of(Integer.toString(count)), ttl);
             cache = new CacheFollower(client, name + "/", event -> planSoon(), null);
             cache.start();
         }
@@ -112,7 +109,7 @@ public final class Shards implements AutoCloseable {
     public int shardOf(String key) {
         CRC32 crc = new CRC32();
         crc.update(Bytes.of(key).toArray());
-        return (int) (crc.getValue() % listeners.size());
+        return (int) (crc.getValue() % count);
     }
 
     /** Returns this instance's term as the owner of the shard, if it is valid now. */
@@ -158,64 +155,58 @@ public final class Shards implements AutoCloseable {
             return;
         }
         latches.values().removeIf(latch -> latch.finished().isDone());
-        List<String> plan = plan(cache.shown().pairs());
+        ShardKeys keys = new ShardKeys(name, cache.shown().pairs());
+        List<String> plan = plan(keys);
         for (int shard = 0; shard < plan.size(); shard++) {
             LeaderLatch latch = latches.get(shard);
             boolean isWanted = id.equals(plan.get(shard));
             if (isWanted && latch == null) {
-                latch = LeaderLatch.start(client, latchName(shard), id, ttl, listeners.get(shard), restoreWait);
+                latch = LeaderLatch.start(client, ShardKeys.latch(name, shard), id, ttl, listeners.get(shard), rules);
                 latches.put(shard, latch);
                 var unused = latch.finished().thenRun(this::planSoon);
             } else if (!isWanted && latch != null) {
                 latch.stop();
             }
         }
+        admit(keys);
     }
 
-    private List<String> plan(NavigableMap<Bytes, KeyValue> pairs) {
-        List<String> owners = new ArrayList<>();
-        for (int shard = 0; shard < listeners.size(); shard++) {
-            owners.add(oldestValue(pairs, Bytes.of(latchName(shard) + "/"))
-                    .map(Bytes::utf8)
-                    .orElse(null));
-        }
-        return ShardPlan.of(takers(pairs), owners);
+    private synchronized CompletableFuture<Void> admission(Claim claim) {
+        CompletableFuture<Void> admitted = new CompletableFuture<>();
+        admissions.put(claim, admitted);
+        planSoon();
+        return admitted;
     }
 
-    /** With two numbers of shards in use, some shards would have no owner and some keys two, so the older holds. */
-    private SortedSet<String> takers(NavigableMap<Bytes, KeyValue> pairs) {
-        Bytes registered = Bytes.of(name + "/instances/");
-        Bytes validCount = oldestValue(pairs, registered).orElse(count);
-        if (!isStandingBy && !validCount.equals(count)) {
+    /** A revision that has a key also has every older key that still exists, so a cache that lags only delays a term. */
+    private void admit(ShardKeys keys) {
+        admissions.values().removeIf(CompletableFuture::isDone);
+        long oldestOther = admissions.isEmpty() ? 0 : keys.oldestOfOtherCount(id, count);
+        admissions.forEach((claim, admitted) -> {
+            if (claim.revision() < oldestOther && keys.contains(claim)) {
+                Internals.scheduler(client).complete(admitted, null);
+            }
+        });
+    }
+
+    private List<String> plan(ShardKeys keys) {
+        return ShardPlan.of(takers(keys), IntStream.range(0, count).mapToObj(keys::owner).toList());
+    }
+
+    /** The instances of one number of shards own them all: that of the oldest instance. */
+    private SortedSet<String> takers(ShardKeys keys) {
+        String own = Integer.toString(count);
+        String validCount = keys.validCount().orElse(own);
+        if (!isStandingBy && !validCount.equals(own)) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "the instance {0} of {1} has {2} shards, so it owns none while older instances have {3}",
                     id,
                     name,
-                    count,
+                    own,
                     validCount);
         }
-        isStandingBy = !validCount.equals(count);
-        SortedSet<String> instances = new TreeSet<>();
-        for (KeyValue pair : under(pairs, registered)) {
-            if (!isStandingBy && pair.value().equals(count)) {
-                instances.add(pair.key().from(registered.length()).utf8());
-            }
-        }
-        return instances;
-    }
-
-    private static Optional<Bytes> oldestValue(NavigableMap<Bytes, KeyValue> pairs, Bytes prefix) {
-        return under(pairs, prefix).stream()
-                .min(Comparator.comparingLong(KeyValue::createRevision))
-                .map(KeyValue::value);
-    }
-
-    private String latchName(int shard) {
-        return name + "/shards/" + shard;
-    }
-
-    private static Collection<KeyValue> under(NavigableMap<Bytes, KeyValue> pairs, Bytes prefix) {
-        return pairs.subMap(prefix, prefix.prefixEnd()).values();
+        isStandingBy = !validCount.equals(own);
+        return isStandingBy ? new TreeSet<>() : keys.instancesWith(count);
     }
 }

@@ -259,6 +259,26 @@ final class CombinedRecipesTest {
         }
     }
 
+    /** The keys are those that release 0.10.0 writes for an instance that owns shard 1 of 2. */
+    @Test
+    void shouldOwnShardsBesideAnOlderReleaseButNotBesideItsOtherNumber() throws InterruptedException {
+        client.blocking().put("service/instances/old", "2");
+        client.blocking().put("service/shards/1/7f", "old");
+        try (Shards same = Shards.start(client, "service", "same", 2, TTL)) {
+            Conditions.await(() -> same.term(0).isPresent());
+        }
+        client.blocking().delete("service/instances/old");
+        try (Shards next = Shards.start(client, "service", "next", 4, TTL)) {
+            GetOptions all = GetOptions.DEFAULT.withPrefix();
+            Conditions.await(() ->
+                    client.blocking().get(Bytes.of("service/shards/"), all).count() == 5);
+            assertEquals(Map.of(), next.owned());
+
+            client.blocking().delete("service/shards/1/7f");
+            Conditions.await(() -> next.owned().size() == 4);
+        }
+    }
+
     @Test
     void shouldFollowASettingWithAPermissionForOnlyItsKey() throws InterruptedException {
         try (EmbeddedStele stele = EmbeddedStele.start(1, "--bcrypt-cost=4");

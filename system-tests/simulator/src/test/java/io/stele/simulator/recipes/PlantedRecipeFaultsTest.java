@@ -178,6 +178,7 @@ final class PlantedRecipeFaultsTest {
                         "recipes/LeaderLatch.java",
                         "queue.awaitTurn(attempt, claim)",
                         "CompletableFuture.<Void>completedFuture(null)"),
+                new Fault("a new number of shards gives a key two owners", 12, "recipes/Shards.java", "claim.revision() < oldestOther &&", ""),
                 new Fault("an instance keeps too many shards", 12, "recipes/Shards.java", "!isWanted &&", "false &&"),
                 new Fault("a restore goes unnoticed", 0, "Timeline.java", "onRestore.run();", ""));
     }

@@ -14,22 +14,29 @@ import io.stele.simulator.recipes.Holders.Holder;
 import io.stele.simulator.recipes.Store.Pair;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
  * Instances that share shards, and transactions that combine a shard with a queue. Each term is checked as one of the
- * {@link Holders}, so a shard never has two owners whose guarded writes succeed. When the faults have ended, the shards
+ * {@link Holders}, so a shard never has two owners whose guarded writes succeed, also while the number of shards
+ * changes. When the faults have ended, the shards
  * are spread evenly. A job's result is written once, and in the revision that removes the job.
  */
 final class ShardOwners implements Workload, Store.Observer {
-    private static final int SHARD_COUNT = 5;
+    private static final int[] SHARD_COUNTS = {5, 3};
     private static final String ITEMS = "jobs/0";
 
-    private record Instance(App app, Shards shards, CompletableFuture<Void> leave) {}
+    private record Instance(App app, Shards shards, int count, CompletableFuture<Void> leave) {
+        boolean isRunning() {
+            return !app.process.isDead && !app.client.isClosed();
+        }
+    }
 
     private final Events events;
     private final Store store;
@@ -39,10 +46,16 @@ final class ShardOwners implements Workload, Store.Observer {
     /** Also those that have ended, whose transactions must be refused. */
     private final List<Holder> terms = new ArrayList<>();
 
+    private final Map<Holder, Integer> counts = new HashMap<>();
+
+    /** The instances that start from this time on have the second number of shards. */
+    private final long changeNs;
+
     ShardOwners(Events events, Store store, Holders holders) {
         this.events = events;
         this.store = store;
         this.holders = holders;
+        changeNs = events.duration(4 * SECOND);
         store.observers.add(this);
     }
 
@@ -50,10 +63,11 @@ final class ShardOwners implements Workload, Store.Observer {
     @Override
     public CompletableFuture<?> step(App app) {
         String id = events.random.nextInt(1000) + "-" + events.now();
-        Shards shards = Shards.start(app.client, "service", id, SHARD_COUNT, app.ttl, shard -> new Terms(app));
+        int count = SHARD_COUNTS[events.now() < changeNs ? 0 : 1];
+        Shards shards = Shards.start(app.client, "service", id, count, app.ttl, shard -> new Terms(app, count));
         CompletableFuture<Void> leave =
                 events.oneIn(2) ? app.process.delay(events.duration(3 * SECOND)) : new CompletableFuture<>();
-        instances.add(new Instance(app, shards, leave));
+        instances.add(new Instance(app, shards, count, leave));
         return leave.thenRun(() -> app.process.execute(() -> {
             shards.close();
             events.check(shards.owned().isEmpty(), "shards", () -> id + " owns a shard after close()");
@@ -62,9 +76,11 @@ final class ShardOwners implements Workload, Store.Observer {
 
     private final class Terms implements LeaderLatch.Listener {
         private final App app;
+        private final int count;
         private CompletableFuture<Void> revoked = CompletableFuture.completedFuture(null);
 
-        Terms(App app) {
+        Terms(App app, int count) {
+            this.count = count;
             this.app = app;
         }
 
@@ -76,6 +92,8 @@ final class ShardOwners implements Workload, Store.Observer {
             Holder holder = new Holder(
                     app.process, Holders.Kind.SHARD, key, term.token(), term.isStillLeading(), term::isValid, revoked);
             terms.add(holder);
+            counts.put(holder, count);
+            checkOtherCounts(holder);
             var unused = holders.use(holder).whenComplete((used, failure) -> app.checkFailure(failure));
         }
 
@@ -83,6 +101,22 @@ final class ShardOwners implements Workload, Store.Observer {
         public void onRevoked(LeaderLatch.Term term, String why) {
             events.check(revoked.complete(null) && !term.isValid(), "shards", () -> "a shard was revoked out of turn");
         }
+    }
+
+    /** Under another number, any shard has some of the same keys. Its guard holds for as long as its latch's key exists. */
+    private void checkOtherCounts(Holder granted) {
+        for (Holder other : terms) {
+            events.check(
+                    counts.get(other).equals(counts.get(granted))
+                            || !hasKey(other)
+                            || !hasKey(granted),
+                    "shards",
+                    () -> granted.id() + " and " + other.id() + " own the same keys");
+        }
+    }
+
+    private boolean hasKey(Holder term) {
+        return store.has(term.key(), term.revision()) && !holders.wasTaken(term);
     }
 
     @Override
@@ -160,24 +194,30 @@ final class ShardOwners implements Workload, Store.Observer {
                 () -> pair + " went without a result");
     }
 
-    /** If the shards never come to be spread evenly, the instances stay, and the run fails for that. */
+    /**
+     * The instances of each number of shards leave when they have spread them evenly. If that never happens, they stay,
+     * and the run fails for that.
+     */
     @Override
     public void drain() {
-        List<Instance> live = instances.stream()
-                .filter(each -> !each.leave.isDone() && !each.app.process.isDead && !each.app.client.isClosed())
-                .toList();
-        IntSummaryStatistics counts =
-                live.stream().mapToInt(each -> each.shards.owned().size()).summaryStatistics();
-        long ownedCount = live.stream()
+        for (int count : SHARD_COUNTS) {
+            List<Instance> live = instances.stream()
+                    .filter(each -> each.count == count && !each.leave.isDone() && each.isRunning())
+                    .toList();
+            IntSummaryStatistics sizes =
+                    live.stream().mapToInt(each -> each.shards.owned().size()).summaryStatistics();
+            if (ownedCount(live) == count && sizes.getSum() == count && sizes.getMax() - sizes.getMin() <= 1) {
+                live.forEach(each -> each.leave.complete(null));
+            }
+        }
+        instances.stream().filter(each -> !each.isRunning()).forEach(each -> each.leave.complete(null));
+    }
+
+    private static long ownedCount(List<Instance> owners) {
+        return owners.stream()
                 .flatMap(each -> each.shards.owned().keySet().stream())
                 .distinct()
                 .count();
-        if (live.isEmpty()
-                || (ownedCount == SHARD_COUNT
-                        && counts.getSum() == SHARD_COUNT
-                        && counts.getMax() - counts.getMin() <= 1)) {
-            instances.forEach(each -> each.leave.complete(null));
-        }
     }
 
     @Override
