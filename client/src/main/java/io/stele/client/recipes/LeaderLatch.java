@@ -37,7 +37,10 @@ public final class LeaderLatch implements AutoCloseable {
 
     /** Calls alternate and never overlap. They run on a background thread, and blocking delays only the next call. */
     public interface Listener {
-        /** This instance has become the leader, and may do the leader's work while the term is valid. */
+        /**
+         * This instance has become the leader, and may do the leader's work while the term is valid. If this throws,
+         * the term ends, {@link #onRevoked} follows, and the instance queues again behind the others.
+         */
         void onGranted(Term term);
 
         /** The term is already invalid. The latch gives up its key, and campaigns again, after this returns. */
@@ -119,13 +122,13 @@ public final class LeaderLatch implements AutoCloseable {
     private volatile Term term;
     private volatile boolean isClosed;
 
-    private LeaderLatch(
-            ClientView client, String name, String id, Duration ttl, Listener listener, Rules rules) {
+    private LeaderLatch(ClientView client, String name, String id, Duration ttl, Listener listener, Rules rules) {
         this.client = client;
         this.rules = rules;
         this.listener = Objects.requireNonNull(listener);
         queue = new WaitQueue(client, Bytes.of(name + "/"));
-        ClaimRequest request = ClaimRequest.inQueue(client, LeaseSession.seconds(ttl), queue.prefix(), rules.keySuffix, Bytes.of(id));
+        ClaimRequest request =
+                ClaimRequest.inQueue(client, LeaseSession.seconds(ttl), queue.prefix(), rules.keySuffix, Bytes.of(id));
         notifications = new Notifications(Internals.scheduler(client), "the leader latch " + name);
         loop = new ClaimLoop(
                 client, "the leader latch " + name, () -> request, ClaimLoop.Handover.RELEASE, this::campaign);
@@ -139,11 +142,16 @@ public final class LeaderLatch implements AutoCloseable {
      * @param ttl whole seconds; a dead leader is replaced after this time
      */
     public static LeaderLatch start(ClientView client, String name, String id, Duration ttl, Listener listener) {
-        return start(client, name, id, ttl, listener, new Rules(new RestoreWait(client, ttl), "", claim -> CompletableFuture.completedFuture(null)));
+        return start(
+                client,
+                name,
+                id,
+                ttl,
+                listener,
+                new Rules(new RestoreWait(client, ttl), "", claim -> CompletableFuture.completedFuture(null)));
     }
 
-    static LeaderLatch start(
-            ClientView client, String name, String id, Duration ttl, Listener listener, Rules rules) {
+    static LeaderLatch start(ClientView client, String name, String id, Duration ttl, Listener listener, Rules rules) {
         LeaderLatch latch = new LeaderLatch(client, name, id, ttl, listener, rules);
         Internals.report(client, RecipeListener.Condition.LEADER, name, latch::isLeader, latch.finished());
         latch.loop.start();
@@ -233,12 +241,22 @@ public final class LeaderLatch implements AutoCloseable {
         if (isClosed) { // close() may have missed this term
             granted.isOver = true;
         }
-        var unusedGrant = notifications.send(() -> listener.onGranted(granted));
+        var unusedGrant = notifications.send(() -> grant(granted));
         granted.endOnTime();
         return granted.end.thenCompose(why -> {
             granted.tick.cancel(false);
             granted.claim.lease().stopRenewing(); // a listener that never returns must not keep the key
             return notifications.send(() -> listener.onRevoked(granted, why));
         });
+    }
+
+    /** A leader whose work has not started must not keep the others from doing it. */
+    private void grant(Term granted) {
+        try {
+            listener.onGranted(granted);
+        } catch (Exception | Error e) {
+            granted.end.complete("onGranted threw " + e);
+            throw e;
+        }
     }
 }

@@ -31,7 +31,7 @@ final class Notifications {
         caller = Thread.currentThread();
         try {
             call.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) { // a listener in Kotlin can throw a checked exception
             LOG.log(System.Logger.Level.ERROR, "the listener of " + subject + " threw", e);
         } finally {
             caller = null;

@@ -6,8 +6,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The keys of {@link Shards} at one revision.
@@ -16,6 +18,7 @@ import java.util.TreeSet;
  *   NAME/instances/ID          the {@link Registration} of an instance; its value is that instance's number of shards
  *   NAME/shards/7/LEASE-of-8   a key of the latch of shard 7 of 8; its value is the ID
  *   NAME/shards/7/LEASE        the same, by release 0.10.0
+ *   NAME/declined/7/ID         that instance has failed to start on shard 7: see {@link DeclinedShards}
  * </pre>
  */
 record ShardKeys(String name, NavigableMap<Bytes, KeyValue> pairs) {
@@ -27,6 +30,10 @@ record ShardKeys(String name, NavigableMap<Bytes, KeyValue> pairs) {
 
     static String latch(String name, int shard) {
         return name + "/shards/" + shard;
+    }
+
+    static String declines(String name, int shard) {
+        return name + "/declined/" + shard;
     }
 
     static String latchKeySuffix(int count) {
@@ -47,6 +54,10 @@ record ShardKeys(String name, NavigableMap<Bytes, KeyValue> pairs) {
     /** The ID of the instance whose key is the first of the shard's latch, or null. */
     String owner(int shard) {
         return oldestValue(latch(name, shard)).orElse(null);
+    }
+
+    Set<String> decliners(int shard) {
+        return under(declines(name, shard)).stream().map(ShardKeys::lastPart).collect(Collectors.toSet());
     }
 
     boolean contains(Claim claim) {

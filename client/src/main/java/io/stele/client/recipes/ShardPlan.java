@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
@@ -14,7 +15,8 @@ import java.util.TreeMap;
  * such plan moves fewer shards.
  *
  * <p>Each instance computes the plan for itself, and may see the others in the middle of following it. So the plan
- * must stay the same when any of its shards have been released or taken. Instances of all releases must agree on it.
+ * must stay the same when any of its shards have been released or taken. Instances of all releases must agree on it,
+ * or a shard is left without an owner. Release 0.10.0 knows no declines, and so disagrees for as long as one lasts.
  *
  * <p>Rendezvous hashing would need no owners, but spreads a few shards unevenly. A plan that a leader stores would add
  * an election, and a key that outlives the service.
@@ -39,6 +41,36 @@ final class ShardPlan {
         for (int shard = 0, next = 0; next < takers.size(); shard++) {
             if (plan.get(shard) == null) {
                 plan.set(shard, takers.get(next++));
+            }
+        }
+        return plan;
+    }
+
+    /**
+     * Like {@link #of(SortedSet, List)}, but gives no shard to an instance that has declined it, unless all have. Such
+     * a shard counts as released, so that the other shards stay where they are.
+     *
+     * @param decliners those of each shard
+     */
+    static List<String> of(SortedSet<String> instances, List<String> owners, List<Set<String>> decliners) {
+        List<String> counted = new ArrayList<>();
+        for (int shard = 0; shard < owners.size(); shard++) {
+            counted.add(Collections.disjoint(instances, decliners.get(shard)) ? owners.get(shard) : null);
+        }
+        List<String> plan = of(instances, counted);
+        for (int shard = 0; shard < owners.size(); shard++) {
+            if (decliners.get(shard).isEmpty()) {
+                continue;
+            }
+            List<String> willing = new ArrayList<>(instances);
+            willing.removeAll(decliners.get(shard));
+            if (willing.isEmpty() || willing.size() == instances.size()) {
+                continue;
+            }
+            if (willing.contains(owners.get(shard))) {
+                plan.set(shard, owners.get(shard));
+            } else if (!willing.contains(plan.get(shard))) {
+                plan.set(shard, willing.get(shard % willing.size()));
             }
         }
         return plan;

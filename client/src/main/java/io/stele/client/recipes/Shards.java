@@ -37,6 +37,7 @@ public final class Shards implements AutoCloseable {
     private final List<LeaderLatch.Listener> listeners;
     private final int count;
     private final LeaderLatch.Rules rules;
+    private final DeclinedShards declined;
     private final Notifications planning;
     private final Registration registration;
     private final CacheFollower cache;
@@ -59,9 +60,11 @@ public final class Shards implements AutoCloseable {
         this.listeners = listeners;
         count = listeners.size();
         rules = new LeaderLatch.Rules(new RestoreWait(client, ttl), ShardKeys.latchKeySuffix(count), this::admission);
+        declined = new DeclinedShards(client, name, id, ttl);
         planning = new Notifications(Internals.scheduler(client), "the shards " + name);
         synchronized (this) {
-            registration = Registration.start(client, ShardKeys.instances(name), id, Bytes.of(Integer.toString(count)), ttl);
+            registration =
+                    Registration.start(client, ShardKeys.instances(name), id, Bytes.of(Integer.toString(count)), ttl);
             cache = new CacheFollower(client, name + "/", event -> planSoon(), null);
             cache.start();
         }
@@ -84,6 +87,7 @@ public final class Shards implements AutoCloseable {
     /**
      * Also reports each term of a shard to that shard's listener. The listeners of different shards run concurrently.
      * A shard that is handed over gets its next owner when {@code onRevoked} has returned, or after the TTL.
+     * If {@code onGranted} throws, the term ends, and the shard goes to another instance for at least the TTL.
      *
      * @param listeners is called once for each shard, before this method returns
      */
@@ -132,7 +136,7 @@ public final class Shards implements AutoCloseable {
         }
         cache.close();
         List<LeaderLatch> all = List.copyOf(latches.values());
-        CompletableFuture<Void> finished = registration.stop();
+        CompletableFuture<Void> finished = CompletableFuture.allOf(registration.stop(), declined.stop());
         for (LeaderLatch latch : all) {
             latch.stop();
             finished = CompletableFuture.allOf(finished, latch.finished());
@@ -161,7 +165,13 @@ public final class Shards implements AutoCloseable {
             LeaderLatch latch = latches.get(shard);
             boolean isWanted = id.equals(plan.get(shard));
             if (isWanted && latch == null) {
-                latch = LeaderLatch.start(client, ShardKeys.latch(name, shard), id, ttl, listeners.get(shard), rules);
+                latch = LeaderLatch.start(
+                        client,
+                        ShardKeys.latch(name, shard),
+                        id,
+                        ttl,
+                        declined.guard(shard, listeners.get(shard)),
+                        rules);
                 latches.put(shard, latch);
                 var unused = latch.finished().thenRun(this::planSoon);
             } else if (!isWanted && latch != null) {
@@ -178,7 +188,9 @@ public final class Shards implements AutoCloseable {
         return admitted;
     }
 
-    /** A revision that has a key also has every older key that still exists, so a cache that lags only delays a term. */
+    /**
+     * A revision that has a key also has every older key that still exists, so a cache that lags only delays a term.
+     */
     private void admit(ShardKeys keys) {
         admissions.values().removeIf(CompletableFuture::isDone);
         long oldestOther = admissions.isEmpty() ? 0 : keys.oldestOfOtherCount(id, count);
@@ -190,7 +202,10 @@ public final class Shards implements AutoCloseable {
     }
 
     private List<String> plan(ShardKeys keys) {
-        return ShardPlan.of(takers(keys), IntStream.range(0, count).mapToObj(keys::owner).toList());
+        return ShardPlan.of(
+                takers(keys),
+                IntStream.range(0, count).mapToObj(keys::owner).toList(),
+                IntStream.range(0, count).mapToObj(keys::decliners).toList());
     }
 
     /** The instances of one number of shards own them all: that of the oldest instance. */

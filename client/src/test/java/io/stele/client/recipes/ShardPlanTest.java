@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -48,6 +49,34 @@ final class ShardPlanTest {
                 owners.set(shard, isTaken ? plan.get(shard) : null);
                 assertEquals(plan, ShardPlan.of(instances, owners), subject);
             }
+        }
+    }
+
+    @Test
+    void shouldMoveOnlyADeclinedShardAndRetryOneThatAllHaveDeclined() {
+        for (int seed = 0; seed < 500; seed++) {
+            Random random = new Random(seed);
+            SortedSet<String> instances = new TreeSet<>();
+            random.ints(1 + random.nextInt(6), 0, 7).forEach(number -> instances.add("i" + number));
+            List<String> owners = ShardPlan.of(instances, Collections.nCopies(1 + random.nextInt(20), null));
+            List<String> before = List.copyOf(owners);
+            int shard = random.nextInt(owners.size());
+            List<Set<String>> decliners = new ArrayList<>(Collections.nCopies(owners.size(), Set.of()));
+            Set<String> failed = new TreeSet<>();
+            decliners.set(shard, failed);
+            String subject = "seed " + seed;
+
+            while (failed.add(owners.get(shard))) {
+                List<String> plan = ShardPlan.of(instances, owners, decliners);
+                for (int other = 0; other < plan.size(); other++) {
+                    assertTrue(other == shard || plan.get(other).equals(before.get(other)), subject);
+                }
+                owners.set(shard, null);
+                assertEquals(plan, ShardPlan.of(instances, owners, decliners), subject);
+                owners.set(shard, plan.get(shard));
+                assertEquals(plan, ShardPlan.of(instances, owners, decliners), subject);
+            }
+            assertEquals(instances, failed, subject);
         }
     }
 

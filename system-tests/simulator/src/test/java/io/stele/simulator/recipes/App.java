@@ -6,6 +6,7 @@ import static io.stele.simulator.recipes.Events.SECOND;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.client.UnknownOutcomeException;
+import io.stele.client.recipes.LeaderLatch;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.RecipeException;
 import io.stele.protocol.codec.ErrorCode;
@@ -179,6 +180,13 @@ final class App {
         } catch (TimeoutException | InterruptedException | ExecutionException e) {
             events.log(() -> process + " has given up a call: " + e);
         }
+    }
+
+    /** For a listener to throw. The term must then be over. */
+    RuntimeException listenerFailure(LeaderLatch.Term term) {
+        events.after(
+                0, () -> events.check(!term.isValid(), "listener", () -> "a term outlasts its listener's failure"));
+        return new IllegalStateException("the listener has failed");
     }
 
     /** Makes a call with a timeout, and checks that it returns in time. */

@@ -168,11 +168,17 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
             Holder holder = new Holder(
                     app.process, Kind.EXCLUSIVE, key, term.token(), term.isStillLeading(), term::isValid, revoked);
             ignore(app, holders.use(holder));
+            if (events.oneIn(4)) {
+                throw app.listenerFailure(term);
+            }
         }
 
         @Override
         public void onRevoked(LeaderLatch.Term term, String why) {
             events.check(revoked.complete(null) && !term.isValid(), "latch", () -> id + " was revoked out of turn");
+            if (events.oneIn(4)) {
+                throw app.listenerFailure(term);
+            }
         }
     }
 

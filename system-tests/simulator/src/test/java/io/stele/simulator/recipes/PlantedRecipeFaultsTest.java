@@ -30,7 +30,7 @@ final class PlantedRecipeFaultsTest {
     /** Replaces a text in a file. */
     record Edit(String file, String text, String replacement) {}
 
-    /** Every tenth seed runs, because the last digit selects the workload. Each edit has another file. */
+    /** Every tenth seed runs, because the last digit selects the workload. */
     record Fault(String name, int firstSeed, List<Edit> edits) {
         Fault(String name, int firstSeed, String file, String text, String replacement) {
             this(name, firstSeed, List.of(new Edit(file, text, replacement)));
@@ -52,15 +52,27 @@ final class PlantedRecipeFaultsTest {
                 "pair.lease() != ownLease.leaseId()",
                 "(pair.lease() != ownLease.leaseId() && pair.lease() != lease().leaseId())");
         return List.of(
-                new Fault(
-                        "the calls of a session share a mutex",
-                        0,
-                        List.of(sameKey, adoption)),
+                new Fault("the calls of a session share a mutex", 0, List.of(sameKey, adoption)),
                 new Fault("the calls of a session share a write lock", 3, List.of(sameKey, adoption)),
                 new Fault("the campaigns of a session lead together", 1, List.of(sameKey, adoption)),
-                new Fault("a timed-out get takes an item later", 9, future, "if (call.withdraw() || !isDone()) { throw e;", "if (!isDone()) { throw e;"),
-                new Fault("an interrupted get takes a lock later", 0, future, "if (call.withdraw() || !isDone()) { throw interrupt;", "if (!isDone()) { throw interrupt;"),
-                new Fault("a stage that was given up takes a permit later", 4, future, "new WithdrawingFuture<>(call)", "new CompletableFuture<>()"),
+                new Fault(
+                        "a timed-out get takes an item later",
+                        9,
+                        future,
+                        "if (call.withdraw() || !isDone()) { throw e;",
+                        "if (!isDone()) { throw e;"),
+                new Fault(
+                        "an interrupted get takes a lock later",
+                        0,
+                        future,
+                        "if (call.withdraw() || !isDone()) { throw interrupt;",
+                        "if (!isDone()) { throw interrupt;"),
+                new Fault(
+                        "a stage that was given up takes a permit later",
+                        4,
+                        future,
+                        "new WithdrawingFuture<>(call)",
+                        "new CompletableFuture<>()"),
                 new Fault(
                         "a holder does not notice that its key was deleted",
                         0,
@@ -84,9 +96,7 @@ final class PlantedRecipeFaultsTest {
                 new Fault(
                         "a timed-out put arrives after its withdrawal and leaves a key",
                         0,
-                        claim,
-                        "create(lease.leaseId())",
-                        "create((lease() == null ? lease : lease()).leaseId())"),
+                        List.of(adoption, new Edit(claim, "create(lease.leaseId())", "create((lease() == null ? lease : lease()).leaseId())"))),
                 new Fault(
                         "a put of unknown outcome is not withdrawn",
                         4,
@@ -101,10 +111,8 @@ final class PlantedRecipeFaultsTest {
                         "this::delete, failure -> false"),
                 new Fault(
                         "a late release deletes the next acquisition's key",
-                        7,
-                        claim,
-                        "new ArrayList<>(List.of(isOwned()))",
-                        "new ArrayList<>()"),
+                        0,
+                        List.of(sameKey, new Edit(claim, "new ArrayList<>(List.of(isOwned()))", "new ArrayList<>()"))),
                 new Fault(
                         "a timed-out proclamation overwrites a later one",
                         1,
@@ -178,7 +186,24 @@ final class PlantedRecipeFaultsTest {
                         "recipes/LeaderLatch.java",
                         "queue.awaitTurn(attempt, claim)",
                         "CompletableFuture.<Void>completedFuture(null)"),
-                new Fault("a new number of shards gives a key two owners", 12, "recipes/Shards.java", "claim.revision() < oldestOther &&", ""),
+                new Fault(
+                        "a new number of shards gives a key two owners",
+                        12,
+                        "recipes/Shards.java",
+                        "claim.revision() < oldestOther &&",
+                        ""),
+                new Fault(
+                        "a term outlasts an onGranted that throws",
+                        2,
+                        "recipes/LeaderLatch.java",
+                        "granted.end.complete(\"onGranted threw \" + e);",
+                        ""),
+                new Fault(
+                        "a shard returns to the instance that cannot start it",
+                        12,
+                        "recipes/DeclinedShards.java",
+                        "{ decline(shard);",
+                        "{"),
                 new Fault("an instance keeps too many shards", 12, "recipes/Shards.java", "!isWanted &&", "false &&"),
                 new Fault("a restore goes unnoticed", 0, "Timeline.java", "onRestore.run();", ""));
     }
@@ -283,11 +308,11 @@ final class PlantedRecipeFaultsTest {
     /** The text may be wrapped in any way. */
     private static void compile(Edit edit, Path directory) throws IOException {
         Path original = (edit.file.startsWith("etcd/") ? ETCD_SOURCES : SOURCES).resolve(edit.file);
-        String source = Files.readString(original);
+        Path changed = directory.resolve(original.getFileName());
+        String source = Files.readString(Files.exists(changed) ? changed : original);
         var text = Pattern.compile(Pattern.quote(edit.text).replace(" ", "\\E\\s*\\Q"))
                 .matcher(source);
         assertTrue(text.find(), edit.file + " no longer contains " + edit.text);
-        Path changed = directory.resolve(original.getFileName());
         Files.writeString(changed, text.replaceAll(edit.replacement));
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         String[] arguments = {

@@ -26,13 +26,14 @@ import java.util.function.Consumer;
  * Instances that share shards, and transactions that combine a shard with a queue. Each term is checked as one of the
  * {@link Holders}, so a shard never has two owners whose guarded writes succeed, also while the number of shards
  * changes. When the faults have ended, the shards
- * are spread evenly. A job's result is written once, and in the revision that removes the job.
+ * are spread evenly, and none stays with an instance whose listeners throw. A job's result is written once, and in the
+ * revision that removes the job.
  */
 final class ShardOwners implements Workload, Store.Observer {
     private static final int[] SHARD_COUNTS = {5, 3};
     private static final String ITEMS = "jobs/0";
 
-    private record Instance(App app, Shards shards, int count, CompletableFuture<Void> leave) {
+    private record Instance(App app, Shards shards, int count, boolean isBroken, CompletableFuture<Void> leave) {
         boolean isRunning() {
             return !app.process.isDead && !app.client.isClosed();
         }
@@ -64,10 +65,12 @@ final class ShardOwners implements Workload, Store.Observer {
     public CompletableFuture<?> step(App app) {
         String id = events.random.nextInt(1000) + "-" + events.now();
         int count = SHARD_COUNTS[events.now() < changeNs ? 0 : 1];
-        Shards shards = Shards.start(app.client, "service", id, count, app.ttl, shard -> new Terms(app, count));
+        boolean isBroken = events.oneIn(5);
+        Shards shards =
+                Shards.start(app.client, "service", id, count, app.ttl, shard -> new Terms(app, count, isBroken));
         CompletableFuture<Void> leave =
                 events.oneIn(2) ? app.process.delay(events.duration(3 * SECOND)) : new CompletableFuture<>();
-        instances.add(new Instance(app, shards, count, leave));
+        instances.add(new Instance(app, shards, count, isBroken, leave));
         return leave.thenRun(() -> app.process.execute(() -> {
             shards.close();
             events.check(shards.owned().isEmpty(), "shards", () -> id + " owns a shard after close()");
@@ -77,9 +80,11 @@ final class ShardOwners implements Workload, Store.Observer {
     private final class Terms implements LeaderLatch.Listener {
         private final App app;
         private final int count;
+        private final boolean isBroken;
         private CompletableFuture<Void> revoked = CompletableFuture.completedFuture(null);
 
-        Terms(App app, int count) {
+        Terms(App app, int count, boolean isBroken) {
+            this.isBroken = isBroken;
             this.count = count;
             this.app = app;
         }
@@ -95,21 +100,27 @@ final class ShardOwners implements Workload, Store.Observer {
             counts.put(holder, count);
             checkOtherCounts(holder);
             var unused = holders.use(holder).whenComplete((used, failure) -> app.checkFailure(failure));
+            if (isBroken || (!app.isStopping && events.oneIn(20))) {
+                throw app.listenerFailure(term);
+            }
         }
 
         @Override
         public void onRevoked(LeaderLatch.Term term, String why) {
             events.check(revoked.complete(null) && !term.isValid(), "shards", () -> "a shard was revoked out of turn");
+            if (isBroken) {
+                throw app.listenerFailure(term);
+            }
         }
     }
 
-    /** Under another number, any shard has some of the same keys. Its guard holds for as long as its latch's key exists. */
+    /**
+     * Under another number, any shard has some of the same keys. Its guard holds for as long as its latch's key exists.
+     */
     private void checkOtherCounts(Holder granted) {
         for (Holder other : terms) {
             events.check(
-                    counts.get(other).equals(counts.get(granted))
-                            || !hasKey(other)
-                            || !hasKey(granted),
+                    counts.get(other).equals(counts.get(granted)) || !hasKey(other) || !hasKey(granted),
                     "shards",
                     () -> granted.id() + " and " + other.id() + " own the same keys");
         }
@@ -195,8 +206,8 @@ final class ShardOwners implements Workload, Store.Observer {
     }
 
     /**
-     * The instances of each number of shards leave when they have spread them evenly. If that never happens, they stay,
-     * and the run fails for that.
+     * For each number of shards, the broken instances leave when the others own all shards, and those leave when they
+     * have spread them evenly. If that never happens, they stay, and the run fails for that.
      */
     @Override
     public void drain() {
@@ -204,6 +215,13 @@ final class ShardOwners implements Workload, Store.Observer {
             List<Instance> live = instances.stream()
                     .filter(each -> each.count == count && !each.leave.isDone() && each.isRunning())
                     .toList();
+            List<Instance> broken = live.stream().filter(Instance::isBroken).toList();
+            if (!broken.isEmpty()) {
+                if (broken.size() == live.size() || ownedCount(live) == count) {
+                    broken.forEach(each -> each.leave.complete(null));
+                }
+                continue;
+            }
             IntSummaryStatistics sizes =
                     live.stream().mapToInt(each -> each.shards.owned().size()).summaryStatistics();
             if (ownedCount(live) == count && sizes.getSum() == count && sizes.getMax() - sizes.getMin() <= 1) {
