@@ -60,7 +60,7 @@ final class App {
                 var unused = step.get().whenComplete((done, failure) -> {
                     checkFailure(failure);
                     events.check(
-                            client.restoreCount() < store.clusterId,
+                            client.restoreCount() <= store.restoreCount,
                             "restore",
                             () -> process + " reports a restore that did not happen");
                     next(step);
@@ -88,7 +88,7 @@ final class App {
                 || e.code() == ErrorCode.DEADLINE_EXCEEDED
                 || e.getMessage().startsWith("too many requests in flight"); // it has timed out under back pressure
         return client.isClosed()
-                || (store.clusterId > 1 && (isTimeout || e.code() == ErrorCode.ABORTED))
+                || (store.restoreCount > 0 && (isTimeout || e.code() == ErrorCode.ABORTED))
                 || (isTimeout && process.wasDisturbed(events.now() - timeoutNs / 2, events.now() - timeoutNs));
     }
 

@@ -96,7 +96,12 @@ final class PlantedRecipeFaultsTest {
                 new Fault(
                         "a timed-out put arrives after its withdrawal and leaves a key",
                         0,
-                        List.of(adoption, new Edit(claim, "create(lease.leaseId())", "create((lease() == null ? lease : lease()).leaseId())"))),
+                        List.of(
+                                adoption,
+                                new Edit(
+                                        claim,
+                                        "create(lease.leaseId())",
+                                        "create((lease() == null ? lease : lease()).leaseId())"))),
                 new Fault(
                         "a put of unknown outcome is not withdrawn",
                         4,
@@ -205,6 +210,12 @@ final class PlantedRecipeFaultsTest {
                         "{ decline(shard);",
                         "{"),
                 new Fault("an instance keeps too many shards", 12, "recipes/Shards.java", "!isWanted &&", "false &&"),
+                new Fault(
+                        "a recovery goes unnoticed",
+                        12,
+                        "Timeline.java",
+                        "(originId == otherId || originId == 0 || otherId == 0)",
+                        "true"),
                 new Fault("a restore goes unnoticed", 0, "Timeline.java", "onRestore.run();", ""));
     }
 
@@ -313,13 +324,20 @@ final class PlantedRecipeFaultsTest {
         var text = Pattern.compile(Pattern.quote(edit.text).replace(" ", "\\E\\s*\\Q"))
                 .matcher(source);
         assertTrue(text.find(), edit.file + " no longer contains " + edit.text);
-        Files.writeString(changed, text.replaceAll(edit.replacement));
+        Files.writeString(changed, relocated(text.replaceAll(edit.replacement)));
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         String[] arguments = {
             "-proc:none", "-d", directory.toString(), "-cp", System.getProperty("java.class.path"), changed.toString()
         };
         assertEquals(
                 0, ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments), errors.toString(UTF_8));
+    }
+
+    /** The client's jar has its own copy of the transport's dialer. A build that stops before packaging has none. */
+    private static String relocated(String source) {
+        boolean isShaded =
+                PlantedRecipeFaultsTest.class.getResource("/io/stele/client/shaded/dial/ServerIdentity.class") != null;
+        return isShaded ? source.replace("io.stele.transport.dial.", "io.stele.client.shaded.dial.") : source;
     }
 
     /** Loads the client and the simulation anew, and prefers the classes in a directory. */

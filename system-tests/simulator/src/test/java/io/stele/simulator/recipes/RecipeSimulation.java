@@ -25,7 +25,8 @@ import java.util.logging.Logger;
 /**
  * One seed picks a {@link Workload}, two or three applications, and their faults. Requests and replies are delayed,
  * dropped and reordered across connections. Processes have slow spells, and are paused, cut off, closed and killed. The
- * operator deletes keys, revokes leases and compacts, a follower is slow, and the cluster fails over or is restored.
+ * operator deletes keys, revokes leases and compacts, a follower is slow, and the cluster fails over, is restored or is
+ * recovered.
  *
  * <p>Then the faults end. Every call must return, and with the sessions still open no key, lease or watch may be left
  * over. After the clients have closed, no thread may be.
@@ -185,7 +186,12 @@ public final class RecipeSimulation implements LongUnaryOperator {
                 store.backUp();
                 events.after(events.duration(2 * SECOND), () -> {
                     if (hasFaults && store.isUp()) {
-                        store.restore(events.duration(2 * SECOND));
+                        long outageNs = events.duration(2 * SECOND);
+                        if (contract == Contract.STELE && outageNs % 2 == 0) {
+                            store.recover(outageNs);
+                        } else {
+                            store.restore(outageNs);
+                        }
                     }
                 });
             }

@@ -15,9 +15,11 @@ import io.stele.simulator.recipes.Store.Pair;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -47,7 +49,10 @@ final class ShardOwners implements Workload, Store.Observer {
     /** Also those that have ended, whose transactions must be refused. */
     private final List<Holder> terms = new ArrayList<>();
 
-    private final Map<Holder, Integer> counts = new HashMap<>();
+    private final Map<Holder, Terms> listeners = new HashMap<>();
+
+    /** The keys that the operator has deleted. Their holders cannot know that at once. */
+    private final Set<String> deleted = new HashSet<>();
 
     /** The instances that start from this time on have the second number of shards. */
     private final long changeNs;
@@ -81,6 +86,7 @@ final class ShardOwners implements Workload, Store.Observer {
         private final App app;
         private final int count;
         private final boolean isBroken;
+        private final boolean predatesRestores = store.restoreCount == 0;
         private CompletableFuture<Void> revoked = CompletableFuture.completedFuture(null);
 
         Terms(App app, int count, boolean isBroken) {
@@ -97,8 +103,9 @@ final class ShardOwners implements Workload, Store.Observer {
             Holder holder = new Holder(
                     app.process, Holders.Kind.SHARD, key, term.token(), term.isStillLeading(), term::isValid, revoked);
             terms.add(holder);
-            counts.put(holder, count);
+            listeners.put(holder, this);
             checkOtherCounts(holder);
+            checkOtherLeaders(holder);
             var unused = holders.use(holder).whenComplete((used, failure) -> app.checkFailure(failure));
             if (isBroken || (!app.isStopping && events.oneIn(20))) {
                 throw app.listenerFailure(term);
@@ -120,10 +127,30 @@ final class ShardOwners implements Workload, Store.Observer {
     private void checkOtherCounts(Holder granted) {
         for (Holder other : terms) {
             events.check(
-                    counts.get(other).equals(counts.get(granted)) || !hasKey(other) || !hasKey(granted),
+                    listeners.get(other).count == listeners.get(granted).count || !hasKey(other) || !hasKey(granted),
                     "shards",
                     () -> granted.id() + " and " + other.id() + " own the same keys");
         }
+    }
+
+    /** After a restore or a recovery, an instance waits until a term that the cluster has forgotten must have ended. */
+    private void checkOtherLeaders(Holder granted) {
+        for (Holder other : terms) {
+            boolean isRival = !other.equals(granted)
+                    && other.queue().equals(granted.queue())
+                    && listeners.get(other).app.ttl.equals(listeners.get(granted).app.ttl);
+            events.check(
+                    !isRival || !leads(other) || !leads(granted),
+                    "leaders",
+                    () -> granted.id() + " and " + other.id() + " both believe that they lead");
+        }
+    }
+
+    private boolean leads(Holder term) {
+        return listeners.get(term).predatesRestores
+                && !term.process().isDead
+                && !deleted.contains(term.key())
+                && term.isValid().getAsBoolean();
     }
 
     private boolean hasKey(Holder term) {
@@ -163,7 +190,7 @@ final class ShardOwners implements Workload, Store.Observer {
                 job.acknowledge(stm);
             });
             events.check(
-                    !isDone || store.keys.containsKey(result) || store.clusterId > 1,
+                    !isDone || store.keys.containsKey(result) || store.restoreCount > 0,
                     "jobs",
                     () -> result + " was never written");
         }
@@ -199,6 +226,9 @@ final class ShardOwners implements Workload, Store.Observer {
 
     @Override
     public void onDelete(Pair pair, boolean isByOperator) {
+        if (isByOperator) {
+            deleted.add(pair.key());
+        }
         events.check(
                 !pair.key().startsWith(ITEMS) || store.keys.containsKey("done/" + pair.value()),
                 "jobs",

@@ -13,6 +13,7 @@ import io.stele.node.sim.SimThread;
 import io.stele.node.sim.Testbed;
 import io.stele.node.sim.Wiring;
 import io.stele.node.watch.WatchLimits;
+import io.stele.protocol.TimelineMark;
 import io.stele.settings.ClusterConfig;
 import io.stele.simulator.NodeLogs;
 import io.stele.simulator.NodeSettings;
@@ -42,7 +43,7 @@ final class Store implements ChangeListener {
 
         default void onDelete(Pair pair, boolean isByOperator) {}
 
-        /** The store went back to a backup. The pairs are those that it had until now. */
+        /** The store went back to a backup, or to a member that lagged. The pairs are those that it had until now. */
         default void onRestore(List<Pair> before) {}
     }
 
@@ -52,6 +53,9 @@ final class Store implements ChangeListener {
     final List<Cable> wires = new ArrayList<>();
     TreeMap<String, Pair> keys = new TreeMap<>();
     long clusterId = 1;
+
+    /** The number of restores and recoveries. */
+    int restoreCount;
 
     /** The requests in Stele's protocol, without the periodic ones. */
     long requestCount;
@@ -73,6 +77,7 @@ final class Store implements ChangeListener {
     private long revision = 1;
     private int bootCount;
     private boolean isOperating;
+    private boolean isRecovering;
     private int slowFollowerId;
     private long slowDelayNs;
     private long slowUntilNs;
@@ -91,6 +96,10 @@ final class Store implements ChangeListener {
 
     boolean isUp() {
         return node != null;
+    }
+
+    TimelineMark timeline() {
+        return host.timeline();
     }
 
     SimClient connect() {
@@ -119,9 +128,14 @@ final class Store implements ChangeListener {
                 .config(NodeSettings.config("sim", ClusterConfig.alone("sim", "simulation"), 200, 1200))
                 .watchLimits(new WatchLimits().logBytes(64 * 1024).logRevisionsMax(256))
                 .featureLevel(supportedLevel)
+                .recovers(isRecovering)
                 .clock(events::now)
                 .seed(++bootCount);
         node = host.start(context, Wiring.DIRECT);
+        if (isRecovering) {
+            revision = node.machine().revision();
+            isRecovering = false;
+        }
         downNs = events.now();
         work();
     }
@@ -256,12 +270,23 @@ final class Store implements ChangeListener {
     }
 
     void restore(long outageNs) {
+        clusterId++;
+        goBack(outageNs);
+    }
+
+    /** Runs {@code stele recover} on a member that has only the backup's writes. It keeps the cluster ID. */
+    void recover(long outageNs) {
+        isRecovering = true;
+        goBack(outageNs);
+    }
+
+    private void goBack(long outageNs) {
         stop(outageNs);
         List<Pair> before = List.copyOf(keys.values());
         host.restore(backup.disk);
         keys = new TreeMap<>(backup.keys);
         revision = backup.revision;
-        clusterId++;
+        restoreCount++;
         List.copyOf(observers).forEach(observer -> observer.onRestore(before));
         events.after(outageNs, this::boot);
     }

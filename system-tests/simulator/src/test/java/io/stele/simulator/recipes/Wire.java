@@ -5,6 +5,7 @@ import static io.stele.simulator.recipes.Events.MS;
 import io.stele.client.internal.Network;
 import io.stele.protocol.MessageTable;
 import io.stele.protocol.RequestFrame;
+import io.stele.protocol.TimelineMark;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.PingRequestDecoder;
 import io.stele.protocol.codec.ProbeRequestDecoder;
@@ -32,6 +33,9 @@ final class Wire implements Network.Link, Cable {
     private final Set<Long> watchIds = new HashSet<>();
     private final int memberId;
     private SimClient server;
+
+    /** What the client was told last. */
+    private TimelineMark timeline;
 
     /** Whether the client uses the member for more than probes and gets, and so may be delayed by it. */
     private boolean isReliedOn;
@@ -73,8 +77,13 @@ final class Wire implements Network.Link, Cable {
         }
         server = store.connect();
         store.wires.add(this);
-        Network.Server identity = new Network.Server(store.clusterId, memberId, 1 << 20);
+        Network.Server identity = identity();
         toClient(() -> receiver.onOpen(this, identity));
+    }
+
+    private Network.Server identity() {
+        timeline = store.timeline();
+        return new Network.Server(store.clusterId, memberId, 1 << 20, timeline);
     }
 
     @Override
@@ -131,6 +140,10 @@ final class Wire implements Network.Link, Cable {
     public boolean collectReplies() {
         if (server == null) {
             return true;
+        }
+        if (!timeline.equals(store.timeline())) {
+            Network.Server identity = identity();
+            toClient(() -> receiver.onTimeline(identity));
         }
         for (byte[] frame = server.receive(); frame != null; frame = server.receive()) {
             UnsafeBuffer reply = new UnsafeBuffer(process.hasFollowers ? Followers.replyOf(memberId, frame) : frame);
