@@ -55,6 +55,9 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
             if (events.oneIn(4)) { // a second unlock must not reach another acquisition
                 app.process.after(events.duration(SECOND), () -> ignore(app, held.unlock()));
             }
+            if (use == Use.MUTEX && app.process.faultPeriod > 0 && events.oneIn(12)) { // the release meets an outage
+                app.process.cutOff(events.random.nextLong(3 * SECOND));
+            }
             return release(app, held.unlock());
         });
     }
@@ -93,7 +96,9 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
                     CompletableFuture<Void> used = holders.use(holder);
                     return proclaim(subject, term, 8)
                             .exceptionallyCompose(failure -> order.write(subject, term::proclaim))
-                            .handle((done, failure) -> events.duration(SECOND))
+                            // The term lasts until a delayed proclamation has arrived.
+                            .handle((done, failure) ->
+                                    Math.max(0, app.process.disturbedNs - events.now()) + events.duration(SECOND))
                             .thenCompose(events::sleep)
                             .thenCompose(slept -> used)
                             .thenCompose(done -> release(app, term.resign()));

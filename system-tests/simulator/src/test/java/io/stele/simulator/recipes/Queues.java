@@ -198,6 +198,9 @@ final class Queues implements Workload, Store.Observer {
         }
         if (!stored.add(pair.value())) {
             attemptCounts.merge(pair.value(), 1, Integer::sum);
+            if (events.oneIn(6)) { // the callers give up just after an attempt was counted
+                events.after(0, this::drain);
+            }
             return;
         }
         for (Pair other : store.under("jobs/0")) {
