@@ -382,7 +382,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         Caller sender = caller.withTrace(trace);
         long timeoutNs = deadline.leftNs(lastReadNs);
         return (!point.isPeerPort() && loop.offerToReader(this, sender, lastReadNs, timeoutNs, view, 0, length))
-                || enqueue(sender, lastReadNs, timeoutNs, deadline.spentNs(timeoutNs), view, length);
+                || (!link.ingress().holdsBack(sender, view, 0)
+                        && enqueue(sender, lastReadNs, timeoutNs, deadline.spentNs(timeoutNs), view, length));
     }
 
     /** Only the I/O thread answers probes. If the client's replies are backed up, the probe waits here. */
@@ -404,9 +405,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             return true; // the client is gone
         }
         Caller newCaller = sender == queuedCaller ? null : sender;
-        if (link.ingress().holdsBack(sender, frame, 0)
-                || !link.ingress()
-                        .offerRequest(id, newCaller, receivedNs, timeoutNs, spentNs, frame, length, Ingress.NO_TAIL)) {
+        if (!link.ingress()
+                .offerRequest(id, newCaller, receivedNs, timeoutNs, spentNs, frame, length, Ingress.NO_TAIL)) {
             loop.onIngressFull();
             return false;
         }

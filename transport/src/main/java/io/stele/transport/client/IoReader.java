@@ -37,7 +37,10 @@ public interface IoReader {
         /** Sends the only frame of a reply. */
         void reply(DirectBuffer frame, int length);
 
-        /** False if the node's queue is full. The reader then gets another turn when there is room. */
+        /**
+         * False if the node's queue is full. The reader then gets another turn when there is room. The read passes even
+         * if its caller is among the {@link HeldWriters}, because other clients' reads would wait behind it.
+         */
         boolean passToNode(Caller caller, long receivedNs, long timeoutNs, DirectBuffer frame, int length);
     }
 

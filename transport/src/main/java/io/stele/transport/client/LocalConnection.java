@@ -96,7 +96,9 @@ public final class LocalConnection implements Recipient, IoReader.Client {
         long nowNs = loop.nowNs();
         boolean isTaken =
                 tail.capacity() == 0 && loop.offerToReader(this, caller, nowNs, timeoutNs, request, offset, length);
-        if (!isTaken && !enqueue(caller, nowNs, timeoutNs, spentNs, request, offset, length, tail)) {
+        if (!isTaken
+                && (holdsBack(caller, request, offset)
+                        || !enqueue(caller, nowNs, timeoutNs, spentNs, request, offset, length, tail))) {
             if (this.whenWritable == null) {
                 loop.block(this);
                 loop.announce();
@@ -123,8 +125,7 @@ public final class LocalConnection implements Recipient, IoReader.Client {
             DirectBuffer tail) {
         DirectBuffer frame = offset == 0 ? request : new UnsafeBuffer(request, offset, length);
         Caller newCaller = caller.equals(lastCaller) ? null : caller;
-        if (link.ingress().holdsBack(caller, request, offset)
-                || !link.ingress().offerRequest(id, newCaller, nowNs, timeoutNs, spentNs, frame, length, tail)) {
+        if (!link.ingress().offerRequest(id, newCaller, nowNs, timeoutNs, spentNs, frame, length, tail)) {
             loop.onIngressFull();
             return false;
         }
