@@ -125,7 +125,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 time.source(),
                 diagnostics.requestObserver(connections));
         replica = new ReplicaLag(config, raft, state, new ReadBarrier(responder, this::submit), time.source());
-        ServedTimeline timeline = new ServedTimeline(clients, log, state);
+        ServedTimeline timeline = new ServedTimeline(clients::reportTimeline, log, state);
         catchUp = new CatchUp(
                 log, state, responder, this::submit, timeline::onCaughtUp, config.heartbeatNs(), time.nanoTime());
         admission = new Admission(raft, state, config.server().maxRequestBytes(), responder, replica, catchUp);

@@ -5,17 +5,17 @@ import io.stele.node.log.ReplicatedLog;
 import io.stele.node.state.StateView;
 import io.stele.protocol.TimelineMark;
 import io.stele.storage.wal.ClusterOrigin;
-import io.stele.transport.client.ClientLink;
+import java.util.function.Consumer;
 
 /** Tells the clients' link which timeline this member serves, so that clients notice a restore or a recovery. */
 final class ServedTimeline {
-    private final ClientLink clients;
+    private final Consumer<TimelineMark> clients;
     private final ReplicatedLog log;
     private final StateView state;
     private TimelineMark reported = TimelineMark.PENDING;
     private boolean hasCaughtUp;
 
-    ServedTimeline(ClientLink clients, ReplicatedLog log, StateView state) {
+    ServedTimeline(Consumer<TimelineMark> clients, ReplicatedLog log, StateView state) {
         this.clients = clients;
         this.log = log;
         this.state = state;
@@ -54,6 +54,6 @@ final class ServedTimeline {
 
     private void report(TimelineMark timeline) {
         reported = timeline;
-        clients.reportTimeline(timeline);
+        clients.accept(timeline);
     }
 }
