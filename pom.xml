@@ -87,13 +87,15 @@
     <junit.version>5.14.5</junit.version>
     <archunit.version>1.5.1</archunit.version>
     <errorprone.version>2.42.0</errorprone.version><!-- 2.43 needs JDK 21 -->
+    <nullaway.version>0.14.4</nullaway.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <palantir.version>2.103.0</palantir.version>
     <checkstyle.version>12.3.1</checkstyle.version><!-- 13 needs JDK 21 -->
 
     <!-- The profiles "lint" and "slow" add Spotless, Checkstyle and Error Prone, which take longer than the quick tests. -->
     <lint.phase>none</lint.phase>
     <compiler.analysis>-Xlint:all,-processing</compiler.analysis>
-    <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FieldCanBeFinal:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR</errorprone.plugin>
+    <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FieldCanBeFinal:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.plugin>
 
     <!-- What the libraries need of the JVM: one list, for tests and for bin/. -->
     <jvm.flags>"@${maven.multiModuleProjectDirectory}/config/jvm.flags" -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</jvm.flags>

@@ -87,6 +87,13 @@
       </exclusions>
       <optional>true</optional>
     </dependency>
+    <!-- Compilers and IDEs read its annotations by name, so applications do not need the jar. -->
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Only for MicrometerMetrics. -->
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -112,6 +119,21 @@
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
+        <executions>
+          <!-- Where Error Prone runs, NullAway checks the main sources. -->
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <annotationProcessorPaths combine.children="append">
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- Samples and fakes compile with the tests; other modules use them too. -->
       <plugin>
@@ -232,6 +254,7 @@
                     requires jdk.unsupported;
                     requires static micrometer.core;
                     requires static micrometer.observation;
+                    requires static org.jspecify;
                     requires static org.slf4j;
                     exports io.stele.client;
                     exports io.stele.client.metrics;

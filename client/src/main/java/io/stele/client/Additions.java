@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Additions to a {@link Counter} that one {@link Update} applies together. Each gets its own result, as if they had run
@@ -14,7 +15,7 @@ import java.util.function.Function;
  * <p>The read has the first addition's deadline, and the write has the latest. Any earlier deadline ends only its own
  * addition.
  */
-final class Additions implements Function<KeyValue, Update.Change<List<Runnable>>> {
+final class Additions implements Function<@Nullable KeyValue, Update.Change<List<Runnable>>> {
     private record Addition(long delta, long deadlineNs, CompletableFuture<Long> result) {}
 
     private final SteleClient client;
@@ -150,7 +151,7 @@ final class Additions implements Function<KeyValue, Update.Change<List<Runnable>
     }
 
     @Override
-    public Update.Change<List<Runnable>> apply(KeyValue current) {
+    public Update.Change<List<Runnable>> apply(@Nullable KeyValue current) {
         TypedKv<Long> numbers = kv.typed(Codec.LONG);
         long number = current == null ? 0 : numbers.decode(current);
         List<Runnable> results = new ArrayList<>();

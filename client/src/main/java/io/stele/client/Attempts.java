@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.Initializer;
 import io.stele.transport.dial.ServerIdentity;
 
 /** Where the current attempt of a {@link Request} went, and what the earlier ones mean for the next. */
@@ -19,6 +20,7 @@ final class Attempts {
         isUncertain = false;
     }
 
+    @Initializer
     void begin(ServerIdentity target, Authenticator.Token token) {
         server = target;
         authToken = token;

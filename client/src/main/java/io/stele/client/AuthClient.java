@@ -45,7 +45,7 @@ public final class AuthClient {
 
     Call<String> login(String user, String password) {
         Call<String> call = Call.of(client, client.writer().authenticate(user, password), false, ReplyReader::token);
-        call.request.mark(Trait.LOGIN);
+        call.request().mark(Trait.LOGIN);
 
         return call;
     }

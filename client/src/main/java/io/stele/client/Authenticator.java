@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
 import io.stele.protocol.codec.ErrorCode;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the auth token that all connections of a client present, and replaces it when a server rejects it. However many
@@ -34,15 +36,15 @@ final class Authenticator {
     }
 
     /** Null if the client has no credentials. */
-    private final Supplier<CompletableFuture<String>> source;
+    private final @Nullable Supplier<CompletableFuture<String>> source;
 
     private final Runnable onLogin;
     private volatile Token token = Token.NONE;
-    private CompletableFuture<Void> login;
+    private @Nullable CompletableFuture<Void> login;
     private long nextLoginNs;
     private long backoffNs;
 
-    Authenticator(Supplier<CompletableFuture<String>> source, Runnable onLogin) {
+    Authenticator(@Nullable Supplier<CompletableFuture<String>> source, Runnable onLogin) {
         this.source = source;
         this.onLogin = onLogin;
     }
@@ -93,18 +95,19 @@ final class Authenticator {
             }
             login = started;
         }
-        var unused = source.get().whenComplete((text, failure) -> finish(started, text, failure));
+        var unused =
+                Objects.requireNonNull(source).get().whenComplete((text, failure) -> finish(started, text, failure));
         return started;
     }
 
-    private void finish(CompletableFuture<Void> started, String text, Throwable failure) {
+    private void finish(CompletableFuture<Void> started, String text, @Nullable Throwable failure) {
         SteleException error = failure == null ? null : asSteleException(failure);
         boolean isUsable = error == null || error.reason() == SteleException.Reason.AUTH_NOT_ENABLED;
         synchronized (this) {
             if (isUsable) {
                 token = new Token(error == null ? text : "");
             }
-            backoffNs = isUsable || error.isTransient()
+            backoffNs = isUsable || Objects.requireNonNull(error).isTransient()
                     ? 0
                     : Math.min(BACKOFF_MAX_NS, Math.max(BACKOFF_MIN_NS, 2 * backoffNs));
             nextLoginNs = System.nanoTime() + backoffNs;

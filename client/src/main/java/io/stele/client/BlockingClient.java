@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Blocking forms of the {@link KvClient}, {@link LeaseClient} and {@link IndexClient} calls. They throw {@link
@@ -18,13 +19,13 @@ public final class BlockingClient {
     private final ClientView client;
 
     /** Null for the client's request timeout. */
-    private final Duration timeout;
+    private final @Nullable Duration timeout;
 
     BlockingClient(ClientView client) {
         this(client, null);
     }
 
-    private BlockingClient(ClientView client, Duration timeout) {
+    private BlockingClient(ClientView client, @Nullable Duration timeout) {
         this.client = client;
         this.timeout = timeout;
     }
@@ -38,7 +39,7 @@ public final class BlockingClient {
      * Waits for a future and throws its failure unwrapped. An interrupt cancels the future, keeps the thread's
      * interrupt status and throws {@link UnknownOutcomeException}, because a write may already have been sent.
      */
-    public static <T> T await(CompletableFuture<T> future) {
+    public static <T extends @Nullable Object> T await(CompletableFuture<T> future) {
         try {
             try {
                 return future.get();

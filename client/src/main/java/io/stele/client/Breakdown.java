@@ -3,6 +3,7 @@ package io.stele.client;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Closes a client after an error, such as a full heap, has lost a task of its network threads or cut one short. That
@@ -18,7 +19,7 @@ final class Breakdown implements Consumer<Throwable> {
 
     private final SteleClient client;
     private final Runnable closing = this::close;
-    private volatile Throwable cause;
+    private volatile @Nullable Throwable cause;
     private volatile boolean isUnderWay;
 
     Breakdown(SteleClient client) {

@@ -3,6 +3,7 @@ package io.stele.client;
 import io.stele.client.SteleException.Reason;
 import io.stele.protocol.HeapBuffer;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -10,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gets, puts, deletes, transactions and watches without garbage. They have the same retries, failover, exactly-once
@@ -67,8 +69,8 @@ public final class BufferClient {
     /** Whether its turn has come since the last request, which may then exceed the limits. */
     private volatile boolean hasPass;
 
-    private volatile Thread waiter;
-    private Reason refusal;
+    private volatile @Nullable Thread waiter;
+    private @Nullable Reason refusal;
     private int pendingCount;
     private boolean isPolling;
 
@@ -95,7 +97,7 @@ public final class BufferClient {
      *
      * <p>A request that was claimed earlier and not sent is discarded.
      */
-    public BufferRequest tryClaim() {
+    public @Nullable BufferRequest tryClaim() {
         if (isQueued) {
             return null;
         }
@@ -119,7 +121,7 @@ public final class BufferClient {
      * Why the last {@link #tryClaim} returned null: {@code TOO_MANY_RESULTS} if replies have to be consumed first, and
      * {@code TOO_MANY_IN_FLIGHT} or {@code TOO_MANY_BYTES_IN_FLIGHT} if requests have to end. Null if it did not.
      */
-    public Reason refusal() {
+    public @Nullable Reason refusal() {
         return refusal;
     }
 
@@ -203,7 +205,7 @@ public final class BufferClient {
         Request request = sent.answered;
         if (request == null) {
             replies.consume(0);
-            handler.onFailure(sent.token, sent.failure);
+            handler.onFailure(sent.token, Objects.requireNonNull(sent.failure));
             return;
         }
         long token = sent.token;
@@ -246,8 +248,8 @@ public final class BufferClient {
     /** One request until it is polled. The reply stays in the request's memory. One that has failed is not reused. */
     private final class Sent implements Request.Receiver {
         private long token;
-        private Request answered;
-        private SteleException failure;
+        private @Nullable Request answered;
+        private @Nullable SteleException failure;
 
         @Override
         public void onReply(Request request, DirectBuffer buffer, int offset, int length, boolean isLast) {

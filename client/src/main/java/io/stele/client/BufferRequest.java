@@ -4,8 +4,10 @@ import io.stele.client.Compare.Relation;
 import io.stele.protocol.codec.CompareTarget;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request that the caller encodes in the client's memory: one operation, or {@link #txn} followed by comparisons,
@@ -27,7 +29,7 @@ public final class BufferRequest {
     private final RequestPool pool;
     private final Bytes prefix;
     private final Bytes prefixEnd;
-    private Request request;
+    private @Nullable Request request;
     private State state = State.UNCLAIMED;
     private long timeoutNs;
     private int compareCount;
@@ -45,9 +47,9 @@ public final class BufferRequest {
         if (request == null) {
             request = pool.take();
         } else {
-            request.body.writer().reset();
+            writer().reset();
         }
-        request.body.writer().enterNamespace(prefix, prefixEnd);
+        writer().enterNamespace(prefix, prefixEnd);
         timeoutNs = 0;
         compareCount = 0;
         successCount = 0;
@@ -70,7 +72,7 @@ public final class BufferRequest {
     /** Adds a get of the key or the range that the options select. Keep the options, so that they make no garbage. */
     public BufferRequest get(DirectBuffer key, int offset, int length, GetOptions options) {
         State next = beginOperation();
-        request.body.writer().get(key, offset, length, options);
+        writer().get(key, offset, length, options);
         return enter(next);
     }
 
@@ -90,8 +92,8 @@ public final class BufferRequest {
             int valueLength,
             PutOptions options) {
         State next = beginOperation();
-        request.body.writer().beginPut(key, offset, length, options);
-        request.body.writer().field(value, valueOffset, valueLength);
+        writer().beginPut(key, offset, length, options);
+        writer().field(value, valueOffset, valueLength);
         return enter(next);
     }
 
@@ -103,9 +105,9 @@ public final class BufferRequest {
     public <T> BufferRequest put(
             DirectBuffer key, int offset, int length, T value, BufferCodec<T> codec, PutOptions options) {
         State next = beginOperation();
-        request.body.writer().beginPut(key, offset, length, options);
+        writer().beginPut(key, offset, length, options);
         try {
-            request.body.writer().value(value, codec);
+            writer().value(value, codec);
         } catch (IOException | RuntimeException e) {
             throw new CodecException(
                     "cannot encode a value for key \"" + key.getStringWithoutLengthUtf8(offset, length) + "\"", e);
@@ -117,8 +119,8 @@ public final class BufferRequest {
     public MutableDirectBuffer putInPlace(
             DirectBuffer key, int offset, int length, int valueLength, PutOptions options) {
         State next = beginOperation();
-        request.body.writer().beginPut(key, offset, length, options);
-        MutableDirectBuffer value = request.body.writer().claimValue(valueLength);
+        writer().beginPut(key, offset, length, options);
+        MutableDirectBuffer value = writer().claimValue(valueLength);
         state = next;
         return value;
     }
@@ -131,14 +133,14 @@ public final class BufferRequest {
     /** Adds a delete of the key or the range that the options select. */
     public BufferRequest delete(DirectBuffer key, int offset, int length, DeleteOptions options) {
         State next = beginOperation();
-        request.body.writer().delete(key, offset, length, options);
+        writer().delete(key, offset, length, options);
         return enter(next);
     }
 
     /** Makes the request a transaction. With only gets of single keys, it reads them at one revision, as one get. */
     public BufferRequest txn() {
         require(state == State.EMPTY, "txn() must come first");
-        request.body.writer().beginTxn();
+        writer().beginTxn();
         return enter(State.COMPARING);
     }
 
@@ -172,7 +174,7 @@ public final class BufferRequest {
             int valueOffset,
             int valueLength) {
         beginCompare(CompareTarget.VALUE, key, offset, length, relation, 0);
-        request.body.writer().field(value, valueOffset, valueLength);
+        writer().field(value, valueOffset, valueLength);
         return enter(State.COMPARING);
     }
 
@@ -185,9 +187,9 @@ public final class BufferRequest {
     /** Sends the request without blocking. {@link BufferClient#poll} reports its end exactly once, with this token. */
     public void send(long token) {
         if (require(state != State.EMPTY, "the request has no operation") != State.COMPLETE) {
-            request.body.writer().endTxn(0, compareCount, successCount, failureCount);
+            writer().endTxn(0, compareCount, successCount, failureCount);
         }
-        Request sent = request;
+        Request sent = Objects.requireNonNull(request);
         request = null;
         sent.body.seal();
         owner.send(sent, token, timeoutNs);
@@ -196,7 +198,7 @@ public final class BufferRequest {
     private BufferRequest compare(
             CompareTarget target, DirectBuffer key, int offset, int length, Relation relation, long number) {
         beginCompare(target, key, offset, length, relation, number);
-        request.body.writer().field(Bytes.EMPTY);
+        writer().field(Bytes.EMPTY);
         return enter(State.COMPARING);
     }
 
@@ -204,9 +206,9 @@ public final class BufferRequest {
             CompareTarget target, DirectBuffer key, int offset, int length, Relation relation, long number) {
         require(state == State.COMPARING, "comparisons come after txn(), and before the operations");
         compareCount++;
-        request.body.writer().beginCompare(target, relation.result(), number);
-        request.body.writer().key(key, offset, length, KeyRange.ONE);
-        request.body.writer().field(Bytes.EMPTY);
+        writer().beginCompare(target, relation.result(), number);
+        writer().key(key, offset, length, KeyRange.ONE);
+        writer().field(Bytes.EMPTY);
     }
 
     /** Returns the state after the operation. */
@@ -229,6 +231,10 @@ public final class BufferRequest {
                     before == State.UNCLAIMED ? "the request was sent or has failed: call tryClaim() again" : rule);
         }
         return before;
+    }
+
+    private OperationWriter writer() {
+        return Objects.requireNonNull(request).body.writer();
     }
 
     private BufferRequest enter(State next) {

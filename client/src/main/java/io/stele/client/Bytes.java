@@ -3,6 +3,7 @@ package io.stele.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** An immutable byte string: a key or a value. Ordered as the server orders keys: byte by byte, unsigned. */
 public final class Bytes implements Comparable<Bytes> {
@@ -100,7 +101,7 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
         return other instanceof Bytes that && Arrays.equals(bytes, that.bytes);
     }
 

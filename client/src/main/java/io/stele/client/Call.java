@@ -4,15 +4,18 @@ import io.stele.client.Request.Trait;
 import io.stele.protocol.MalformedMessageException;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.TimingsFlag;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** The future of one {@link Request}. A subclass turns the reply into a result. */
 abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
     /** Null once it has started, because the request is reused after its end. */
-    Request request;
+    private @Nullable Request request;
 
     /** The thread that is starting the request; null afterwards. */
+    @Nullable
     Thread starter;
 
     private final SteleClient client;
@@ -25,7 +28,7 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
 
     Call(SteleClient client, byte[] frame, boolean isWrite) {
         this(client.requests.take());
-        request.body.wrap(frame, isWrite);
+        request().body.wrap(frame, isWrite);
     }
 
     /** A call whose reply is decoded in one step. */
@@ -41,9 +44,14 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
 
     /** Returns the request, to start it. */
     final Request detach() {
-        Request detached = request;
+        Request detached = request();
         request = null;
         return detached;
+    }
+
+    /** Only until it has started. */
+    final Request request() {
+        return Objects.requireNonNull(request);
     }
 
     /** Decodes a complete reply. The sequence is positioned on its first message. */
@@ -100,7 +108,7 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
         finish(failed, null, cause);
     }
 
-    private void finish(Request ended, T result, SteleException failure) {
+    private void finish(Request ended, @Nullable T result, @Nullable SteleException failure) {
         charge(ended.charge.account(), ended.charge.replyBytes());
         settle(result, failure, ended.deadline.atNs());
         if (ended.is(Trait.INTERNAL)

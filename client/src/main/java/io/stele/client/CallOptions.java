@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the calls of one view, such as {@link KvClient#withTimeout}, do differently from the client's settings.
@@ -8,7 +9,7 @@ import java.time.Duration;
  * @param timeoutNs 0 for the client's request timeout
  * @param tracer null for the client's tracer
  */
-record CallOptions(long timeoutNs, RequestTracer tracer) {
+record CallOptions(long timeoutNs, @Nullable RequestTracer tracer) {
     static final CallOptions DEFAULT = new CallOptions(0, null);
 
     /** A hundred years. Differences of deadlines must not overflow. */

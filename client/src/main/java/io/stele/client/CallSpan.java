@@ -1,15 +1,16 @@
 package io.stele.client;
 
 import io.stele.protocol.TraceParent;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The span of a call. It keeps a failing tracer from failing the call or a network thread.
  *
  * @param parent what the server continues; null if the tracer has named no valid span
  */
-record CallSpan(RequestTracer.Span span, TraceParent parent) {
+record CallSpan(RequestTracer.Span span, @Nullable TraceParent parent) {
     /** Returns null if the call is not traced. */
-    static CallSpan start(RequestTracer tracer, String operation) {
+    static @Nullable CallSpan start(RequestTracer tracer, String operation) {
         RequestTracer.Span span = null;
         TraceParent parent = null;
         try {
@@ -30,7 +31,7 @@ record CallSpan(RequestTracer.Span span, TraceParent parent) {
         }
     }
 
-    void end(SteleException failure) {
+    void end(@Nullable SteleException failure) {
         try {
             span.end(failure);
         } catch (RuntimeException | Error e) {

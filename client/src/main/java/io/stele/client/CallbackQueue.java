@@ -1,11 +1,13 @@
 package io.stele.client;
 
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a client's callbacks one at a time and in order, away from the network threads.
@@ -50,10 +52,10 @@ final class CallbackQueue {
 
     /** One thread's right to take tasks from the queue. */
     private final class Worker implements Runnable {
-        volatile Thread thread;
+        volatile @Nullable Thread thread;
 
         /** The thread that runs application code: the worker's own, or one in {@link #runInTurn}. */
-        volatile Thread holder;
+        volatile @Nullable Thread holder;
 
         volatile boolean mayAwaitQueue;
         boolean isParked;
@@ -99,10 +101,10 @@ final class CallbackQueue {
     private long nextWarningNs = System.nanoTime();
 
     /** Null until the client has it. */
-    private volatile Connector connector;
+    private volatile @Nullable Connector connector;
 
     // Written under the lock:
-    private volatile Worker worker;
+    private volatile @Nullable Worker worker;
     private volatile boolean isBusy;
     private volatile boolean isLate;
 
@@ -157,7 +159,7 @@ final class CallbackQueue {
                 start();
             }
         } catch (OutOfMemoryError e) { // no thread could be started
-            connector.schedule(flush, TICK_NS);
+            Objects.requireNonNull(connector).schedule(flush, TICK_NS);
         }
     }
 
@@ -197,14 +199,14 @@ final class CallbackQueue {
     }
 
     private void lend(Thread borrower, CompletableFuture<Void> granted, CompletableFuture<Void> finished) {
-        Worker lender = worker;
-        boolean isCurrent = hasTurn(lender);
-        if (isCurrent) {
+        Worker current = worker;
+        Worker lender = hasTurn(current) ? current : null;
+        if (lender != null) {
             lender.holder = borrower;
         }
         granted.complete(null);
         finished.join();
-        if (isCurrent) {
+        if (lender != null) {
             lender.holder = lender.thread;
         }
     }
@@ -214,14 +216,14 @@ final class CallbackQueue {
         return hasTurn(worker);
     }
 
-    private static boolean hasTurn(Worker current) {
+    private static boolean hasTurn(@Nullable Worker current) {
         return current != null && Thread.currentThread().equals(current.holder);
     }
 
     /** If a callback is the caller, notes whether a future that it waits for from now on may depend on the queue. */
     void mayAwaitQueue(boolean value) {
         Worker current = worker;
-        if (hasTurn(current) && current.mayAwaitQueue != value) {
+        if (current != null && hasTurn(current) && current.mayAwaitQueue != value) {
             current.mayAwaitQueue = value;
         }
     }
@@ -243,7 +245,7 @@ final class CallbackQueue {
     }
 
     /** Returns null when the worker should end. */
-    private Task next(Worker self) {
+    private @Nullable Task next(Worker self) {
         if (self.mayAwaitQueue) {
             self.mayAwaitQueue = false;
         }
@@ -284,9 +286,9 @@ final class CallbackQueue {
     }
 
     /** Returns the thread of a blocked callback to warn about, or null. */
-    private Thread check(int ticks, long nowNs) {
+    private @Nullable Thread check(int ticks, long nowNs) {
         Thread holder = worker == null ? null : worker.holder;
-        boolean isRunning = holder != null && worker.isRunning;
+        boolean isRunning = holder != null && Objects.requireNonNull(worker).isRunning;
         boolean isStalled = isRunning && ticks >= STALL_TICKS;
         isLate = isStalled || (!queue.isEmpty() && nowNs - queue.peek().deadlineNs() > 0);
         boolean isOverdue = false;
@@ -296,7 +298,7 @@ final class CallbackQueue {
                 isOverdue |= isStalled && nowNs - task.deadlineNs() > 0;
             }
         }
-        boolean awaitsQueue = isRunning && !queue.isEmpty() && awaitsQueue(holder);
+        boolean awaitsQueue = isRunning && !queue.isEmpty() && awaitsQueue(Objects.requireNonNull(holder));
         if ((isOverdue || awaitsQueue) && replacedCount < THREADS_MAX) {
             startWorker();
             replacedCount++;
@@ -312,7 +314,7 @@ final class CallbackQueue {
     private boolean awaitsQueue(Thread thread) {
         Object wait = LockSupport.getBlocker(thread);
         return (wait instanceof CompletableFuture.AsynchronousCompletionTask || wait instanceof ReplyFuture<?>)
-                && worker.mayAwaitQueue
+                && Objects.requireNonNull(worker).mayAwaitQueue
                 && wait.equals(LockSupport.getBlocker(thread));
     }
 

@@ -1,9 +1,11 @@
 package io.stele.client;
 
 import io.stele.client.Request.Trait;
+import io.stele.client.internal.Initializer;
 import io.stele.client.internal.Scheduler;
 import io.stele.protocol.codec.ErrorCode;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Delivers a client's results and notifications to application code, on the threads its settings ask for. */
 final class Callbacks implements Executor {
@@ -27,7 +30,7 @@ final class Callbacks implements Executor {
     /** Whether the threads are the {@link CallbackThreads}, which the queue may park. */
     private final boolean hasOwnThreads;
 
-    private final Executor executor;
+    private final @Nullable Executor executor;
     private final boolean isDirect;
     private final long timeoutNs;
     private final List<Consumer<ConnectionState>> connectionListeners;
@@ -44,7 +47,7 @@ final class Callbacks implements Executor {
     Callbacks(ClientContext context) {
         scheduler = context.scheduler;
         hasOwnThreads = context.threads == null;
-        threads = hasOwnThreads ? CallbackThreads.forNewClient() : context.threads;
+        threads = hasOwnThreads ? CallbackThreads.forNewClient() : Objects.requireNonNull(context.threads);
         queue = new CallbackQueue(threads);
         stateChanges = new SerialExecutor(task -> threads.execute(() -> forward(task)));
         executor = context.callbackExecutor;
@@ -56,6 +59,7 @@ final class Callbacks implements Executor {
     }
 
     /** Call before the first request. */
+    @Initializer
     void attach(Connector connector, Dispatcher dispatcher) {
         reports = dispatcher.budget.newAccount(this);
         queue.attach(connector);
@@ -157,7 +161,7 @@ final class Callbacks implements Executor {
     }
 
     /** Beyond their share of the memory, listeners miss requests, because no caller waits for them. */
-    void onFinished(Request request, SteleException failure) {
+    void onFinished(Request request, @Nullable SteleException failure) {
         if (requestListeners.isEmpty() || request.is(Trait.UNREPORTED)) {
             return;
         }

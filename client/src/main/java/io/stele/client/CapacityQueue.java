@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.collections.LongArrayQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests that cannot be sent yet, in order of arrival. Their bytes count against the {@link ClientMemory}, unless
@@ -106,6 +108,7 @@ final class CapacityQueue {
     }
 
     /** The limit that a new request would meet; null if there is none. A closed client fails a request at once. */
+    @Nullable
     Reason shortage() {
         synchronized (budget) {
             return dispatcher.isClosed ? null : budget.shortage(arrivals.size() + waiters.size(), arrivalBytes);
@@ -192,7 +195,9 @@ final class CapacityQueue {
     private boolean mustHold(Request request) {
         boolean mayWait = request.mayWaitForConsumer()
                 || (request.is(Trait.BEHIND) && !request.receiver().isAwaited());
-        return mayWait && !dispatcher.isClosed && request.charge.account().isFull();
+        return mayWait
+                && !dispatcher.isClosed
+                && Objects.requireNonNull(request.charge.account()).isFull();
     }
 
     private boolean tryAdmit(Request request) {
@@ -235,7 +240,7 @@ final class CapacityQueue {
     }
 
     /** The latch is null unless the calling thread is about to block. */
-    private void addArrival(Request request, CountDownLatch left) {
+    private void addArrival(Request request, @Nullable CountDownLatch left) {
         if (left == null) {
             budget.chargeQueued(request.body.footprint());
         } else {
@@ -376,11 +381,11 @@ final class CapacityQueue {
             waiter.run();
             return true;
         }
-        return serve(request, refusal, left);
+        return serve(Objects.requireNonNull(request), refusal, left);
     }
 
     /** Returns false if no connection takes the request. Its thread goes on only then, and so cannot overtake it. */
-    private boolean serve(Request request, Reason refusal, CountDownLatch left) {
+    private boolean serve(Request request, @Nullable Reason refusal, @Nullable CountDownLatch left) {
         boolean isServed = true;
         if (refusal != null) {
             dispatcher.expire(request, refusal);
@@ -399,7 +404,7 @@ final class CapacityQueue {
     }
 
     /** Null unless it is a waiter's turn, instead of that of the {@link #next} request. */
-    private Runnable pollWaiterAheadOf(Collection<Request> next) {
+    private @Nullable Runnable pollWaiterAheadOf(@Nullable Collection<Request> next) {
         if (waiters.isEmpty()) {
             return null;
         }
@@ -415,7 +420,7 @@ final class CapacityQueue {
     }
 
     /** Where the next request is; null if all wait for their consumers. */
-    private Collection<Request> next() {
+    private @Nullable Collection<Request> next() {
         if (!admitted.isEmpty()) {
             return admitted;
         }
@@ -448,7 +453,7 @@ final class CapacityQueue {
     }
 
     /** Returns the latch of a blocked thread, or null. */
-    private CountDownLatch onRemoved(Collection<Request> requests, Request request) {
+    private @Nullable CountDownLatch onRemoved(Collection<Request> requests, Request request) {
         resize(-1);
         arrivalBytes -= requests == arrivals ? request.body.length() : 0;
         CountDownLatch left = blocked.remove(request);
@@ -463,7 +468,7 @@ final class CapacityQueue {
      * request while those ahead of it succeed, as if the caller had waited for a semaphore. Nor does it run while the
      * request is held: the consumer would not see the failure any sooner than a result.
      */
-    private Reason refusal(Collection<Request> requests, Request request, long nowNs) {
+    private @Nullable Reason refusal(Collection<Request> requests, Request request, long nowNs) {
         if (hasProgressed) {
             hasProgressed = false;
             progressNs = nowNs;
@@ -471,7 +476,8 @@ final class CapacityQueue {
         boolean isHeld = requests != admitted && requests != arrivals;
         if (requests != admitted && !request.is(Trait.PRIORITY)) {
             boolean isPaused = isHeld
-                    && (dispatcher.isConnected() || request.charge.account().isFull());
+                    && (dispatcher.isConnected()
+                            || Objects.requireNonNull(request.charge.account()).isFull());
             request.deadline.onProgress(isPaused ? nowNs : progressNs);
         }
         if (!dispatcher.isClosed && !request.isOver(nowNs)) {

@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The settings of a {@link SteleClient}. Do not modify them after connecting. */
 public final class ClientContext {
@@ -52,24 +53,38 @@ public final class ClientContext {
     long answerTimeoutNs = Duration.ofMillis(500).toNanos();
     boolean hasAnswerTimeout;
     boolean connectLazily;
+
+    @Nullable
     Supplier<Credentials> credentials;
+
+    @Nullable
     Supplier<String> tokenSupplier;
+
+    @Nullable
     Executor callbackExecutor;
+
     boolean directCallbacks;
+
+    @Nullable
     RequestTracer tracer;
+
+    @Nullable
     ClientResources resources;
+
     Scheduler scheduler = new SystemScheduler();
 
     /** Creates what replaces the sockets, once for requests and once for each watch thread; null for sockets. */
+    @Nullable
     Supplier<Network> networks;
 
     /** Replaces the client's own threads for listeners and for closing; null outside a simulation. */
+    @Nullable
     Executor threads;
 
-    private ClientTls tls;
-    private Boolean isCluster;
-    private Boolean followLeader;
-    private Boolean spreadReads;
+    private @Nullable ClientTls tls;
+    private @Nullable Boolean isCluster;
+    private @Nullable Boolean followLeader;
+    private @Nullable Boolean spreadReads;
     private boolean isExactlyOnce = true;
 
     /** A server address. For a Unix domain socket, the host is the path and the port is -1. */
@@ -80,7 +95,7 @@ public final class ClientContext {
 
         /** Java 17 keeps the class of the last generated {@code equals} that has run, and with it the class loader. */
         @Override
-        public boolean equals(Object other) {
+        public boolean equals(@Nullable Object other) {
             return other instanceof Endpoint that && host.equals(that.host) && port == that.port && isTls == that.isTls;
         }
 
@@ -259,7 +274,7 @@ public final class ClientContext {
     }
 
     /** Null if no endpoint uses TLS. */
-    Dialer.Security loadTls() {
+    Dialer.@Nullable Security loadTls() {
         for (Endpoint endpoint : endpoints) {
             if (endpoint.isTls()) {
                 return (tls == null ? ClientTls.DEFAULT : tls).load();
@@ -406,7 +421,7 @@ public final class ClientContext {
     }
 
     /** The threads are shared with those of other clients for the same purpose, unless that is null. */
-    Connector newConnector(DialerContext sockets, String purpose, Consumer<Throwable> onFailure) {
+    Connector newConnector(DialerContext sockets, @Nullable String purpose, Consumer<Throwable> onFailure) {
         if (networks != null) {
             return new NetworkConnector(networks.get(), scheduler);
         }

@@ -7,7 +7,9 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts all that a client holds for its application, against {@link ClientContext#memoryMax}.
@@ -118,7 +120,7 @@ final class ClientMemory {
     /** What one request is charged. */
     static final class Charge {
         /** Null for one of the client's own requests. */
-        private Account account;
+        private @Nullable Account account;
 
         private boolean isInFlight;
         private long expectedBytes;
@@ -132,13 +134,14 @@ final class ClientMemory {
         private long droppedBytes;
 
         /** Starts over, for a request of this account or of none. */
-        void reset(Account payer) {
+        void reset(@Nullable Account payer) {
             account = payer;
             droppedBytes = 0;
             receivedBytes = 0;
             replyBytes = 0;
         }
 
+        @Nullable
         Account account() {
             return account;
         }
@@ -184,12 +187,13 @@ final class ClientMemory {
 
     synchronized void reclaim() {
         for (Reference<?> owner = collectedOwners.poll(); owner != null; owner = collectedOwners.poll()) {
-            Account account = accountsByOwner.remove(owner);
+            Account account = Objects.requireNonNull(accountsByOwner.remove(owner));
             account.add(-account.resultCount.get(), -account.replyBytes);
         }
     }
 
     /** The limit that a request behind so many others would meet; null if there is none. */
+    @Nullable
     Reason shortage(int aheadCount, long aheadBytes) {
         if (inFlightBytes + aheadBytes >= inFlightBytesMax) {
             return Reason.TOO_MANY_BYTES_IN_FLIGHT;
@@ -312,7 +316,7 @@ final class ClientMemory {
 
     private static void setReplyBytes(Charge charge, long bytes) {
         if (bytes != charge.replyBytes) {
-            charge.account.add(0, bytes - charge.replyBytes);
+            Objects.requireNonNull(charge.account).add(0, bytes - charge.replyBytes);
             charge.replyBytes = bytes;
         }
     }

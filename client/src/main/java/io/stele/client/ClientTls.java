@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /**
  * TLS settings of a client. Immutable: each {@code with} method returns a modified copy.
@@ -21,22 +22,22 @@ public final class ClientTls {
     /** Verifies servers against the JVM's trust store and presents no client certificate. */
     public static final ClientTls DEFAULT = new ClientTls(null, null, null, "", false, false, null);
 
-    private final Path caFile;
-    private final Path certFile;
-    private final Path keyFile;
+    private final @Nullable Path caFile;
+    private final @Nullable Path certFile;
+    private final @Nullable Path keyFile;
     private final String serverName;
     private final boolean skipsVerification;
     private final boolean isNative;
-    private final Supplier<SSLContext> contexts;
+    private final @Nullable Supplier<SSLContext> contexts;
 
     private ClientTls(
-            Path caFile,
-            Path certFile,
-            Path keyFile,
+            @Nullable Path caFile,
+            @Nullable Path certFile,
+            @Nullable Path keyFile,
             String serverName,
             boolean skipsVerification,
             boolean isNative,
-            Supplier<SSLContext> contexts) {
+            @Nullable Supplier<SSLContext> contexts) {
         this.contexts = contexts;
         this.isNative = isNative;
         this.caFile = caFile;
@@ -120,7 +121,8 @@ public final class ClientTls {
     }
 
     private SSLEngine newEngine(String host, int port) {
-        SSLEngine engine = contexts.get().createSSLEngine(serverName.isEmpty() ? host : serverName, port);
+        SSLEngine engine =
+                Objects.requireNonNull(contexts).get().createSSLEngine(serverName.isEmpty() ? host : serverName, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");

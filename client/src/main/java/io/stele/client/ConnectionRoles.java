@@ -3,6 +3,7 @@ package io.stele.client;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of a {@link ConnectionSlot}'s connections. Each has one {@link Role}. At most one is
@@ -54,18 +55,20 @@ final class ConnectionRoles {
     private volatile Map<MemberConnection, Role> roles = new LinkedHashMap<>();
 
     /** Saves each request the search. */
-    private volatile MemberConnection current;
+    private volatile @Nullable MemberConnection current;
 
-    Role of(MemberConnection connection) {
+    Role of(@Nullable MemberConnection connection) {
         return roles.getOrDefault(connection, Role.NONE);
     }
 
     /** Null if there is none. */
+    @Nullable
     MemberConnection current() {
         return current;
     }
 
     /** Null if there is none. */
+    @Nullable
     MemberConnection spare() {
         return with(Role.SPARE).stream().findFirst().orElse(null);
     }

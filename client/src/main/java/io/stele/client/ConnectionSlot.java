@@ -2,7 +2,9 @@ package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.ConnectionRoles.Role;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one of the client's connections for requests open, and chooses its member.
@@ -35,7 +37,7 @@ final class ConnectionSlot implements ConnectionOwner {
     private final Lateness lateness;
 
     /** Null if all reads use this slot's own connection. */
-    private final ReadRouter reads;
+    private final @Nullable ReadRouter reads;
 
     private boolean hasConnected;
     private boolean isClosed;
@@ -48,7 +50,7 @@ final class ConnectionSlot implements ConnectionOwner {
     private int followCount;
 
     /** The healthy connection that the current one has replaced, whose writes must not be overtaken; or null. */
-    private volatile MemberConnection previous;
+    private volatile @Nullable MemberConnection previous;
 
     ConnectionSlot(SteleClient client, Connector connector, int index) {
         this.client = client;
@@ -70,7 +72,9 @@ final class ConnectionSlot implements ConnectionOwner {
      */
     int send(Request request, MemberConnection current) {
         boolean isGet = request.body.isPointRead() && !request.is(Request.Trait.STREAMED);
-        return isGet && isDirect && current.confirmer() != null ? reads.send(request, current) : current.send(request);
+        return isGet && isDirect && current.hasConfirmer()
+                ? Objects.requireNonNull(reads).send(request, current)
+                : current.send(request);
     }
 
     /** Whether a new write has to wait, because it could overtake one that went through another member. */
@@ -84,11 +88,13 @@ final class ConnectionSlot implements ConnectionOwner {
     }
 
     /** The connection for new requests; null while there is none. */
+    @Nullable
     MemberConnection connection() {
         return roles.current();
     }
 
     /** The connection that the slot keeps while the leader changes; null while there is none. */
+    @Nullable
     MemberConnection homeConnection() {
         MemberConnection current = connection();
         MemberConnection spare = roles.spare();
@@ -191,7 +197,7 @@ final class ConnectionSlot implements ConnectionOwner {
             isReconnection = hasConnected;
             hasConnected = true;
             MemberConnection before = connection();
-            if (roles.of(before) != Role.UNANSWERED) {
+            if (before == null || roles.of(before) != Role.UNANSWERED) {
                 moveTo(opened);
             } else if (before.isUnanswered()) {
                 use(opened, false);
@@ -217,7 +223,7 @@ final class ConnectionSlot implements ConnectionOwner {
         boolean isSound = hasLastingConnection() && !lateness.isStuck(nanoTime());
         boolean keepsSpare = isSound && isDirect && roles.spare() == null && !context.alwaysFollowsLeader();
         use(next, isSound && roles.of(before) != Role.AT_LEADER);
-        if (keepsSpare && timeline().isCurrent(before.identity())) {
+        if (before != null && keepsSpare && timeline().isCurrent(before.identity())) {
             roles.assign(before, Role.SPARE);
         } else if (before != null) {
             before.retire();
@@ -261,7 +267,7 @@ final class ConnectionSlot implements ConnectionOwner {
         }
     }
 
-    private void announce(MemberConnection current) {
+    private void announce(@Nullable MemberConnection current) {
         if (current == null) {
             return;
         }
@@ -275,7 +281,7 @@ final class ConnectionSlot implements ConnectionOwner {
     }
 
     /** Gives up the connection. Returns the spare if that has taken its place, or null. */
-    private MemberConnection detach(MemberConnection lost) {
+    private @Nullable MemberConnection detach(MemberConnection lost) {
         boolean wasCurrent = lost == connection();
         MemberConnection substitute = wasCurrent && !isClosed ? roles.spare() : null;
         if (substitute != null) {
@@ -486,7 +492,7 @@ final class ConnectionSlot implements ConnectionOwner {
     }
 
     /** Goes to the leader if there is a reason to. Returns the spare if that is the leader's, or null. */
-    private synchronized MemberConnection follow() {
+    private synchronized @Nullable MemberConnection follow() {
         lateness.onLeader();
         MemberConnection current = connection();
         if (isClosed || current == null || !(isDirect || lateness.isStuck(nanoTime()))) {
@@ -566,7 +572,7 @@ final class ConnectionSlot implements ConnectionOwner {
     }
 
     private void returnTo(MemberConnection home) {
-        MemberConnection before = connection();
+        MemberConnection before = Objects.requireNonNull(connection());
         use(home, true);
         before.retire();
     }

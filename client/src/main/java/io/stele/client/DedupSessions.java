@@ -21,8 +21,10 @@ import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.IntArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions that number this client's writes, so that the cluster applies each once however often it is retried.
@@ -62,7 +64,7 @@ final class DedupSessions {
     /** The session and the slot that number one write. */
     static final class Numbering {
         /** Null while the write has no number. */
-        private DedupSession session;
+        private @Nullable DedupSession session;
 
         private int slot;
 
@@ -181,8 +183,9 @@ final class DedupSessions {
     /** The write will not be sent again, but may still be applied. */
     void doubt(Request request) {
         synchronized (this) {
-            if (!request.numbering.session.isLost) { // the cluster rejects every write of a lost session
-                doubtful.add(new Slot(request.numbering.session, request.numbering.slot));
+            DedupSession session = Objects.requireNonNull(request.numbering.session);
+            if (!session.isLost) { // the cluster rejects every write of a lost session
+                doubtful.add(new Slot(session, request.numbering.slot));
             }
             request.numbering.session = null;
             if (waiting.isEmpty() || request.is(Trait.FENCE)) {
@@ -201,9 +204,9 @@ final class DedupSessions {
             }
             for (Slot slot : doubtful) {
                 Call<?> fence = Call.of(client, client.writer().leaseRevoke(0), true, ReplyReader::leaseRevoke);
-                fence.request.mark(Trait.FENCE);
-                fence.request.mark(Trait.UNREPORTED);
-                number(fence.request, slot.session, slot.index);
+                fence.request().mark(Trait.FENCE);
+                fence.request().mark(Trait.UNREPORTED);
+                number(fence.request(), slot.session, slot.index);
                 fences.add(fence);
             }
             doubtful.clear();
@@ -214,7 +217,7 @@ final class DedupSessions {
         }
     }
 
-    private void onFenceEnded(Throwable failure) {
+    private void onFenceEnded(@Nullable Throwable failure) {
         boolean mustRepeat;
         synchronized (this) {
             fenceCount--;
@@ -250,7 +253,7 @@ final class DedupSessions {
     void lost(Request request) {
         boolean mustOpen;
         synchronized (this) {
-            request.numbering.session.isLost = true;
+            Objects.requireNonNull(request.numbering.session).isLost = true;
             sessions.remove(request.numbering.session);
             request.body.frame.putLong(SESSION_OFFSET, 0, LITTLE_ENDIAN); // it may be sent again without a number
             request.body.frame.putLong(SEQUENCE_OFFSET, 0, LITTLE_ENDIAN);
@@ -291,7 +294,7 @@ final class DedupSessions {
         var unused = client.startInternal(opening).whenComplete(this::opened);
     }
 
-    private void opened(OpenedSession opened, Throwable failure) {
+    private void opened(OpenedSession opened, @Nullable Throwable failure) {
         synchronized (this) {
             isOpening = false;
             if (failure == null) {

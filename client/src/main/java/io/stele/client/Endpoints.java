@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configured endpoints and, in cluster mode, those that the members advertise.
@@ -77,14 +78,14 @@ final class Endpoints {
     private volatile boolean prefersReplicas;
 
     /** Null if no configured endpoint uses TLS. */
-    private final Dialer.Security tls;
+    private final Dialer.@Nullable Security tls;
 
     /** Whether requests go to the endpoints by rank, and not in the order in which they were configured. */
     private final boolean ranksForRequests;
 
     private final long seed;
 
-    Endpoints(ClientContext context, Dialer.Security tls) {
+    Endpoints(ClientContext context, Dialer.@Nullable Security tls) {
         this.tls = tls;
 
         ranksForRequests = context.isCluster() && !context.alwaysFollowsLeader();
@@ -141,7 +142,7 @@ final class Endpoints {
     }
 
     /** The address is null if the endpoint is not a resolved name. */
-    synchronized void addressFailed(Endpoint endpoint, InetAddress address) {
+    synchronized void addressFailed(Endpoint endpoint, @Nullable InetAddress address) {
         Known known = find(endpoint);
         if (known != null && address != null) {
             known.failedAddresses.remove(address);
@@ -167,7 +168,7 @@ final class Endpoints {
      * failure is oldest. Without ranks, {@code turn} counts the attempts of one connection slot, to rotate among
      * equals. Null if all are being dialled.
      */
-    synchronized Endpoint next(int turn, boolean wantsLeader, List<Endpoint> dialled, long nowNs) {
+    synchronized @Nullable Endpoint next(int turn, boolean wantsLeader, List<Endpoint> dialled, long nowNs) {
         Endpoint leader = wantsLeader ? leader(nowNs) : null;
         if (leader != null && !dialled.contains(leader)) {
             return leader;
@@ -188,7 +189,7 @@ final class Endpoints {
      * The endpoint for watches: the next in rank after the one that they have lost, or for null the first. It skips
      * those that have failed the requests, unless the watches have tried in vain already.
      */
-    synchronized Endpoint forWatches(Endpoint lost, boolean skipsFailed) {
+    synchronized Endpoint forWatches(@Nullable Endpoint lost, boolean skipsFailed) {
         List<Known> order = ranked();
         Known left = find(lost);
         int first = left == null ? 0 : order.indexOf(left) + 1;
@@ -209,7 +210,7 @@ final class Endpoints {
     }
 
     /** The leader's endpoint, or null if it is unknown or has just failed. */
-    synchronized Endpoint leader(long nowNs) {
+    synchronized @Nullable Endpoint leader(long nowNs) {
         if (leaderId == 0) {
             return null;
         }
@@ -244,7 +245,7 @@ final class Endpoints {
     }
 
     /** Records a successful handshake with the member at this endpoint. */
-    synchronized void connected(Endpoint endpoint, InetAddress address, long memberId) {
+    synchronized void connected(Endpoint endpoint, @Nullable InetAddress address, long memberId) {
         Known known = find(endpoint);
         if (known != null) {
             known.memberId = memberId;
@@ -254,7 +255,7 @@ final class Endpoints {
     }
 
     /** Records that the endpoint is unreachable or cannot serve requests. */
-    synchronized void failed(Endpoint endpoint, InetAddress address, long nowNs) {
+    synchronized void failed(Endpoint endpoint, @Nullable InetAddress address, long nowNs) {
         addressFailed(endpoint, address);
         Known known = find(endpoint);
         if (known != null) {
@@ -343,7 +344,7 @@ final class Endpoints {
         }
     }
 
-    private Known find(Endpoint endpoint) {
+    private @Nullable Known find(@Nullable Endpoint endpoint) {
         for (Known known : all) {
             if (known.endpoint.equals(endpoint)) {
                 return known;

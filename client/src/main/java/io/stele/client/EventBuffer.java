@@ -1,8 +1,10 @@
 package io.stele.client;
 
 import io.stele.protocol.MessageSequence;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the encoded events of a {@link BufferWatch} from the watch thread to the polling one, in whole revisions.
@@ -39,14 +41,14 @@ final class EventBuffer implements WatchListener {
     /** The disconnections and reconnections that have not been polled. They alternate. */
     private volatile int connectionChangeCount;
 
-    private Watch paused;
+    private @Nullable Watch paused;
 
     /** Whether no poll has followed the pause yet. */
     private boolean isPauseNew;
 
     private boolean isClosed;
     private volatile boolean isReady;
-    private volatile WatchEnd end;
+    private volatile @Nullable WatchEnd end;
 
     EventBuffer(
             IntConsumer readiness,
@@ -146,13 +148,14 @@ final class EventBuffer implements WatchListener {
     }
 
     /** Null until the watch has ended. */
+    @Nullable
     WatchEnd end() {
         return end;
     }
 
     /** The {@link #end} as an exception. */
     SteleException failure() {
-        return end.toException();
+        return Objects.requireNonNull(end).toException();
     }
 
     /** The first revision of which {@link #take} has not returned all events. */

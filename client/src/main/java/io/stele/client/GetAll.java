@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One read of many keys at one revision, as read-only transactions. The first fixes the revision, and the others follow
@@ -30,7 +31,7 @@ final class GetAll {
     private final long deadlineNs;
 
     /** The thread of a blocking call, or null. */
-    private final Thread waiter;
+    private final @Nullable Thread waiter;
 
     GetAll(
             SteleClient client,

@@ -2,6 +2,7 @@ package io.stele.client;
 
 import io.stele.protocol.codec.SortOrder;
 import io.stele.protocol.codec.SortTarget;
+import org.jspecify.annotations.Nullable;
 
 /** Options of a get. Immutable: each {@code with} method returns a modified copy. */
 public final class GetOptions {
@@ -20,7 +21,7 @@ public final class GetOptions {
     private boolean keysOnly;
     private boolean countOnly;
     private boolean serializable;
-    private Bytes selector;
+    private @Nullable Bytes selector;
     private boolean skipsCount;
 
     private GetOptions() {}
@@ -181,6 +182,7 @@ public final class GetOptions {
     }
 
     /** Null without a selector. */
+    @Nullable
     Bytes selector() {
         return selector;
     }

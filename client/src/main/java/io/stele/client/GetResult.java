@@ -2,6 +2,7 @@ package io.stele.client;
 
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a get.
@@ -17,7 +18,7 @@ public record GetResult(Header header, List<KeyValue> pairs, long count, boolean
     }
 
     /** Like {@link #findFirst}, with null for no pair. */
-    public KeyValue first() {
+    public @Nullable KeyValue first() {
         return pairs.isEmpty() ? null : pairs.get(0);
     }
 }

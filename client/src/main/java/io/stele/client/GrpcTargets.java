@@ -10,6 +10,7 @@ import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the gRPC targets that jetcd accepts into endpoints. A target's authority is ignored. */
 final class GrpcTargets {
@@ -50,7 +51,7 @@ final class GrpcTargets {
     }
 
     /** A record is "priority weight port host.", where a lone dot says that there is no service. */
-    private static List<String> hosts(Attribute records) throws NamingException {
+    private static List<String> hosts(@Nullable Attribute records) throws NamingException {
         List<String> hosts = new ArrayList<>();
         for (int i = 0; records != null && i < records.size(); i++) {
             String[] fields = records.get(i).toString().split(" ", 4);

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Reads, writes and transactions. Futures fail with a {@link SteleException}. */
 public sealed class KvClient permits NamespacedKv {
@@ -73,7 +74,7 @@ public sealed class KvClient permits NamespacedKv {
         return Bytes.EMPTY;
     }
 
-    <R> CompletableFuture<R> update(Bytes key, Function<KeyValue, Update.Change<R>> function) {
+    <R> CompletableFuture<R> update(Bytes key, Function<@Nullable KeyValue, Update.Change<R>> function) {
         return new Update<>(client, this, client.resolve(callOptions), key, function).start();
     }
 
@@ -87,7 +88,7 @@ public sealed class KvClient permits NamespacedKv {
     }
 
     private <R> CompletableFuture<R> start(Call<R> call) {
-        Request request = call.request;
+        Request request = call.request();
         request.body.seal();
         if (timed) {
             request.body.askForTimings();
@@ -187,7 +188,7 @@ public sealed class KvClient permits NamespacedKv {
         Request request = client.requests.take();
         request.body.writer().get(key, options);
         Call<R> call = new Call<>(request) {
-            private List<KeyValue> pairs;
+            private @Nullable List<KeyValue> pairs;
 
             @Override
             void chunk(ReplyReader reader, MessageSequence reply) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Asks the member of a {@link ConnectionSlot} for the members and their leader, which also shows that it is alive. */
 final class LeaderLookups {
@@ -24,7 +25,7 @@ final class LeaderLookups {
     private final HeapBuffer request = new HeapBuffer(new RequestWriter().memberList(false));
 
     /** The connection with a lookup in progress, or null. */
-    private MemberConnection asked;
+    private @Nullable MemberConnection asked;
 
     private volatile long startedNs;
 
@@ -39,7 +40,7 @@ final class LeaderLookups {
     }
 
     /** Starts a lookup if this is the slot's connection, and none is in progress. */
-    void start(MemberConnection connection) {
+    void start(@Nullable MemberConnection connection) {
         synchronized (this) {
             if (!client.context.isCluster()
                     || connection == null

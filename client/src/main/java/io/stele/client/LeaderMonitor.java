@@ -45,7 +45,7 @@ final class LeaderMonitor {
 
     private void poll() {
         Call<Long> call = Call.of(client, client.writer().memberList(false), false, ReplyReader::leaderId);
-        call.request.mark(Trait.UNREPORTED);
+        call.request().mark(Trait.UNREPORTED);
         var unused = client.startInternal(call, timeoutNs).whenComplete((leaderId, failure) -> {
             // A member that rejects the credentials says nothing about its leader, and requests report that themselves.
             hasLeader = failure == null ? leaderId != 0 : !(failure instanceof SteleException e && e.isTransient());

@@ -62,14 +62,14 @@ public sealed class LeaseClient permits NamespacedLease {
     private Call<LeaseKeepAliveResult> keepAliveCall(long leaseId) {
         byte[] request = client.writer().leaseKeepAlive(leaseId);
         Call<LeaseKeepAliveResult> call = Call.of(client, request, false, ReplyReader::leaseKeepAlive);
-        call.request.mark(Trait.PRIORITY);
+        call.request().mark(Trait.PRIORITY);
         return call;
     }
 
     /** Renews a lease without blocking the timer thread. A reply that takes longer than the TTL would prove nothing. */
     CompletableFuture<LeaseKeepAliveResult> renew(long leaseId, long ttlNs) {
         Call<LeaseKeepAliveResult> call = keepAliveCall(leaseId);
-        call.request.mark(Trait.RENEWAL);
+        call.request().mark(Trait.RENEWAL);
         return client.startInternal(call, Math.min(ttlNs, client.context.requestTimeoutNs));
     }
 

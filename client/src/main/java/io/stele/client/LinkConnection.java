@@ -3,6 +3,7 @@ package io.stele.client;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.client.internal.EventLoop;
+import io.stele.client.internal.Initializer;
 import io.stele.client.internal.Network;
 import io.stele.client.internal.Scheduler;
 import io.stele.protocol.HeapBuffer;
@@ -13,6 +14,7 @@ import io.stele.transport.dial.ServerConnection;
 import io.stele.transport.dial.ServerHandler;
 import io.stele.transport.dial.ServerIdentity;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Gives a {@link Network.Link} the behaviour that the handlers of sockets expect. */
 final class LinkConnection implements ServerConnection, Network.Receiver {
@@ -31,7 +33,7 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
         this.isEtcd = isEtcd;
     }
 
-    static boolean isEtcd(ServerConnection connection) {
+    static boolean isEtcd(@Nullable ServerConnection connection) {
         return connection instanceof LinkConnection linked && linked.isEtcd;
     }
 
@@ -46,6 +48,7 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
     }
 
     @Override
+    @Initializer
     public void onOpen(Network.Link opened, Network.Server server) {
         link = opened;
         handler.onConnected(this, identityOf(server));
@@ -124,7 +127,7 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
             long correlationId,
             long timeoutNs,
             long spentNs,
-            TraceParent parent) {
+            @Nullable TraceParent parent) {
         if (isClosed) {
             return SendResult.CLOSED;
         }
@@ -135,7 +138,7 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
         return SendResult.QUEUED;
     }
 
-    private void write(byte[] frame, long correlationId, TraceParent parent) {
+    private void write(byte[] frame, long correlationId, @Nullable TraceParent parent) {
         if (isClosed) {
             handler.onUnsent(correlationId);
             return;

@@ -5,13 +5,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Obtains auth tokens from the application's supplier of tokens or credentials, which may block or throw. */
 final class Logins {
     private Logins() {}
 
     /** Returns the source of an {@link Authenticator}; null if the client has no credentials. */
-    static Supplier<CompletableFuture<String>> source(SteleClient client, ClientContext context) {
+    static @Nullable Supplier<CompletableFuture<String>> source(SteleClient client, ClientContext context) {
         Supplier<String> tokens = context.tokenSupplier;
         Supplier<Credentials> credentials = context.credentials;
         long timeoutNs = context.requestTimeoutNs;

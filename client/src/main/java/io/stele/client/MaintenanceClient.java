@@ -104,7 +104,7 @@ public final class MaintenanceClient {
                 return new SnapshotResult(reader.snapshotHeader(reply), length);
             }
         };
-        call.request.mark(Request.Trait.STREAMED);
+        call.request().mark(Request.Trait.STREAMED);
         return streams.start(call, callOptions);
     }
 

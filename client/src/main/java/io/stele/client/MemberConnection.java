@@ -2,6 +2,7 @@ package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.Request.Trait;
+import io.stele.client.internal.Initializer;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
 import io.stele.protocol.ReplySplitter;
@@ -19,8 +20,10 @@ import io.stele.transport.dial.ServerHandler;
 import io.stele.transport.dial.ServerIdentity;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One connection to a server: it sends requests, and passes each reply to its handler. {@link PendingRequests} has
@@ -48,14 +51,14 @@ final class MemberConnection implements ServerHandler {
 
     private volatile ServerIdentity identity;
     private ConnectionToken credentials;
-    private volatile InetAddress address;
+    private volatile @Nullable InetAddress address;
     private volatile ConnectionOwner owner;
 
     /** When the dial began, or its handshake last made progress. */
     private volatile long progressNs;
 
     /** Null unless the client may confirm the gets on this connection. */
-    private ReadConfirmer confirmer;
+    private @Nullable ReadConfirmer confirmer;
 
     /** As measured by probes; 0 before the first. */
     private volatile long roundTripNs;
@@ -145,6 +148,7 @@ final class MemberConnection implements ServerHandler {
     }
 
     /** The chosen address of the endpoint's name; null if it has no name. */
+    @Nullable
     InetAddress address() {
         return address;
     }
@@ -168,8 +172,12 @@ final class MemberConnection implements ServerHandler {
         confirmer = value;
     }
 
+    boolean hasConfirmer() {
+        return confirmer != null;
+    }
+
     ReadConfirmer confirmer() {
-        return confirmer;
+        return Objects.requireNonNull(confirmer);
     }
 
     long roundTripNs() {
@@ -259,7 +267,8 @@ final class MemberConnection implements ServerHandler {
         return send(request, 0, request.capacity(), pendings.takeReserved(handler), null);
     }
 
-    private int send(DirectBuffer request, int offset, int length, Pending pending, TraceParent parent) {
+    private int send(
+            DirectBuffer request, int offset, int length, @Nullable Pending pending, @Nullable TraceParent parent) {
         if (pending == null) {
             return SendResult.BACK_PRESSURED;
         }
@@ -280,7 +289,7 @@ final class MemberConnection implements ServerHandler {
     }
 
     /** The connection's own questions have no caller, and so leave its timeout as it is. */
-    private int transmit(DirectBuffer request, int offset, int length, Pending pending, TraceParent parent) {
+    private int transmit(DirectBuffer request, int offset, int length, Pending pending, @Nullable TraceParent parent) {
         if (pending.isProbe() || pending.kind == Pending.Kind.RESERVED) {
             return connection.send(request, offset, length, pending.correlationId);
         }
@@ -397,6 +406,7 @@ final class MemberConnection implements ServerHandler {
     }
 
     @Override
+    @Initializer
     public void onConnected(ServerConnection value, ServerIdentity server) {
         handshakeNs = nanoTime() - dialledNs;
         connection = value;
@@ -422,7 +432,7 @@ final class MemberConnection implements ServerHandler {
         if (CarriedWatches.owns(correlationId)) {
             return;
         }
-        Pending pending = pendings.slot(correlationId);
+        Pending pending = Objects.requireNonNull(pendings.slot(correlationId));
         assert pending.correlationId == correlationId;
         pendings.onSent(pending, sendingNs);
         if (confirmer != null && confirmer.equals(pending.handler)) {
@@ -506,7 +516,7 @@ final class MemberConnection implements ServerHandler {
     }
 
     void deliver(Pending pending, DirectBuffer buffer, int offset, int length) {
-        ReplyHandler handler = pending.handler;
+        ReplyHandler handler = Objects.requireNonNull(pending.handler);
         long token = pending.token;
         long correlationId = pending.correlationId;
         boolean isRaw = !pending.isProbe() && !(handler instanceof Request);
@@ -531,7 +541,7 @@ final class MemberConnection implements ServerHandler {
     }
 
     private void deliverError(Pending pending, boolean isRaw, DirectBuffer buffer, int offset) {
-        ReplyHandler handler = pending.handler;
+        ReplyHandler handler = Objects.requireNonNull(pending.handler);
         long token = pending.token;
         errorDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
         ErrorCode code = errorDecoder.code();
@@ -620,8 +630,8 @@ final class MemberConnection implements ServerHandler {
         if (CarriedWatches.owns(correlationId)) {
             return;
         }
-        Pending pending = pendings.slot(correlationId);
-        ReplyHandler handler = pending.handler;
+        Pending pending = Objects.requireNonNull(pendings.slot(correlationId));
+        ReplyHandler handler = Objects.requireNonNull(pending.handler);
         long token = pending.token;
         pendings.release(pending);
         if (handler instanceof Request call) {
@@ -660,7 +670,7 @@ final class MemberConnection implements ServerHandler {
     }
 
     void fail(Pending pending, ErrorCode code, String text) {
-        ReplyHandler handler = pending.handler;
+        ReplyHandler handler = Objects.requireNonNull(pending.handler);
         long token = pending.token;
         Outcome outcome = pending.isWrite() && !isHeld(pending) ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
         if (handler instanceof Request call && code == ErrorCode.UNAVAILABLE) {

@@ -2,6 +2,7 @@ package io.stele.client;
 
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members of the cluster.
@@ -20,7 +21,7 @@ public record MemberListResult(Header header, List<Member> members, long changed
     }
 
     /** Like {@link #findChanged}, with null for no member. */
-    public Member changed() {
+    public @Nullable Member changed() {
         for (Member member : members) {
             if (member.id() == changedId) {
                 return member;

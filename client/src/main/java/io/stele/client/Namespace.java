@@ -85,17 +85,15 @@ record Namespace(Bytes prefix) {
         return txn((Op.Txn) op);
     }
 
-    /** Strips the prefix from a pair, which may be null. */
+    /** Strips the prefix from a pair. */
     KeyValue without(KeyValue pair) {
-        return pair == null
-                ? null
-                : new KeyValue(
-                        pair.key().from(prefix.length()),
-                        pair.value(),
-                        pair.createRevision(),
-                        pair.modRevision(),
-                        pair.version(),
-                        pair.lease());
+        return new KeyValue(
+                pair.key().from(prefix.length()),
+                pair.value(),
+                pair.createRevision(),
+                pair.modRevision(),
+                pair.version(),
+                pair.lease());
     }
 
     private List<KeyValue> without(List<KeyValue> pairs) {
@@ -105,7 +103,7 @@ record Namespace(Bytes prefix) {
     }
 
     PutResult without(PutResult result) {
-        return new PutResult(result.header(), without(result.previous()));
+        return new PutResult(result.header(), result.previous() == null ? null : without(result.previous()));
     }
 
     GetResult without(GetResult result) {

@@ -2,6 +2,7 @@ package io.stele.client;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A view of the keys under a prefix of another view. */
 final class NamespacedView implements ClientView {
@@ -69,7 +70,7 @@ final class NamespacedView implements ClientView {
 
     /** Views of the same keys are equal, so that a session's recipes recognize its keys through either. */
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
         return other instanceof NamespacedView view && whole.equals(view.whole) && namespace.equals(view.namespace);
     }
 
@@ -81,8 +82,8 @@ final class NamespacedView implements ClientView {
     private WatchEvents without(WatchEvents events) {
         List<WatchEvent> inner = new ArrayList<>(events.events().size());
         for (WatchEvent event : events.events()) {
-            inner.add(new WatchEvent(
-                    event.isDelete(), namespace.without(event.pair()), namespace.without(event.previous())));
+            KeyValue previous = event.previous() == null ? null : namespace.without(event.previous());
+            inner.add(new WatchEvent(event.isDelete(), namespace.without(event.pair()), previous));
         }
         return new WatchEvents(events.header(), inner, events.isFragment());
     }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the gets, puts, deletes and transactions of one {@link Request}, and notes what kind of request they make.
@@ -27,7 +28,7 @@ final class OperationWriter extends RequestEncoder<Void> {
     private final HeapBuffer view = new HeapBuffer(NO_BYTES);
 
     /** The end of the request, which is not copied while the request waits for capacity; or null. */
-    private Bytes deferredValue;
+    private @Nullable Bytes deferredValue;
 
     /** The namespace of a {@link BufferRequest}. The keys of a future's request have their prefix already. */
     private Bytes prefix = Bytes.EMPTY;
@@ -46,7 +47,7 @@ final class OperationWriter extends RequestEncoder<Void> {
     }
 
     @Override
-    protected Void request() {
+    protected @Nullable Void request() {
         return null;
     }
 
@@ -238,7 +239,7 @@ final class OperationWriter extends RequestEncoder<Void> {
         }
         range(key, offset, length, options.range(), options.end(Bytes.EMPTY));
         if (hasSelector) {
-            field(options.selector());
+            field(Objects.requireNonNull(options.selector()));
         }
     }
 

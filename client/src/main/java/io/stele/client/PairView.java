@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.KeyValueHandler.KeyValueView;
+import io.stele.client.internal.Initializer;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.KeyValueDecoder;
 import io.stele.protocol.codec.WatchEventDecoder;
@@ -30,6 +31,7 @@ final class PairView implements KeyValueView {
     }
 
     /** Moves to the next message, which must be a pair. */
+    @Initializer
     PairView next(MessageSequence messages) {
         messages.next(KeyValueDecoder.TEMPLATE_ID);
         messages.decode(pair);
@@ -52,6 +54,7 @@ final class PairView implements KeyValueView {
         keyLength = event.keyLength;
     }
 
+    @Initializer
     PairView wrap(WatchEventDecoder event) {
         buffer = event.buffer();
         createRevision = event.createRevision();

@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * One slot of a connection's {@link PendingRequests}. The caller takes it. Once the network thread has seen the
  * request, only that thread touches the slot, so a reply, a timeout and a lost connection cannot race.
@@ -15,10 +17,13 @@ final class Pending {
     }
 
     long correlationId;
-    Kind kind;
+    Kind kind = Kind.READ;
+
+    @Nullable
     ReplyHandler handler;
+
     long token;
-    Authenticator.Token authToken;
+    Authenticator.Token authToken = Authenticator.Token.NONE;
     int length;
     boolean isSent;
     boolean wasUsed;
@@ -34,6 +39,7 @@ final class Pending {
     /**
      * The last frame of such a result, while it is in {@link UnconfirmedResults}; null until the slot has needed it.
      */
+    @Nullable
     PooledBuffer result;
 
     int resultLength;

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.BitUtil;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The slots of the requests that await their replies on one connection.
@@ -48,7 +49,7 @@ final class PendingRequests {
     // ---- any thread
 
     /** Returns null if the connection is full. */
-    synchronized Pending take(boolean isWrite, boolean hasPriority, ReplyHandler handler, long token) {
+    synchronized @Nullable Pending take(boolean isWrite, boolean hasPriority, ReplyHandler handler, long token) {
         if (requestCount >= inFlightMax + (hasPriority ? RENEWALS_MAX : 0)) {
             return null;
         }
@@ -59,7 +60,7 @@ final class PendingRequests {
     }
 
     /** Probes and requests for a read index have as many slots again, so that they take none from the application. */
-    synchronized Pending takeForProbe(ReplyHandler handler, long token) {
+    synchronized @Nullable Pending takeForProbe(ReplyHandler handler, long token) {
         if (probeCount >= inFlightMax + RENEWALS_MAX) {
             return null;
         }
@@ -69,7 +70,7 @@ final class PendingRequests {
     }
 
     /** Returns null while the previous question is pending. */
-    synchronized Pending takeReserved(ReplyHandler handler) {
+    synchronized @Nullable Pending takeReserved(ReplyHandler handler) {
         return reserved.handler == null ? occupy(reserved, Kind.RESERVED, handler, 0) : null;
     }
 
@@ -129,6 +130,7 @@ final class PendingRequests {
     // ---- network thread
 
     /** The slot of this ID, which may have a later request by now; null if no request has had it. */
+    @Nullable
     Pending slot(long correlationId) {
         return slots[(int) correlationId & (slots.length - 1)];
     }

@@ -5,7 +5,9 @@ import io.stele.client.internal.Scheduler;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * While a {@link ConnectionSlot} is direct, keeps a connection for probes and gets open to each other member. It dials
@@ -46,7 +48,7 @@ final class ReadConnections {
             if (!known.containsKey(link.endpoint)) {
                 links.remove(link.endpoint);
                 link.drop();
-            } else if (link.isOpen && !isOtherMember(link.connection, main)) {
+            } else if (link.isOpen && !isOtherMember(Objects.requireNonNull(link.connection), main)) {
                 link.drop();
             }
         }
@@ -87,7 +89,7 @@ final class ReadConnections {
         /** The member that answered here last; 0 if none has. */
         private long memberId;
 
-        private MemberConnection connection;
+        private @Nullable MemberConnection connection;
         private boolean isOpen;
         private boolean isBackingOff;
         private int failureCount;
@@ -123,7 +125,7 @@ final class ReadConnections {
                 isOpen = true;
                 failureCount = 0;
                 publish();
-                if (main.confirmer() != null) {
+                if (main.hasConfirmer()) {
                     main.confirmer().probe(); // the next get can then rely on this member
                 }
             }
@@ -185,7 +187,7 @@ final class ReadConnections {
         void drop() {
             if (isOpen) {
 
-                connection.retire();
+                Objects.requireNonNull(connection).retire();
             }
             isOpen = false;
             connection = null;

@@ -40,7 +40,7 @@ final class ReadRouter {
 
     /** Call before the slot's new connection carries requests. */
     void onConnection(MemberConnection leader) {
-        if (!leader.isEtcd() && leader.confirmer() == null) {
+        if (!leader.isEtcd() && !leader.hasConfirmer()) {
             leader.confirmReadsWith(new ReadConfirmer(leader, connections));
         }
         revisionMin = 0;
@@ -94,7 +94,7 @@ final class ReadRouter {
         isSurveyDue.set(false);
         connections.update();
         MemberConnection leader = slot.connection();
-        if (leader != null && leader.confirmer() != null) {
+        if (leader != null && leader.hasConfirmer()) {
             revisionMin = nextRevisionMin;
             nextRevisionMin = leader.revision();
             leader.confirmer().probe();

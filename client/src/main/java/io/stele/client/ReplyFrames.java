@@ -4,14 +4,16 @@ import static io.stele.protocol.codec.MessageHeaderDecoder.ENCODED_LENGTH;
 
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.codec.ContinuationDecoder;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Joins the frames of one reply into one sequence of messages, without their Continuation headers. */
 final class ReplyFrames {
     private final RequestPool pool;
 
     /** Null until there is a frame to keep. */
-    private PooledBuffer memory;
+    private @Nullable PooledBuffer memory;
 
     private int length;
     private boolean isComplete;
@@ -38,14 +40,14 @@ final class ReplyFrames {
 
     void clear() {
         if (length > 0) {
-            memory.release();
+            Objects.requireNonNull(memory).release();
         }
         length = 0;
         isComplete = false;
     }
 
     DirectBuffer bytes() {
-        return memory.bytes;
+        return Objects.requireNonNull(memory).bytes;
     }
 
     int length() {

@@ -4,6 +4,7 @@ import io.stele.client.internal.GuardedFuture;
 import io.stele.client.internal.Signal;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A future whose dependent stages do not run on the network thread that produces its outcome.
@@ -33,16 +35,16 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     private final boolean followsHandler;
 
     private long deadlineNs;
-    private T value;
-    private Throwable failure;
+    private @Nullable T value;
+    private @Nullable Throwable failure;
 
     /** The account that is charged for the outcome until the stages begin; or null. */
-    private ClientMemory.Account account;
+    private ClientMemory.@Nullable Account account;
 
     private long replyBytes;
 
     /** The thread that has started the request; null for one of the client's own. */
-    private CallingThreads.Caller caller;
+    private CallingThreads.@Nullable Caller caller;
 
     /** Whether this future may be in the callback queue. */
     private volatile boolean isQueued;
@@ -51,10 +53,10 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     private volatile boolean hasOutcome;
 
     /** The blocked caller. When another thread takes it from here, it wakes and completes this future. */
-    private volatile Thread waiter;
+    private volatile @Nullable Thread waiter;
 
     /** What the waiter blocks on, if it belongs to a fork-join pool. */
-    private volatile Signal<Void> signal;
+    private volatile @Nullable Signal<Void> signal;
 
     /** Whether the blocked caller is the callback that the queue waits for. */
     private volatile boolean waiterHasTurn;
@@ -68,7 +70,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     }
 
     /** Stores the outcome without completing the future. Call it once. */
-    void settle(T result, Throwable cause, long requestDeadlineNs) {
+    void settle(@Nullable T result, @Nullable Throwable cause, long requestDeadlineNs) {
         value = result;
         failure = cause;
         deadlineNs = requestDeadlineNs;
@@ -96,17 +98,17 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     void onWait() {}
 
     /** Call before {@link #settle}. */
-    void charge(ClientMemory.Account payer, long bytes) {
+    void charge(ClientMemory.@Nullable Account payer, long bytes) {
         replyBytes = bytes;
         if (payer != null) {
-            caller.resultCount.incrementAndGet();
+            Objects.requireNonNull(caller).resultCount.incrementAndGet();
         }
         account = payer;
     }
 
     /** Whether the callbacks of all other results of the same thread have finished. */
     boolean isCallersOnlyResult() {
-        return account != null && caller.resultCount.get() == 1;
+        return account != null && Objects.requireNonNull(caller).resultCount.get() == 1;
     }
 
     void onQueued() {
@@ -153,7 +155,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         }
 
         if (payer != null) {
-            caller.resultCount.decrementAndGet();
+            Objects.requireNonNull(caller).resultCount.decrementAndGet();
         }
     }
 
@@ -277,7 +279,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     // The waiter is no dependent stage, which would be garbage. So each way to complete this future wakes it.
 
     @Override
-    public boolean complete(T result) {
+    public boolean complete(@Nullable T result) {
         return afterCompletion(super.complete(result));
     }
 

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.Initializer;
 import io.stele.protocol.MalformedMessageException;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.ReplyDecoder;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes replies into results. Each method expects the sequence at the reply's message, and leaves it after its parts.
@@ -69,6 +71,7 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
     }
 
     /** Returns the reply's messages, positioned on the first. */
+    @Initializer
     MessageSequence begin(ServerIdentity server, DirectBuffer buffer, int offset, int length) {
         identity = server;
         timings = Optional.empty();
@@ -103,7 +106,7 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
     }
 
     @Override
-    protected OpResult toPut(Head head, KeyValue previous) {
+    protected OpResult toPut(Head head, @Nullable KeyValue previous) {
         return new PutResult(header(head.revision(), head.raftTerm()), previous);
     }
 
@@ -127,7 +130,7 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
     }
 
     /** Decodes the last or only chunk. {@code earlier} holds the pairs of the earlier chunks, or is null. */
-    GetResult get(MessageSequence reply, List<KeyValue> earlier) {
+    GetResult get(MessageSequence reply, @Nullable List<KeyValue> earlier) {
         GetResult last = (GetResult) operation(reply, RangeReplyDecoder.TEMPLATE_ID);
         if (earlier == null) {
             return last;

@@ -11,8 +11,10 @@ import io.stele.protocol.codec.ErrorCode;
 import io.stele.protocol.codec.RangeReplyDecoder;
 import io.stele.protocol.codec.SnapshotReplyDecoder;
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One request, from its start to its end, which happens exactly once. Futures and the {@link BufferClient} differ only
@@ -75,11 +77,11 @@ final class Request implements ReplyHandler {
     /** Rises when the request ends, and again when it is reused. So it is odd for a request that has ended. */
     private final AtomicInteger use = new AtomicInteger();
 
-    private Receiver receiver;
-    private ReplyReader reader;
+    private @Nullable Receiver receiver;
+    private @Nullable ReplyReader reader;
 
     /** Null unless the call is traced. */
-    private CallSpan span;
+    private @Nullable CallSpan span;
 
     /** The highest revision that the client had seen when the call began. */
     private long seenRevision;
@@ -102,7 +104,7 @@ final class Request implements ReplyHandler {
     }
 
     /** The first timeout is 0 if the second applies. The tracer may be null. */
-    void begin(Receiver value, long ownTimeoutNs, long timeoutNs, RequestTracer tracer) {
+    void begin(Receiver value, long ownTimeoutNs, long timeoutNs, @Nullable RequestTracer tracer) {
         receiver = value;
         span = tracer == null || is(Trait.UNREPORTED) ? null : CallSpan.start(tracer, body.operation());
         threadId = Thread.currentThread().getId();
@@ -130,7 +132,7 @@ final class Request implements ReplyHandler {
     }
 
     Receiver receiver() {
-        return receiver;
+        return Objects.requireNonNull(receiver);
     }
 
     long threadId() {
@@ -145,6 +147,7 @@ final class Request implements ReplyHandler {
     }
 
     /** The trace context for the server; null without one, or if the server's frame limit leaves no space for it. */
+    @Nullable
     TraceParent traceParent() {
         boolean fits = body.length() <= attempts.server().frameLengthMax() - TracedFrame.CONTEXT_LENGTH;
         return span != null && fits ? span.parent() : null;
@@ -160,7 +163,7 @@ final class Request implements ReplyHandler {
 
     /** Whether the request has ended, or was cancelled. */
     boolean isSettled() {
-        return use.get() % 2 != 0 || receiver.isAbandoned();
+        return use.get() % 2 != 0 || receiver().isAbandoned();
     }
 
     /** Whether the request has timed out or was cancelled. */
@@ -183,7 +186,7 @@ final class Request implements ReplyHandler {
 
     /** Whether this is a read that can be held, or dropped and repeated, while its consumer is behind. */
     boolean mayWaitForConsumer() {
-        return !body.isWrite() && !is(Trait.PRIORITY) && !receiver.isAwaited();
+        return !body.isWrite() && !is(Trait.PRIORITY) && !receiver().isAwaited();
     }
 
     // ---- the reply
@@ -194,7 +197,7 @@ final class Request implements ReplyHandler {
         boolean fits = hasEnded || is(Trait.STREAMED) || client.dispatcher.budget.tryCharge(this, frameLength);
         if (!fits) {
             frames.clear();
-            receiver.restart();
+            receiver().restart();
         }
         return fits;
     }
@@ -242,7 +245,7 @@ final class Request implements ReplyHandler {
     private void receive(DirectBuffer buffer, int offset, int length, boolean isLast) {
         onRevision(ReplyFields.revision(buffer, offset));
         if (!isSettled()) {
-            receiver.onReply(this, buffer, offset, length, isLast);
+            receiver().onReply(this, buffer, offset, length, isLast);
         } else if (isLast) {
             drop(false, false);
         }
@@ -263,7 +266,7 @@ final class Request implements ReplyHandler {
     boolean restart() {
         frames.clear();
         client.dispatcher.budget.discardReply(charge);
-        return receiver.restart();
+        return receiver().restart();
     }
 
     // ---- the end
@@ -333,7 +336,7 @@ final class Request implements ReplyHandler {
         if (span != null) {
             span.end(cause);
         }
-        receiver.onFailure(this, cause);
+        receiver().onFailure(this, cause);
         client.callbacks().queue().flush(); // results are flushed once per batch of replies
     }
 

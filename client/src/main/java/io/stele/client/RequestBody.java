@@ -6,6 +6,8 @@ import io.stele.protocol.MessageTable;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.TimingsFlag;
 import io.stele.protocol.codec.CompareDecoder;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The bytes of a {@link Request}, and what kind of request they make. They are kept for retries. */
 final class RequestBody {
@@ -19,7 +21,7 @@ final class RequestBody {
     final HeapBuffer frame = new HeapBuffer(NO_BYTES);
 
     /** Null after {@link #shrink}. */
-    private OperationWriter writer;
+    private @Nullable OperationWriter writer;
 
     private int length;
     private boolean isWrite;
@@ -32,7 +34,7 @@ final class RequestBody {
     }
 
     OperationWriter writer() {
-        return writer;
+        return Objects.requireNonNull(writer);
     }
 
     /** Takes bytes that the {@link #writer} has not encoded. */
@@ -44,11 +46,12 @@ final class RequestBody {
 
     /** Takes what the {@link #writer} has encoded. */
     void seal() {
-        length = writer.seal(frame);
-        isWrite = writer.isWrite();
-        isPointRead = writer.isPointRead();
-        isSerializable = writer.isSerializable();
-        returnsPairs = writer.returnsPairs();
+        OperationWriter written = writer();
+        length = written.seal(frame);
+        isWrite = written.isWrite();
+        isPointRead = written.isPointRead();
+        isSerializable = written.isSerializable();
+        returnsPairs = written.returnsPairs();
     }
 
     /** Timings describe the leader's own confirmation too, so the client does not confirm a timed get. */

@@ -53,7 +53,7 @@ final class RequestPool {
         synchronized (this) {
             FreeArrays free = arrays.get();
             ArrayDeque<byte[]> same = free == null ? null : free.byLength.get(length);
-            if (same != null && !same.isEmpty()) {
+            if (free != null && same != null && !same.isEmpty()) {
                 free.bytes -= length;
                 return same.pop();
             }

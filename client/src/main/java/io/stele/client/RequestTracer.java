@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Connects the client to a tracing library. For Micrometer, use {@link io.stele.client.metrics.MicrometerObservations}.
  *
@@ -11,6 +13,7 @@ public interface RequestTracer {
     /** The span of one request. */
     interface Span {
         /** Returns the W3C {@code traceparent} header that names this span to the server, or null. */
+        @Nullable
         String traceparent();
 
         /**
@@ -18,7 +21,7 @@ public interface RequestTracer {
          *
          * @param failure null if the request has succeeded
          */
-        void end(SteleException failure);
+        void end(@Nullable SteleException failure);
     }
 
     /**
@@ -26,6 +29,7 @@ public interface RequestTracer {
      *
      * @param operation the request type, such as {@code Put}, {@code Range} or {@code Txn}
      */
+    @Nullable
     Span start(String operation);
 
     /**

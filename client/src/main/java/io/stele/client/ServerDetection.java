@@ -13,8 +13,10 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.ServiceConfigurationError;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens one connection in the protocol that the server speaks. Nothing is remembered between connections, because a
@@ -30,21 +32,22 @@ import org.agrona.DirectBuffer;
 final class ServerDetection implements ServerHandler {
     private final SocketConnector connector;
     private final Endpoint endpoint;
-    private final Dialer.Security tls;
+    private final Dialer.@Nullable Security tls;
     private final ServerHandler handler;
 
     /** The chosen address of a host name, which all steps use. */
-    private volatile InetAddress address;
+    private volatile @Nullable InetAddress address;
 
     /** The gRPC connection that awaits the third step, or null. */
-    private volatile Candidate candidate;
+    private volatile @Nullable Candidate candidate;
 
     private boolean isStele;
 
     /** Whether the last server that was dialled accepts connections, but does not know Stele's protocol. */
     private volatile boolean isRejected;
 
-    ServerDetection(SocketConnector connector, Endpoint endpoint, Dialer.Security tls, ServerHandler handler) {
+    ServerDetection(
+            SocketConnector connector, Endpoint endpoint, Dialer.@Nullable Security tls, ServerHandler handler) {
         this.connector = connector;
         this.endpoint = endpoint;
         this.tls = tls;
@@ -78,7 +81,7 @@ final class ServerDetection implements ServerHandler {
     public void onConnected(ServerConnection connection, ServerIdentity server) {
         isStele = true;
         if (candidate != null) {
-            candidate.loop.execute(candidate.link::close);
+            candidate.loop.execute(Objects.requireNonNull(candidate.link)::close);
         }
         handler.onConnected(connection, server);
     }
@@ -88,7 +91,7 @@ final class ServerDetection implements ServerHandler {
         if (isStele) {
             handler.onClosed(text);
         } else if (candidate != null) {
-            candidate.loop.execute(() -> candidate.decide(text));
+            candidate.loop.execute(() -> Objects.requireNonNull(candidate).decide(text));
         } else if (isRejected && !connector.isClosing()) {
             dialEtcd(text);
         } else {
@@ -117,7 +120,7 @@ final class ServerDetection implements ServerHandler {
         }
         // Watches keep their state on one thread. Requests may use any, and save two thread switches on gRPC's own.
         EventLoop loop = handler instanceof MemberConnection ? etcd : connector;
-        etcd.open(target, loop, new Candidate(loop, rejection));
+        etcd.open(Objects.requireNonNull(target), loop, new Candidate(loop, rejection));
     }
 
     private EtcdTransport.Target target() {
@@ -191,9 +194,9 @@ final class ServerDetection implements ServerHandler {
     private final class Candidate implements Network.Receiver {
         private final EventLoop loop;
         private final String rejection;
-        private Network.Link link;
-        private Network.Server server;
-        private LinkConnection accepted;
+        private Network.@Nullable Link link;
+        private Network.@Nullable Server server;
+        private @Nullable LinkConnection accepted;
         private boolean isClosed;
 
         Candidate(EventLoop loop, String rejection) {
@@ -216,21 +219,21 @@ final class ServerDetection implements ServerHandler {
         void decide(String text) {
             if (isRejected && !isClosed) {
                 accepted = new LinkConnection(loop, connector.context.scheduler, handler, true);
-                accepted.onOpen(link, server);
+                accepted.onOpen(Objects.requireNonNull(link), Objects.requireNonNull(server));
             } else {
-                link.close();
+                Objects.requireNonNull(link).close();
                 handler.onClosed(text);
             }
         }
 
         @Override
         public void onReply(DirectBuffer buffer, int offset, int length) {
-            accepted.onReply(buffer, offset, length);
+            Objects.requireNonNull(accepted).onReply(buffer, offset, length);
         }
 
         @Override
         public void onReceiving(long correlationId) {
-            accepted.onReceiving(correlationId);
+            Objects.requireNonNull(accepted).onReceiving(correlationId);
         }
 
         @Override

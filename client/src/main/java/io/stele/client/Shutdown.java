@@ -2,6 +2,7 @@ package io.stele.client;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Stops the network threads from a separate thread, so that {@code close()} returns even if a handler never does. */
 final class Shutdown {
@@ -12,12 +13,12 @@ final class Shutdown {
     private final Runnable task;
 
     /** Runs the task instead of a new thread, or null. */
-    private final Executor executor;
+    private final @Nullable Executor executor;
 
     private boolean isStarted;
-    private volatile Thread thread;
+    private volatile @Nullable Thread thread;
 
-    Shutdown(String name, Runnable task, Executor executor) {
+    Shutdown(String name, Runnable task, @Nullable Executor executor) {
         this.executor = executor;
         this.name = name;
         this.task = task;

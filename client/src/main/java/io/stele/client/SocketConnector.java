@@ -6,6 +6,7 @@ import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.ServerHandler;
 import java.util.ServiceLoader;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Connects over sockets: with Stele's own protocol, or with gRPC if the server turns out to be etcd. */
 final class SocketConnector implements Connector {
@@ -13,15 +14,16 @@ final class SocketConnector implements Connector {
     final ClientContext context;
 
     /** Null for the default settings. */
-    final ClientTls tlsSettings;
+    final @Nullable ClientTls tlsSettings;
 
     /** Null until a server has rejected Stele's protocol. */
-    private volatile EtcdTransport etcd;
+    private volatile @Nullable EtcdTransport etcd;
 
     private final Consumer<Throwable> onFailure;
     private volatile boolean isClosing;
 
-    SocketConnector(Dialer dialer, ClientContext context, ClientTls tlsSettings, Consumer<Throwable> onFailure) {
+    SocketConnector(
+            Dialer dialer, ClientContext context, @Nullable ClientTls tlsSettings, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
         this.dialer = dialer;
         this.context = context;
@@ -29,7 +31,7 @@ final class SocketConnector implements Connector {
     }
 
     @Override
-    public void open(Endpoint endpoint, Dialer.Security tls, ServerHandler handler) {
+    public void open(Endpoint endpoint, Dialer.@Nullable Security tls, ServerHandler handler) {
         new ServerDetection(this, endpoint, tls, handler).dialStele();
     }
 
@@ -48,7 +50,7 @@ final class SocketConnector implements Connector {
     }
 
     /** Returns null without {@code stele-client-etcd}. Only the dialer's threads call it, so never after closing. */
-    synchronized EtcdTransport etcd() {
+    synchronized @Nullable EtcdTransport etcd() {
         if (etcd == null) {
             etcd = ServiceLoader.load(EtcdTransport.class, EtcdTransport.class.getClassLoader())
                     .findFirst()

@@ -7,6 +7,7 @@ import io.stele.client.internal.Scheduler;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.transport.dial.DialerContext;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A thread-safe client of a Stele cluster. One instance per process is enough.
@@ -89,7 +91,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final Object streamsLock = new Object();
 
     /** Carries streamed ranges and snapshots, whose handlers may block its network thread. Created on first use. */
-    private volatile SteleClient streams;
+    private volatile @Nullable SteleClient streams;
 
     private volatile String lastFailure;
     private volatile boolean hasTlsFailed;
@@ -126,7 +128,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     /** With a parent, creates the parent's client for streams. */
-    private SteleClient(ClientContext context, SteleClient parent) {
+    private SteleClient(ClientContext context, @Nullable SteleClient parent) {
         this.context = context;
         requests = new RequestPool(this, context);
         traffic = new Traffic(context.scheduler.nanoTime());
@@ -134,12 +136,13 @@ public final class SteleClient implements ClientView, AutoCloseable {
         shutdown = new Shutdown("stele-client-close", this::end, context.threads);
         lastFailure = context.endpoints.get(0) + ": no answer in time";
         isForStreams = parent != null;
-        breakdown = isForStreams ? parent.breakdown : new Breakdown(this);
-        endpoints = isForStreams ? parent.endpoints : new Endpoints(context, context.loadTls());
-        callbacks = isForStreams ? parent.callbacks : new Callbacks(context);
-        authenticator =
-                isForStreams ? parent.authenticator : new Authenticator(Logins.source(this, context), this::findLeader);
-        timeline = isForStreams ? parent.timeline : new Timeline(this, this::onRestore);
+        breakdown = parent != null ? parent.breakdown : new Breakdown(this);
+        endpoints = parent != null ? parent.endpoints : new Endpoints(context, context.loadTls());
+        callbacks = parent != null ? parent.callbacks : new Callbacks(context);
+        authenticator = parent != null
+                ? parent.authenticator
+                : new Authenticator(Logins.source(this, context), this::findLeader);
+        timeline = parent != null ? parent.timeline : new Timeline(this, this::onRestore);
         leaderMonitor = new LeaderMonitor(this, context);
         connector = context.newConnector(
                 new DialerContext().loopCount(context.threadCount), isForStreams ? null : "requests", breakdown);
@@ -195,7 +198,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
                     hasTlsFailed ? ErrorCode.UNAUTHENTICATED : ErrorCode.UNAVAILABLE,
                     SteleException.Reason.CANNOT_CONNECT,
                     Outcome.NOT_APPLIED,
-                    e.getCause().getMessage());
+                    String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SteleException(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, "interrupted while connecting");
@@ -268,7 +271,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
      * that a stage of the future starts, or else the next one of the thread that has called this method. A turn that
      * stays unused lapses after one to two request timeouts.
      */
-    public CompletableFuture<Void> awaitCapacity() {
+    public CompletableFuture<@Nullable Void> awaitCapacity() {
         return dispatcher.callers.current().awaitCapacity();
     }
 
@@ -414,6 +417,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     /** The connection with which the watches belong; null if the requests have none. */
+    @Nullable
     MemberConnection homeConnection() {
         for (ConnectionSlot connectionSlot : connectionSlots) {
             MemberConnection home = connectionSlot.homeConnection();

@@ -134,6 +134,11 @@ public class SteleException extends RuntimeException {
                 : new SteleException(code, reason, outcome, message);
     }
 
+    @Override
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
+    }
+
     /** The kind of failure, named like the gRPC status that etcd would return. */
     public Status status() {
         return Status.of(code);

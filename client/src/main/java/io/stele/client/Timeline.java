@@ -3,7 +3,9 @@ package io.stele.client;
 import io.stele.client.Request.Trait;
 import io.stele.protocol.TimelineMark;
 import io.stele.transport.dial.ServerIdentity;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timeline that this client has seen, and the rule for when it has ended: <em>a member serves another timeline,
@@ -24,10 +26,10 @@ final class Timeline {
     private final Runnable onRestore;
 
     /** A server of the current timeline; null before the first connection. */
-    private ServerIdentity known;
+    private @Nullable ServerIdentity known;
 
     /** A server of the timeline before the last restore or recovery; or null. */
-    private ServerIdentity superseded;
+    private @Nullable ServerIdentity superseded;
 
     private volatile long highestRevision;
     private boolean isVerifying;
@@ -106,7 +108,7 @@ final class Timeline {
     }
 
     /** Returns the evidence for a restore, or null. */
-    private synchronized String adopt(ServerIdentity server) {
+    private synchronized @Nullable String adopt(ServerIdentity server) {
         if (known == null || known.timeline().isPending()) {
             highestRevision = isCurrent(server) ? highestRevision : 0;
             known = server;
@@ -129,15 +131,15 @@ final class Timeline {
     }
 
     /** A member with an earlier start only lags. */
-    private String evidenceOfJump(TimelineMark next) {
-        return next.startRevision() > known.timeline().startRevision()
+    private @Nullable String evidenceOfJump(TimelineMark next) {
+        return next.startRevision() > Objects.requireNonNull(known).timeline().startRevision()
                 ? "it gave up writes, and continued at revision " + next.startRevision()
                 : null;
     }
 
-    private String evidenceOfOtherOrigin(ServerIdentity server) {
+    private @Nullable String evidenceOfOtherOrigin(ServerIdentity server) {
         TimelineMark next = server.timeline();
-        if (server.clusterId() == known.clusterId()) {
+        if (server.clusterId() == Objects.requireNonNull(known).clusterId()) {
             return "its timeline changed from "
                     + Long.toHexString(known.timeline().originId()) + " to " + Long.toHexString(next.originId());
         }
@@ -170,14 +172,14 @@ final class Timeline {
                 client.writer().leaseTimeToLive(0, false),
                 false,
                 (reader, reply) -> reader.leaseTimeToLive(reply).header());
-        call.request.mark(Trait.UNREPORTED);
+        call.request().mark(Trait.UNREPORTED);
         var unused = client.startInternal(call).whenComplete((header, failure) -> {
             report(header == null ? null : compare(header.revision(), expected, count));
             finish(failure instanceof SteleException e && e.isTransient());
         });
     }
 
-    private synchronized String compare(long revision, long expected, long count) {
+    private synchronized @Nullable String compare(long revision, long expected, long count) {
         if (count != restoreCount || revision == 0 || revision >= expected) {
             return null;
         }
@@ -194,7 +196,7 @@ final class Timeline {
         }
     }
 
-    private void report(String evidence) {
+    private void report(@Nullable String evidence) {
         if (evidence != null) {
             onRestore.run();
             LOG.log(System.Logger.Level.WARNING, "{0}: {1}; watches end and leases are lost", RESTORED, evidence);

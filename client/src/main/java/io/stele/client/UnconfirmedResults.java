@@ -3,6 +3,7 @@ package io.stele.client;
 import io.stele.protocol.ReadConfirmation.Verdict;
 import io.stele.protocol.codec.ErrorCode;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 
 /**
@@ -64,11 +65,11 @@ final class UnconfirmedResults {
             int length = pending.resultLength;
             pending.resultLength = 0;
             if (verdict == Verdict.STANDS) {
-                connection.deliver(pending, pending.result.bytes, 0, length);
+                connection.deliver(pending, Objects.requireNonNull(pending.result).bytes, 0, length);
             } else {
                 connection.fail(pending, ErrorCode.UNAVAILABLE, UNCONFIRMED);
             }
-            pending.result.release();
+            Objects.requireNonNull(pending.result).release();
         }
     }
 
@@ -77,7 +78,7 @@ final class UnconfirmedResults {
         if (pending.resultLength > 0) {
             waiting.remove(pending);
             pending.resultLength = 0;
-            pending.result.release();
+            Objects.requireNonNull(pending.result).release();
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One atomic read-modify-write: it reads the key, and writes in a transaction that compares its modification revision.
@@ -23,14 +24,14 @@ final class Update<R> {
     private static final long SHORT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(32);
 
     /** The new value, or null to delete the key, and what the call returns once that is stored. */
-    record Change<R>(Bytes value, R result) {}
+    record Change<R>(@Nullable Bytes value, R result) {}
 
     private final SteleClient client;
     private final KvClient kv;
     private final CallOptions options;
     private final Bytes key;
     private final Bytes storedKey;
-    private final Function<KeyValue, Change<R>> function;
+    private final Function<@Nullable KeyValue, Change<R>> function;
     private final CompletableFuture<R> result;
     private volatile long deadlineNs;
     private final ConflictBackoff backoff;
@@ -38,16 +39,21 @@ final class Update<R> {
     /** Whether the update has left its queue, to run or because it has timed out there. */
     private final AtomicBoolean hasStarted = new AtomicBoolean();
 
-    private volatile CompletableFuture<?> request;
+    private volatile @Nullable CompletableFuture<?> request;
     private volatile boolean mayBeWritten;
     private int conflictCount;
     private long attemptStartNs;
 
     /** The failure of a transaction that may have been applied, or null. */
-    private volatile UnknownOutcomeException lost;
+    private volatile @Nullable UnknownOutcomeException lost;
 
     /** The function receives null if the key does not exist. */
-    Update(SteleClient client, KvClient kv, CallOptions options, Bytes key, Function<KeyValue, Change<R>> function) {
+    Update(
+            SteleClient client,
+            KvClient kv,
+            CallOptions options,
+            Bytes key,
+            Function<@Nullable KeyValue, Change<R>> function) {
         this.client = client;
         this.kv = kv;
         this.options = options;
@@ -59,7 +65,7 @@ final class Update<R> {
         backoff = new ConflictBackoff(options.timeoutNs() / 2, SHORT_PAUSE_NS, client.scheduler()::random);
     }
 
-    Function<KeyValue, ?> function() {
+    Function<@Nullable KeyValue, ?> function() {
         return function;
     }
 
@@ -101,7 +107,7 @@ final class Update<R> {
         send(timed -> timed.get(key), read -> write(read.first()), this::fail);
     }
 
-    private void write(KeyValue current) {
+    private void write(@Nullable KeyValue current) {
         mayBeWritten = true;
         Change<R> change = function.apply(current);
         if (Objects.equals(change.value, current == null ? null : current.value())) {
@@ -123,7 +129,7 @@ final class Update<R> {
                     if (restoreCount == client.restoreCount()) {
                         commit(txn, true, value);
                     } else {
-                        fail(lost);
+                        fail(Objects.requireNonNull(lost));
                     }
                 },
                 this::fail);

@@ -3,6 +3,7 @@ package io.stele.client;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one client's updates of a key one at a time, in order. Otherwise n concurrent updates would conflict with each
@@ -15,7 +16,7 @@ final class UpdateQueues {
     private final Map<Bytes, Update<?>> lasts = new HashMap<>();
 
     /** The update that was added last, or null if that has ended. */
-    synchronized Update<?> last(Bytes key) {
+    synchronized @Nullable Update<?> last(Bytes key) {
         return lasts.get(key);
     }
 
@@ -28,7 +29,7 @@ final class UpdateQueues {
     }
 
     /** Returns the update that may run in place of this one, or null. A second call does nothing. */
-    synchronized Update<?> remove(Bytes key, Update<?> update) {
+    synchronized @Nullable Update<?> remove(Bytes key, Update<?> update) {
         LinkedHashSet<Update<?>> queue = queues.get(key);
         if (queue == null) {
             return null;

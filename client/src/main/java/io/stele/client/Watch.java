@@ -30,7 +30,7 @@ public final class Watch implements AutoCloseable {
     State state = State.ABSENT;
 
     /** The auth token with which the watch was last created. */
-    Authenticator.Token authToken;
+    Authenticator.Token authToken = Authenticator.Token.NONE;
 
     int tokenRefreshCount;
 

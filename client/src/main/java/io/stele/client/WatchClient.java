@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates watches. Their listeners share a thread, separate from those of other requests. The watches of a light client
@@ -63,7 +65,7 @@ public final class WatchClient implements AutoCloseable {
     private final Kind kind;
 
     /** Serves the next kind of watches; null for the last. */
-    private final WatchClient next;
+    private final @Nullable WatchClient next;
 
     private final Shutdown shutdown;
 
@@ -71,29 +73,29 @@ public final class WatchClient implements AutoCloseable {
     private final AtomicLong lastWatchId;
 
     /** Created with the first watch. */
-    private Connector connector;
+    private @Nullable Connector connector;
 
     private volatile boolean isClosed;
 
     /** Where the watches are served, if only {@link Homing} could move them from there; otherwise null. */
-    private volatile Endpoint servedAt;
+    private volatile @Nullable Endpoint servedAt;
 
     // Used only by the watch thread:
     private final Long2ObjectHashMap<Watch> watches = new Long2ObjectHashMap<>();
     private final List<CompletableFuture<WatchProgress>> unsentProgressRequests = new ArrayList<>();
-    private WatchConnection connection;
+    private @Nullable WatchConnection connection;
     /** A connection in a better place, which takes the watches over once it is open; or null. */
-    private WatchConnection successor;
+    private @Nullable WatchConnection successor;
 
     /** Whether the watches have no connection, and get one once the requests have. */
     private boolean awaitsRequests;
 
-    private MemberConnection avoided;
+    private @Nullable MemberConnection avoided;
     private long avoidedNs;
 
-    private Endpoint lostEndpoint;
+    private @Nullable Endpoint lostEndpoint;
     private int failureCount;
-    private String lastTlsFailure;
+    private @Nullable String lastTlsFailure;
 
     WatchClient(SteleClient client) {
         this(client, Kind.LISTENED, new AtomicLong());
@@ -129,7 +131,7 @@ public final class WatchClient implements AutoCloseable {
     public Watch watch(Bytes key, WatchOptions options, WatchListener listener) {
         Kind otherwise = listener instanceof EventBuffer ? Kind.POLLED : Kind.LISTENED;
         if (kind != (options.nonBlocking() ? Kind.NON_BLOCKING : otherwise)) {
-            return next.watch(key, options, listener);
+            return Objects.requireNonNull(next).watch(key, options, listener);
         }
         Watch watch = new Watch(this, lastWatchId.incrementAndGet(), key, options, listener);
         watch.restoreCount = timeline.restoreCount();
@@ -286,7 +288,7 @@ public final class WatchClient implements AutoCloseable {
     }
 
     private void end() {
-        connector.close();
+        connector().close();
         // The watch thread has ended, so this thread may use its state.
         Stream.of(connection, successor)
                 .filter(left -> left != null && left.carrier() != null)
@@ -420,15 +422,15 @@ public final class WatchClient implements AutoCloseable {
                 && (home != avoided || nowNs - avoidedNs > AVOID_NS);
     }
 
-    private WatchConnection attachTo(MemberConnection carrier) {
+    private @Nullable WatchConnection attachTo(MemberConnection carrier) {
         WatchConnection attached = new WatchConnection(this, carrier.endpoint());
-        attached.attachTo(carrier, connector);
+        attached.attachTo(carrier, connector());
         return attached;
     }
 
-    private WatchConnection dialAlone(Endpoint endpoint) {
+    private @Nullable WatchConnection dialAlone(Endpoint endpoint) {
         WatchConnection dialled = new WatchConnection(this, endpoint);
-        endpoints.dial(connector, endpoint, dialled);
+        endpoints.dial(connector(), endpoint, dialled);
         return dialled;
     }
 
@@ -440,7 +442,7 @@ public final class WatchClient implements AutoCloseable {
         } else if (home != null && (mayShare(home) || lostEndpoint == null)) {
             redial();
         } else {
-            connector.schedule(this::redial, context.scheduler.random(handshakeNs, 3 * handshakeNs + 1));
+            connector().schedule(this::redial, context.scheduler.random(handshakeNs, 3 * handshakeNs + 1));
         }
     }
 
@@ -479,12 +481,12 @@ public final class WatchClient implements AutoCloseable {
             startWatches(opened);
         } else if (opened != successor) {
             opened.close();
-        } else if (!hasWatches() && connection.isIdle()) {
+        } else if (!hasWatches() && connection().isIdle()) {
             handOver();
         } else {
-            connection.requestBookmark();
-            if (connection.carrier() != null) { // the requests may have left a member that hangs
-                connector.schedule(() -> handOverTo(opened), WatchConnection.CHECK_INTERVAL_NS);
+            connection().requestBookmark();
+            if (connection().carrier() != null) { // the requests may have left a member that hangs
+                connector().schedule(() -> handOverTo(opened), WatchConnection.CHECK_INTERVAL_NS);
             }
         }
     }
@@ -504,9 +506,19 @@ public final class WatchClient implements AutoCloseable {
         for (Watch watch : all) {
             if (!endIfRestored(watch) && watch.state == Watch.State.ABSENT) {
                 renumber(watch);
-                connection.create(watch);
+                connection().create(watch);
             }
         }
+    }
+
+    /** The first task creates it, so the watch thread always has it. */
+    private Connector connector() {
+        return Objects.requireNonNull(connector);
+    }
+
+    /** There is one while it delivers replies or has a successor. */
+    private WatchConnection connection() {
+        return Objects.requireNonNull(connection);
     }
 
     boolean isCurrent(WatchConnection source) {
@@ -531,12 +543,13 @@ public final class WatchClient implements AutoCloseable {
         watch.onLost();
         var unused = authenticator
                 .refresh(watch.authToken)
-                .whenComplete((done, failure) -> connector.schedule(
-                        () -> afterLogin(watch, failure),
-                        failure == null ? BACKOFF_MIN_NS * watch.tokenRefreshCount : BACKOFF_MAX_NS));
+                .whenComplete((done, failure) -> connector()
+                        .schedule(
+                                () -> afterLogin(watch, failure),
+                                failure == null ? BACKOFF_MIN_NS * watch.tokenRefreshCount : BACKOFF_MAX_NS));
     }
 
-    private void afterLogin(Watch watch, Throwable failure) {
+    private void afterLogin(Watch watch, @Nullable Throwable failure) {
         if (watch.state != Watch.State.ABSENT || isClosed) {
             return;
         }
@@ -566,7 +579,7 @@ public final class WatchClient implements AutoCloseable {
         }
         if (closed == successor) {
             successor = null;
-            if (connection.carrier() != null) {
+            if (connection().carrier() != null) {
                 createAbsent(); // dropped watches have waited for it
             }
         }
@@ -584,7 +597,7 @@ public final class WatchClient implements AutoCloseable {
         failureCount++;
         endpoints.addressFailed(closed.endpoint(), closed.address());
         reportDisconnection();
-        connector.schedule(this::redial, Dials.delayNs(failureCount, endpoints.count(), context.scheduler));
+        connector().schedule(this::redial, Dials.delayNs(failureCount, endpoints.count(), context.scheduler));
     }
 
     private void reportDisconnection() {
@@ -672,6 +685,7 @@ public final class WatchClient implements AutoCloseable {
         return endpoints.count() > 1;
     }
 
+    @Nullable
     Watch find(long watchId) {
         return watches.get(watchId);
     }
@@ -703,7 +717,9 @@ public final class WatchClient implements AutoCloseable {
             return;
         }
         relocate();
-        servedAt = successor == null && connection.carrier() == null ? connection.endpoint() : null;
+        servedAt = successor == null && connection().carrier() == null
+                ? connection().endpoint()
+                : null;
         client.homing.check();
     }
 
@@ -714,13 +730,13 @@ public final class WatchClient implements AutoCloseable {
     }
 
     private void handOver() {
-        WatchConnection left = connection;
+        WatchConnection left = connection();
         connection = successor;
         successor = null;
         servedAt = null;
         left.close();
         watches.values().forEach(Watch::onLost);
-        startWatches(connection);
+        startWatches(connection());
     }
 
     void refuse(Watch watch, SteleException refusal) {

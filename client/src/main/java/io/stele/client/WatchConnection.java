@@ -3,6 +3,7 @@ package io.stele.client;
 import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.SteleException.Status;
 import io.stele.client.internal.EventLoop;
+import io.stele.client.internal.Initializer;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
 import io.stele.protocol.HeapBuffer;
@@ -25,10 +26,12 @@ import io.stele.transport.dial.ServerIdentity;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Speaks for the watches of a {@link WatchClient} to one member, on a socket of their own or on a {@link WatchLink}. It
@@ -95,10 +98,10 @@ final class WatchConnection implements ServerHandler {
     private ServerConnection connection;
 
     /** Null if the watches have a socket of their own. */
-    private WatchLink link;
+    private @Nullable WatchLink link;
 
-    private volatile InetAddress address;
-    private ServerIdentity server;
+    private volatile @Nullable InetAddress address;
+    private @Nullable ServerIdentity server;
     private ConnectionToken credentials;
     private long lastCorrelationId;
     private long checkedNs;
@@ -123,6 +126,7 @@ final class WatchConnection implements ServerHandler {
     }
 
     /** Null if the watches have a socket of their own. */
+    @Nullable
     MemberConnection carrier() {
         return link == null ? null : link.carrier();
     }
@@ -140,12 +144,13 @@ final class WatchConnection implements ServerHandler {
         return endpoint;
     }
 
+    @Nullable
     InetAddress address() {
         return address;
     }
 
     ServerIdentity server() {
-        return server;
+        return Objects.requireNonNull(server);
     }
 
     @Override
@@ -210,8 +215,8 @@ final class WatchConnection implements ServerHandler {
     }
 
     /** The reason to refuse a watch locally, or null. The server would close the connection that all watches share. */
-    private SteleException refusal(int length) {
-        return length > server.frameLengthMax()
+    private @Nullable SteleException refusal(int length) {
+        return length > server().frameLengthMax()
                 ? refused(Status.INVALID_ARGUMENT, ApiError.REQUEST_TOO_LARGE.text())
                 : null;
     }
@@ -227,7 +232,7 @@ final class WatchConnection implements ServerHandler {
     }
 
     /** Returns null if the request is obsolete. */
-    private byte[] encode(Request next) {
+    private byte @Nullable [] encode(Request next) {
         if (next instanceof Create create) {
             return create.isAwaited() ? writer.createWatch(create.watch) : null;
         }
@@ -244,8 +249,10 @@ final class WatchConnection implements ServerHandler {
     // ---- connection events
 
     @Override
+    @Initializer
     public void onConnected(ServerConnection value, ServerIdentity identity) {
         connection = value;
+        credentials = new ConnectionToken(client.authenticator(), value);
         // A carrier names its timeline before it serves a watch, and has the token anyway.
         if (!(link != null && identity.timeline().isPending()) && client.isOtherTimeline(identity)) {
             value.close();
@@ -253,7 +260,6 @@ final class WatchConnection implements ServerHandler {
         }
         lastCorrelationId = link == null ? 0 : link.firstCorrelationId();
         server = identity;
-        credentials = new ConnectionToken(client.authenticator(), value);
 
         client.opened(this);
         send();
@@ -330,7 +336,7 @@ final class WatchConnection implements ServerHandler {
         }
     }
 
-    private Request takeInFlight(DirectBuffer buffer, int offset) {
+    private @Nullable Request takeInFlight(DirectBuffer buffer, int offset) {
         Request request = inFlight.remove(ReplySplitter.correlationId(buffer, offset));
         if (request != null) {
             isBookmarkPending &= !(request instanceof Bookmark);
@@ -341,8 +347,8 @@ final class WatchConnection implements ServerHandler {
 
     private void onEvents(DirectBuffer buffer, int offset, int length) {
         client.onEventBytes(length);
-        frames.wrap(buffer, offset, length, server);
-        client.timeline().onRevision(server, ReplyFields.revision(buffer, offset));
+        frames.wrap(buffer, offset, length, server());
+        client.timeline().onRevision(server(), ReplyFields.revision(buffer, offset));
         for (int i = 0; i < frames.watchCount(); i++) {
             Watch watch = client.find(frames.watchId(i));
             if (watch != null) {
@@ -361,9 +367,9 @@ final class WatchConnection implements ServerHandler {
         Request request = takeInFlight(buffer, offset);
         hasCreated = true;
         client.onServed();
-        client.timeline().onRevision(server, revision);
+        client.timeline().onRevision(server(), revision);
         if (request instanceof Create create && create.isAwaited()) {
-            if (create.watch.nextRevision() == 0 && client.timeline().isCurrent(server)) {
+            if (create.watch.nextRevision() == 0 && client.timeline().isCurrent(server())) {
                 create.watch.restoreCount = client.timeline().restoreCount();
             }
             client.guarded(create.watch, () -> create.watch.onCreated(revision));
@@ -404,9 +410,9 @@ final class WatchConnection implements ServerHandler {
     private void onProgress(DirectBuffer buffer, int offset) {
         progress.wrapAndApplyHeader(buffer, offset, header);
         WatchProgress reached = new WatchProgress(progress.revision(), progress.synced() != 0);
-        Header upTo = new Header(server.clusterId(), server.memberId(), progress.revision(), progress.raftTerm());
+        Header upTo = new Header(server().clusterId(), server().memberId(), progress.revision(), progress.raftTerm());
         long watchId = progress.watchId();
-        client.timeline().onRevision(server, upTo.revision());
+        client.timeline().onRevision(server(), upTo.revision());
         if (progress.correlationId() == 0) {
             Watch watch = client.find(watchId);
             if (watch != null) {

@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A put or delete of one key.
@@ -12,7 +13,8 @@ import java.util.Optional;
  * @param pair the new pair; for a delete, only the key and mod revision are set
  * @param previous the previous pair, or null if it was not requested, did not exist or was compacted
  */
-public record WatchEvent(boolean isDelete, KeyValue pair, KeyValue previous) {
+public record WatchEvent(
+        boolean isDelete, KeyValue pair, @Nullable KeyValue previous) {
     /** Whether the put created the key. */
     public boolean isCreate() {
         return !isDelete && pair.createRevision() == pair.modRevision();

@@ -2,6 +2,7 @@ package io.stele.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.stele.client.internal.Initializer;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.WatchEventsDecoder;
 import io.stele.transport.dial.ServerIdentity;
@@ -10,6 +11,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one frame of watch events at a time. It makes objects of them only if a listener needs those, and only once.
@@ -23,10 +25,11 @@ final class WatchFrames {
     private ServerIdentity server;
 
     /** The events for watches without and with a selector; null until they are needed. */
-    private WatchEvents plain;
+    private @Nullable WatchEvents plain;
 
-    private WatchEvents selected;
+    private @Nullable WatchEvents selected;
 
+    @Initializer
     void wrap(DirectBuffer frame, int offset, int length, ServerIdentity from) {
         server = from;
         plain = null;

@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import org.jspecify.annotations.Nullable;
+
 /** Options of a watch. Immutable: each {@code with} method returns a modified copy. */
 public final class WatchOptions {
     public static final WatchOptions DEFAULT = new WatchOptions();
@@ -13,7 +15,7 @@ public final class WatchOptions {
     private boolean noDelete;
     private boolean fragments;
     private boolean nonBlocking;
-    private Bytes selector;
+    private @Nullable Bytes selector;
 
     private WatchOptions() {}
 
@@ -123,6 +125,7 @@ public final class WatchOptions {
     }
 
     /** Null without a selector. */
+    @Nullable
     Bytes selector() {
         return selector;
     }

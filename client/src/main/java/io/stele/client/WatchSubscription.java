@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Polls a {@link BufferWatch} for one subscriber, as far as its demand allows. The watch's {@link EventBuffer} bounds
@@ -26,17 +27,17 @@ final class WatchSubscription implements Flow.Subscription {
     private volatile boolean isCanceled;
 
     /** Why the subscription must fail without delivering further events, or null. */
-    private volatile Throwable abort;
+    private volatile @Nullable Throwable abort;
 
     // Used by the thread that does the work:
     /** Null after the end. */
-    private Flow.Subscriber<? super WatchEvent> subscriber;
+    private Flow.@Nullable Subscriber<? super WatchEvent> subscriber;
 
     /** Null if it could not be started. */
-    private BufferWatch watch;
+    private @Nullable BufferWatch watch;
 
     /** One event is polled ahead of the demand, so that the end of the watch is found without any. */
-    private WatchEvent next;
+    private @Nullable WatchEvent next;
 
     private WatchSubscription(SteleClient client, boolean hasSelector, Flow.Subscriber<? super WatchEvent> subscriber) {
         this.client = client;
@@ -81,7 +82,7 @@ final class WatchSubscription implements Flow.Subscription {
             abort = e;
         }
         try {
-            subscriber.onSubscribe(this);
+            Objects.requireNonNull(subscriber).onSubscribe(this);
         } catch (RuntimeException | Error e) {
             abort = e;
         }
@@ -116,7 +117,7 @@ final class WatchSubscription implements Flow.Subscription {
             if (isCanceled || abort != null) {
                 end(abort);
             } else if (next == null && isReady) {
-                watch.poll(event -> next = event.copy(hasSelector), 1);
+                Objects.requireNonNull(watch).poll(event -> next = event.copy(hasSelector), 1);
             } else if (next != null && demand.get() > 0) {
                 WatchEvent event = next;
                 next = null;
@@ -128,8 +129,8 @@ final class WatchSubscription implements Flow.Subscription {
         }
     }
 
-    private void end(Throwable failure) {
-        Flow.Subscriber<? super WatchEvent> last = subscriber;
+    private void end(@Nullable Throwable failure) {
+        Flow.Subscriber<? super WatchEvent> last = Objects.requireNonNull(subscriber);
         subscriber = null;
         next = null;
         if (watch != null) {

@@ -4,6 +4,7 @@ import java.net.SocketAddress;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries a client's frames to etcd, as gRPC calls. {@code stele-client-etcd} provides it as a service, and each
@@ -21,7 +22,11 @@ public interface EtcdTransport extends EventLoop {
      * @param pagesRanges whether long ranges are read in pages, because their consumer may not keep them in memory
      */
     record Target(
-            SocketAddress address, String authority, Supplier<SSLEngine> tls, long timeoutNs, boolean pagesRanges) {}
+            SocketAddress address,
+            String authority,
+            @Nullable Supplier<SSLEngine> tls,
+            long timeoutNs,
+            boolean pagesRanges) {}
 
     /** Starts to connect. The link and its receiver run on the given loop, which may be this transport's own. */
     void open(Target target, EventLoop loop, Network.Receiver receiver);

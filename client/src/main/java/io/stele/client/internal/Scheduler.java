@@ -2,6 +2,7 @@ package io.stele.client.internal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clock, the randomness and the background threads of a client. Recipes use no others, so a simulation can run them
@@ -55,14 +56,14 @@ public interface Scheduler extends Executor {
     }
 
     /** Returns a future that completes after a delay. */
-    default CompletableFuture<Void> delay(long delayNs) {
+    default CompletableFuture<@Nullable Void> delay(long delayNs) {
         CompletableFuture<Void> passed = new CompletableFuture<>();
         unlessDone(passed, delayNs, () -> passed.complete(null));
         return passed;
     }
 
     /** Completes the future in the background, because its stages may block. */
-    default <T> void complete(CompletableFuture<T> future, T value) {
+    default <T> void complete(CompletableFuture<T> future, @Nullable T value) {
         execute(() -> future.complete(value));
     }
 

@@ -10,6 +10,7 @@ import io.stele.client.ClientStatistics;
 import io.stele.client.ConnectionState;
 import io.stele.protocol.codec.ErrorCode;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,13 +56,14 @@ public final class MicrometerMetrics {
                 new AtomicReference<>(() -> new ClientStatistics(0, 0, 0, 0, 0));
         context.statisticsReader(source::set);
         GAUGES.forEach((name, value) -> Gauge.builder(
-                        name, () -> value.apply(source.get().get()))
+                        name,
+                        () -> value.apply(Objects.requireNonNull(source.get()).get()))
                 .tags(common)
                 .register(registry));
         FunctionCounter.builder(
                         "stele.client.retries",
                         source,
-                        current -> current.get().get().retries())
+                        current -> Objects.requireNonNull(current.get()).get().retries())
                 .tags(common)
                 .register(registry);
         Map<Series, Timer> timers = new ConcurrentHashMap<>();

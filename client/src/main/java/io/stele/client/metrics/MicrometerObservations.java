@@ -12,6 +12,7 @@ import io.stele.protocol.codec.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports each request as the Micrometer observation {@code stele.client.call}, with the keys {@code operation} and
@@ -38,9 +39,11 @@ public final class MicrometerObservations {
     }
 
     /** Without a parent, the calling thread's current observation is used. */
-    private record Tracer(Supplier<ObservationRegistry> registry, Observation parent) implements RequestTracer {
+    private record Tracer(
+            Supplier<ObservationRegistry> registry,
+            @Nullable Observation parent) implements RequestTracer {
         @Override
-        public RequestTracer.Span start(String operation) {
+        public RequestTracer.@Nullable Span start(String operation) {
             ObservationRegistry current = registry.get();
             return current.isNoop() ? null : new Observed(current, parent, operation);
         }
@@ -55,8 +58,9 @@ public final class MicrometerObservations {
         private final Map<String, String> headers = new HashMap<>();
         private final Observation observation;
 
-        Observed(ObservationRegistry registry, Observation parent, String operation) {
-            SenderContext<Map<String, String>> context = new SenderContext<>(Map::put, Kind.CLIENT);
+        Observed(ObservationRegistry registry, @Nullable Observation parent, String operation) {
+            SenderContext<Map<String, String>> context =
+                    new SenderContext<>((carrier, name, value) -> headers.put(name, value), Kind.CLIENT);
             context.setCarrier(headers);
             context.setRemoteServiceName("stele");
             observation = Observation.createNotStarted("stele.client.call", () -> context, registry)
@@ -69,12 +73,12 @@ public final class MicrometerObservations {
         }
 
         @Override
-        public String traceparent() {
+        public @Nullable String traceparent() {
             return headers.get(TraceParent.HEADER);
         }
 
         @Override
-        public void end(SteleException failure) {
+        public void end(@Nullable SteleException failure) {
             observation.lowCardinalityKeyValue("code", (failure == null ? ErrorCode.OK : failure.code()).name());
             if (failure != null) {
                 observation.error(failure);

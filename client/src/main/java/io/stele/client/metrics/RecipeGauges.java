@@ -7,6 +7,7 @@ import io.stele.client.RecipeListener;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
@@ -50,7 +51,7 @@ final class RecipeGauges implements RecipeListener {
     }
 
     private synchronized void onEnded(Series series, BooleanSupplier holds) {
-        Counted counted = running.get(series);
+        Counted counted = Objects.requireNonNull(running.get(series));
         counted.recipes.remove(holds);
         if (counted.recipes.isEmpty()) {
             running.remove(series);

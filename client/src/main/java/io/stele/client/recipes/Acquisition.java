@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One call that acquires something, as a series of {@link Attempt}s. What an attempt has acquired is either delivered
@@ -45,17 +46,21 @@ final class Acquisition<R> {
     private final Predicate<Throwable> mayRetry;
 
     /** The result of a call that has stopped waiting; null if such a call fails. */
-    private final R empty;
+    private final @Nullable R empty;
 
     /** Completes when the last attempt has sent its last request. */
     private final CompletableFuture<Void> over = new CompletableFuture<>();
 
     private volatile Attempt current;
-    private volatile Attempt offered;
+    private volatile @Nullable Attempt offered;
     private volatile boolean isExpired;
 
     private Acquisition(
-            ClientView client, Predicate<Throwable> mayRetry, Steps<R> steps, R empty, CompletableFuture<R> result) {
+            ClientView client,
+            Predicate<Throwable> mayRetry,
+            Steps<R> steps,
+            @Nullable R empty,
+            CompletableFuture<R> result) {
         this.result = result;
         current = new Attempt(result);
         this.client = client;

@@ -2,9 +2,11 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Blocks any number of waiters until it is released. It has no lease, so it outlives the process that holds it. */
 public final class Barrier {
@@ -25,7 +27,7 @@ public final class Barrier {
      * Raises the barrier. Fails with {@link RecipeException.Reason#HELD} if it is already held. A call that fails or is
      * given up is undone.
      */
-    public CompletableFuture<Void> hold() {
+    public CompletableFuture<@Nullable Void> hold() {
         CompletableFuture<Void> earlier = new CompletableFuture<>();
         AtomicReference<CompletableFuture<Void>> last = new AtomicReference<>(earlier);
         Acquisition<Void> call = Acquisition.of(client, Acquisition.NO_RETRY, attempt -> raise(attempt, last));
@@ -42,13 +44,16 @@ public final class Barrier {
     /** {@code last} holds the end of the latest claim, or of the earlier calls. */
     private CompletableFuture<Void> raise(Attempt attempt, AtomicReference<CompletableFuture<Void>> last) {
         Claim claim = Claim.start(ClaimRequest.permanent(
-                client, key, () -> new RecipeException(RecipeException.Reason.HELD), last.get()));
+                client,
+                key,
+                () -> new RecipeException(RecipeException.Reason.HELD),
+                Objects.requireNonNull(last.get())));
         last.set(claim.over);
         return attempt.own(claim).thenAccept(raised -> {});
     }
 
     /** Lowers the barrier, whichever client raised it. If the deletion fails, it is retried in the background. */
-    public CompletableFuture<Void> release() {
+    public CompletableFuture<@Nullable Void> release() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Cleanup<Void>> deletion = follow(() -> done)
                 .thenCompose(now -> client.kv().get(key))
@@ -60,7 +65,7 @@ public final class Barrier {
     }
 
     /** Completes when the barrier is not held. Cancel the future to stop waiting. */
-    public CompletableFuture<Void> await() {
+    public CompletableFuture<@Nullable Void> await() {
         return Acquisition.ofNothing(client, this::awaitRelease).start();
     }
 

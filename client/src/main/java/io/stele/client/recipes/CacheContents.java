@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pairs of a {@link PrefixCache}. One version follows the watch, and gives events their previous pairs. Readers see
@@ -113,13 +114,13 @@ final class CacheContents {
         changes.forEach(change -> countLease(change.previous(), -1));
     }
 
-    private void countLease(KeyValue pair, int delta) {
+    private void countLease(@Nullable KeyValue pair, int delta) {
         if (pair != null && pair.lease() != 0) {
             leases.merge(pair.lease(), delta, (count, added) -> count + added == 0 ? null : count + added);
         }
     }
 
-    private static KeyValue find(PairTree tree, Bytes key) {
+    private static @Nullable KeyValue find(PairTree tree, Bytes key) {
         CachedPair found = tree.find(key);
         return found == null ? null : found.pair();
     }

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the contents of a {@link PrefixCache} current, and lets its readers wait for a revision.
@@ -55,7 +56,7 @@ final class CacheFollower {
     private final Bytes prefix;
 
     /** Null if there is none. */
-    private final Consumer<WatchEvent> listener;
+    private final @Nullable Consumer<WatchEvent> listener;
 
     private final PrefixReads reads;
     private final WatchOptions options;
@@ -71,15 +72,15 @@ final class CacheFollower {
     private volatile long missedRevision;
 
     /** The thread that reports a listing. The watch starts after it. */
-    private volatile Thread lister;
+    private volatile @Nullable Thread lister;
 
     private final Staleness staleness;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private volatile Watch watch;
-    private Updates updates;
+    private volatile @Nullable Watch watch;
+    private @Nullable Updates updates;
 
     /** Null unless a reader needs a revision that {@link #watch} has not reached. */
-    private SecondWatch second;
+    private @Nullable SecondWatch second;
 
     /** The wait for the first listing. A refusal fails it, and starts another. */
     private CompletableFuture<Void> loaded = new CompletableFuture<>();
@@ -94,7 +95,8 @@ final class CacheFollower {
     private volatile boolean isClosed;
 
     /** The listener and the selector may be null. */
-    CacheFollower(ClientView client, String prefix, Consumer<WatchEvent> listener, String selector) {
+    CacheFollower(
+            ClientView client, String prefix, @Nullable Consumer<WatchEvent> listener, @Nullable String selector) {
         this(client, prefix, false, listener, selector);
     }
 
@@ -104,7 +106,11 @@ final class CacheFollower {
     }
 
     private CacheFollower(
-            ClientView client, String prefix, boolean isSingleKey, Consumer<WatchEvent> listener, String selector) {
+            ClientView client,
+            String prefix,
+            boolean isSingleKey,
+            @Nullable Consumer<WatchEvent> listener,
+            @Nullable String selector) {
         this.client = client;
         this.prefix = Bytes.of(prefix);
         this.listener = listener;
@@ -176,6 +182,7 @@ final class CacheFollower {
     }
 
     /** Returns null if the key is absent. */
+    @Nullable
     CachedPair find(Bytes key) {
         return (writes.revision() > revision() ? reach(writes.revision(key)) : shown())
                 .tree()

@@ -3,6 +3,8 @@ package io.stele.client.recipes;
 import io.stele.client.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A position in the events that a cache has received. Positions are linked only forwards, and the cache holds only the
@@ -13,7 +15,7 @@ final class ChangeLog {
     private long restoreCount;
 
     /** Null at the end. */
-    private ChangeLog next;
+    private @Nullable ChangeLog next;
 
     /** Call at the end. Returns the new end. */
     ChangeLog append(List<WatchEvent> added, long currentRestoreCount) {
@@ -29,7 +31,7 @@ final class ChangeLog {
     /** Returns the events from here up to a later position, without those from before the last restore. */
     List<WatchEvent> until(ChangeLog end, long currentRestoreCount) {
         List<WatchEvent> found = new ArrayList<>();
-        for (ChangeLog position = this; !position.equals(end); position = position.next) {
+        for (ChangeLog position = this; !position.equals(end); position = Objects.requireNonNull(position.next)) {
             if (position.restoreCount == currentRestoreCount) {
                 found.addAll(position.events);
             }

@@ -8,14 +8,17 @@ import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.PutOptions;
 import io.stele.client.TxnResult;
+import io.stele.client.internal.Initializer;
 import io.stele.protocol.codec.CompareResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ownership of one key, from its creation to its deletion. Every recipe that owns a key does it through a claim.
@@ -71,21 +74,21 @@ final class Claim {
     private final CompletableFuture<Void> leaseRevoked = new CompletableFuture<>();
 
     // Guarded by this:
-    private CompletableFuture<LeaseSession> grant;
-    private CompletableFuture<Boolean> released;
-    private Settlement settlement;
+    private @Nullable CompletableFuture<LeaseSession> grant;
+    private @Nullable CompletableFuture<Boolean> released;
+    private @Nullable Settlement settlement;
     private boolean isClosed;
-    private String whyEnded;
-    private Throwable endCause;
+    private @Nullable String whyEnded;
+    private @Nullable Throwable endCause;
 
     // Written under the lock:
-    private volatile LeaseSession ownLease;
+    private volatile @Nullable LeaseSession ownLease;
     private volatile long revision;
     private volatile boolean hasEnded;
 
     private volatile Bytes key;
     private volatile long modRevision;
-    private volatile Bytes value;
+    private volatile @Nullable Bytes value;
     private volatile boolean isKeyGone;
     private volatile boolean isCreationRepeated;
     private volatile boolean isRemovalSent;
@@ -119,11 +122,13 @@ final class Claim {
     }
 
     /** The key's value, or null while the outcome of an update is unknown. */
+    @Nullable
     Bytes value() {
         return value;
     }
 
     /** The lease that the key is on once it is placed; null for a key without one. */
+    @Nullable
     LeaseSession lease() {
         return request.isOnOwnLease() ? ownLease : request.session();
     }
@@ -133,12 +138,12 @@ final class Claim {
     }
 
     boolean isValid() {
-        return !hasEnded && lease().isLive();
+        return !hasEnded && Objects.requireNonNull(lease()).isLive();
     }
 
     /** Why the claim has ended, or the given text if it has not. */
     synchronized String whyEnded(String otherwise) {
-        return hasEnded ? whyEnded : otherwise;
+        return hasEnded ? Objects.requireNonNull(whyEnded) : otherwise;
     }
 
     boolean hasEnded() {
@@ -199,9 +204,10 @@ final class Claim {
         return onLease(request.creation().create(lease.leaseId()), false).thenAccept(this::onCreated);
     }
 
+    @Initializer
     private void onCreated(Creation.Created created) {
         KeyValue pair = created.pair();
-        if (pair == null || pair.lease() != ownLease.leaseId()) {
+        if (pair == null || pair.lease() != Objects.requireNonNull(ownLease).leaseId()) {
             throw request.refusal().get();
         }
         isCreationRepeated = created.isRepeated();
@@ -254,7 +260,7 @@ final class Claim {
                 return CompletableFuture.completedFuture(modRevision);
             }
             KeyValue pair = lastPair(result);
-            if (!isOwn(pair)) {
+            if (pair == null || !isOwn(pair)) {
                 throw onKeyGone();
             }
             modRevision = pair.modRevision();
@@ -277,13 +283,13 @@ final class Claim {
         });
     }
 
-    static KeyValue lastPair(TxnResult result) {
+    static @Nullable KeyValue lastPair(TxnResult result) {
         return result.get(result.results().size() - 1).first();
     }
 
     // ---- losing it
 
-    private boolean isOwn(KeyValue pair) {
+    private boolean isOwn(@Nullable KeyValue pair) {
         return pair != null && pair.createRevision() == revision;
     }
 
@@ -291,7 +297,9 @@ final class Claim {
     CompletableFuture<Boolean> exists() {
         return client.kv()
                 .get(key)
-                .handle((found, failure) -> failure == null && isOwn(found.first()) && !ownLease.isOfOldCluster());
+                .handle((found, failure) -> failure == null
+                        && isOwn(found.first())
+                        && !Objects.requireNonNull(ownLease).isOfOldCluster());
     }
 
     private void watchKey(long from) {
@@ -340,7 +348,7 @@ final class Claim {
     }
 
     private synchronized RuntimeException endCause() {
-        return endCause instanceof RecipeException e ? e : new LostException(whyEnded);
+        return endCause instanceof RecipeException e ? e : new LostException(Objects.requireNonNull(whyEnded));
     }
 
     /** Tells the holder that the claim is lost. The key stays until it is released or its lease expires. */
@@ -383,7 +391,7 @@ final class Claim {
     }
 
     /** The settlement, unless it is null, replaces the deletion. */
-    CompletableFuture<Boolean> release(Settlement wanted) {
+    CompletableFuture<Boolean> release(@Nullable Settlement wanted) {
         synchronized (this) {
             if (isClosed && wanted != null && !wanted.equals(settlement)) { // the key was given up in another way
                 return CompletableFuture.completedFuture(false);
@@ -450,12 +458,13 @@ final class Claim {
     }
 
     private CompletableFuture<Boolean> delete() {
-        if (isKeyGone || ownLease.isOfOldCluster()) {
+        if (isKeyGone || Objects.requireNonNull(ownLease).isOfOldCluster()) {
             return CompletableFuture.completedFuture(false);
         }
         List<Compare> compares = new ArrayList<>(List.of(isOwned()));
         if (request.isOnOwnLease()) { // another process may have replaced the key, which keeps its create revision
-            compares.add(Compare.lease(key, CompareResult.EQUAL, ownLease.leaseId()));
+            compares.add(Compare.lease(
+                    key, CompareResult.EQUAL, Objects.requireNonNull(ownLease).leaseId()));
         }
         Settlement wanted;
         synchronized (this) {
@@ -480,8 +489,8 @@ final class Claim {
                 return CompletableFuture.failedFuture(failure);
             }
             isRemovalSent = wasSent;
-            return copyIf(compares, wanted.copy())
-                    .thenCompose(copied -> settle(compares, wanted.ops(), wanted.evidence()));
+            return copyIf(compares, Objects.requireNonNull(wanted.copy()))
+                    .thenCompose(copied -> settle(compares, wanted.ops(), Objects.requireNonNull(wanted.evidence())));
         });
     }
 
@@ -489,7 +498,7 @@ final class Claim {
     private CompletableFuture<Boolean> revokeIf(List<Compare> compares) {
         return FencedWrite.commit(client, new Op.Txn(compares, List.of(Op.get(key)), List.of()))
                 .thenCompose(owned -> owned.succeeded()
-                        ? ownLease.revocation().first.thenApply(revoked -> true)
+                        ? Objects.requireNonNull(ownLease).revocation().first.thenApply(revoked -> true)
                         : CompletableFuture.completedFuture(false));
     }
 
@@ -514,7 +523,7 @@ final class Claim {
     /** Once the lease may have expired, the evidence can also be the work of the key's next owner. */
     private boolean wasSettled(TxnResult refusal) {
         boolean hasEvidence = refusal.txn(0).succeeded();
-        if (hasEvidence && ownLease.remaining().isZero()) {
+        if (hasEvidence && Objects.requireNonNull(ownLease).remaining().isZero()) {
             isKeyGone = true;
             throw FencedWrite.replyLost();
         }

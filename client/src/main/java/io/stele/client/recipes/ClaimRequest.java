@@ -4,6 +4,7 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The key that a {@link Claim} is to create.
@@ -22,7 +23,7 @@ record ClaimRequest(
         Bytes value,
         Supplier<RuntimeException> refusal,
         boolean isOnOwnLease,
-        LeaseSession session,
+        @Nullable LeaseSession session,
         CompletableFuture<?> after) {
     /** Bounds how long a key stays if its process dies before moving it. */
     private static final long MOVE_TTL_MAX = 60;

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Repeats a request that gives something up, in the background, until it succeeds. A closing client waits for it. */
 final class Cleanup<T> {
@@ -43,7 +44,7 @@ final class Cleanup<T> {
     }
 
     /** A cleanup that has nothing to do. */
-    static <T> Cleanup<T> done(ClientView client, T result) {
+    static <T> Cleanup<T> done(ClientView client, @Nullable T result) {
         return new Cleanup<>(client, () -> CompletableFuture.completedFuture(result), failure -> false);
     }
 

@@ -9,7 +9,9 @@ import io.stele.client.Op;
 import io.stele.client.PutOptions;
 import io.stele.protocol.codec.CompareResult;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** How a {@link Claim} creates its key on its own lease. Revoking that lease must undo or reject all of its writes. */
 interface Creation {
@@ -19,7 +21,7 @@ interface Creation {
      * @param pair the key as it is in the store
      * @param isRepeated whether a further copy of the write may still arrive
      */
-    record Created(KeyValue pair, boolean isRepeated) {}
+    record Created(@Nullable KeyValue pair, boolean isRepeated) {}
 
     CompletableFuture<Created> create(long leaseId);
 
@@ -40,7 +42,9 @@ interface Creation {
                 client,
                 copy -> copy.kv().commit(txn).thenApply(result -> {
                     KeyValue pair = Claim.lastPair(result);
-                    return new Created(result.succeeded() ? with(pair, value, leaseId) : pair, copy.isRepeated());
+                    return new Created(
+                            result.succeeded() ? with(Objects.requireNonNull(pair), value, leaseId) : pair,
+                            copy.isRepeated());
                 }),
                 () -> client.kv().get(key).thenApply(found -> new Created(found.first(), true)));
     }

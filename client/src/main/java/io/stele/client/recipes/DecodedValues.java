@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one decoder makes of a cache's pairs. A key has the newest good value that the cache has received since the key
@@ -44,6 +45,7 @@ final class DecodedValues {
     }
 
     /** Returns the last good pair of a key, or null. It decodes nothing if the shown pair is known to be good. */
+    @Nullable
     CachedPair find(CachedPair shown, Function<KeyValue, ?> decoder) {
         CachedPair known = state.good.find(shown.key);
         return known != null && known.pair().equals(shown.pair())
@@ -95,7 +97,7 @@ final class DecodedValues {
             return new State(source, target.position(), from.restoreCount, good, malformed);
         }
 
-        private void forgetIfDeleted(KeyValue old, CachedPair successor) {
+        private void forgetIfDeleted(KeyValue old, @Nullable CachedPair successor) {
             Bytes key = old.key();
             if (malformed.find(key) != null) {
                 malformed = malformed.without(key);
@@ -132,7 +134,7 @@ final class DecodedValues {
         }
 
         /** Returns null if the pair is good, and is now its key's value. */
-        private CodecException tryDecode(KeyValue pair) {
+        private @Nullable CodecException tryDecode(KeyValue pair) {
             Object value;
             try {
                 value = Objects.requireNonNull(decoder.apply(pair), "the decoder returned null");

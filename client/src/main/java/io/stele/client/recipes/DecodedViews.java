@@ -9,6 +9,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link DecodedValues} of a cache, one for each codec or decoder that the application still refers to. They are
@@ -20,6 +21,7 @@ final class DecodedViews {
     private record Entry<C>(
             WeakReference<C> codec, Function<C, Function<KeyValue, ?>> toDecoder, DecodedValues values) {
         /** Returns null if the codec has been collected. */
+        @Nullable
         Function<KeyValue, ?> decoder() {
             C present = codec.get();
             return present == null ? null : toDecoder.apply(present);
@@ -45,7 +47,7 @@ final class DecodedViews {
             CacheFollower cache, C codec, Function<C, Function<KeyValue, ?>> toDecoder) {
         Entry<?> entry = entries.get(Objects.requireNonNull(codec));
         Function<KeyValue, ?> decoder = entry == null ? null : entry.decoder();
-        if (decoder == null) {
+        if (entry == null || decoder == null) {
             decoder = toDecoder.apply(codec);
             entry = new Entry<>(new WeakReference<>(codec), toDecoder, new DecodedValues(contents, decoder));
             entries.put(codec, entry);

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The instances that a {@link Registration} keeps under a service's name, read from a {@link PrefixCache}. During an
@@ -48,7 +49,7 @@ public final class Discovery implements AutoCloseable {
      * cluster refuses the listing, for example for lack of permission, or if this object or its client is closed first.
      * After a refusal the discovery keeps trying, and a later call waits for its next attempt.
      */
-    public CompletableFuture<Void> loaded() {
+    public CompletableFuture<@Nullable Void> loaded() {
         return cache.loaded();
     }
 

@@ -3,6 +3,7 @@ package io.stele.client.recipes;
 import io.stele.client.ClientView;
 import io.stele.client.internal.Scheduler;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -11,6 +12,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A fair, reentrant {@link Lock} that excludes both other processes and other threads, whether or not they share this
@@ -31,7 +33,7 @@ public final class DistributedLock implements Lock {
     /** Held for as long as the distributed lock, and guards the fields below. */
     private final ReentrantLock local = new ReentrantLock(true);
 
-    private Mutex.Held hold;
+    private Mutex.@Nullable Held hold;
 
     private interface Wait<E extends Exception> {
         void on(CompletableFuture<?> attempt) throws E;
@@ -104,7 +106,7 @@ public final class DistributedLock implements Lock {
     private boolean release(boolean isResultNeeded) {
         requireOwner();
         try {
-            boolean wasValid = hold.isValid();
+            boolean wasValid = Objects.requireNonNull(hold).isValid();
             if (local.getHoldCount() > 1) {
                 return wasValid;
             }
@@ -125,13 +127,13 @@ public final class DistributedLock implements Lock {
     /** Returns the current acquisition with its fencing token. Only the holding thread may call this. */
     public Mutex.Held held() {
         requireOwner();
-        return hold;
+        return Objects.requireNonNull(hold);
     }
 
     /** See {@link Mutex.Held#isValid}. Only the holding thread may call this. */
     public boolean isValid() {
         requireOwner();
-        return hold.isValid();
+        return Objects.requireNonNull(hold).isValid();
     }
 
     /** Not supported. */

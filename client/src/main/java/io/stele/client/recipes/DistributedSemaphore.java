@@ -5,6 +5,7 @@ import io.stele.client.ClientView;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A fair counting semaphore for threads and processes. All users of a name must give the same number of permits.
@@ -41,7 +42,7 @@ public final class DistributedSemaphore {
         }
 
         /** Releases the permit if it is still held. In an outage this fails, and is retried in the background. */
-        public CompletableFuture<Void> release() {
+        public CompletableFuture<@Nullable Void> release() {
             return held.unlock();
         }
 

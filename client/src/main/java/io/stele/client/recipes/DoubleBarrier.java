@@ -13,7 +13,9 @@ import io.stele.protocol.codec.CompareResult;
 import io.stele.protocol.codec.SortOrder;
 import io.stele.protocol.codec.SortTarget;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a fixed number of participants start together and finish together.
@@ -33,9 +35,9 @@ public final class DoubleBarrier {
     private final int count;
 
     /** The latest call of {@link #enter}, and its key; null before the first. */
-    private CompletableFuture<Void> entry;
+    private @Nullable CompletableFuture<Void> entry;
 
-    private volatile Claim entered;
+    private volatile @Nullable Claim entered;
 
     /** Creates one of the {@code count} participants of a barrier. */
     public DoubleBarrier(LeaseSession session, String name, int count) {
@@ -56,13 +58,15 @@ public final class DoubleBarrier {
      *
      * @throws IllegalStateException if this participant has entered, or waits to, and has not left
      */
-    public CompletableFuture<Void> enter() {
+    public CompletableFuture<@Nullable Void> enter() {
         Acquisition<Void> call = Acquisition.of(client, Acquisition.NO_RETRY, attempt -> {
             entered = session.claims.startAfterWithdrawals(attempt, prefix);
             return attempt.own(entered).thenCompose(claim -> awaitAll(attempt, claim));
         });
         synchronized (this) {
-            if (entry != null && !entry.isCompletedExceptionally() && (!entry.isDone() || !entered.hasEnded())) {
+            if (entry != null
+                    && !entry.isCompletedExceptionally()
+                    && (!entry.isDone() || !Objects.requireNonNull(entered).hasEnded())) {
                 throw new IllegalStateException("this participant is already in " + prefix
                         + "; leave first, or give each participant a DoubleBarrier of its own");
             }
@@ -114,7 +118,7 @@ public final class DoubleBarrier {
      * Completes when every participant has called this method or lost its session. An object that has never entered
      * leaves for the session's oldest participant.
      */
-    public CompletableFuture<Void> leave() {
+    public CompletableFuture<@Nullable Void> leave() {
         Claim own = entered != null ? entered : session.claims.firstActive(prefix);
         Acquisition.Steps<Void> steps = attempt -> client.kv().get(ready).thenCompose(found -> {
             KeyValue opened = found.first();
@@ -123,7 +127,7 @@ public final class DoubleBarrier {
         return Acquisition.ofNothing(client, steps).during(session).start();
     }
 
-    private CompletableFuture<Void> leave(Attempt attempt, Claim own, long round) {
+    private CompletableFuture<Void> leave(Attempt attempt, @Nullable Claim own, long round) {
         return waiters(round - 1).thenCompose(found -> {
             attempt.requireActive();
             List<KeyValue> waiters = found.pairs();
@@ -140,7 +144,7 @@ public final class DoubleBarrier {
         });
     }
 
-    private static CompletableFuture<Void> depart(Claim own) {
+    private static CompletableFuture<Void> depart(@Nullable Claim own) {
         if (own == null) {
             return CompletableFuture.completedFuture(null);
         }

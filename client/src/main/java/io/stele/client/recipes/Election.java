@@ -7,6 +7,7 @@ import io.stele.client.KeyValue;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Leader election, compatible with etcd's. The oldest candidate leads and publishes a value. */
 public final class Election {
@@ -59,7 +60,7 @@ public final class Election {
         }
 
         /** Publishes a new value. Fails with {@link RecipeException.Reason#NOT_LEADER} after the term. */
-        public CompletableFuture<Void> proclaim(Bytes value) {
+        public CompletableFuture<@Nullable Void> proclaim(Bytes value) {
             return claim.update(value)
                     .thenAccept(revision -> {})
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -70,7 +71,7 @@ public final class Election {
         }
 
         /** Ends this term. Has no effect if it has already ended. */
-        public CompletableFuture<Void> resign() {
+        public CompletableFuture<@Nullable Void> resign() {
             return claim.release().thenAccept(wasLeading -> {});
         }
     }

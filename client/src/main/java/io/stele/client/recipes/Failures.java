@@ -7,6 +7,7 @@ import io.stele.client.SteleException.Reason;
 import io.stele.protocol.codec.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /** Classifies the failures of the futures that recipes compose. */
 final class Failures {
@@ -21,7 +22,7 @@ final class Failures {
     }
 
     /** Completes the future with the value, or with the failure if there is one. */
-    static <T> void settle(CompletableFuture<T> future, T value, Throwable failure) {
+    static <T> void settle(CompletableFuture<T> future, @Nullable T value, @Nullable Throwable failure) {
         if (failure == null) {
             future.complete(value);
         } else {

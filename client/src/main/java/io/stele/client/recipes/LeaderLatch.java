@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a process in an {@link Election} until closed: it campaigns again after every loss of its lease or key.
@@ -96,7 +97,7 @@ public final class LeaderLatch implements AutoCloseable {
         }
 
         private long leftNs() {
-            return claim.lease().remaining().toNanos() - marginNs;
+            return Objects.requireNonNull(claim.lease()).remaining().toNanos() - marginNs;
         }
 
         private void endOnTime() {
@@ -119,7 +120,7 @@ public final class LeaderLatch implements AutoCloseable {
     private final Notifications notifications;
     private final ClaimLoop loop;
     private final Rules rules;
-    private volatile Term term;
+    private volatile @Nullable Term term;
     private volatile boolean isClosed;
 
     private LeaderLatch(ClientView client, String name, String id, Duration ttl, Listener listener, Rules rules) {
@@ -245,7 +246,8 @@ public final class LeaderLatch implements AutoCloseable {
         granted.endOnTime();
         return granted.end.thenCompose(why -> {
             granted.tick.cancel(false);
-            granted.claim.lease().stopRenewing(); // a listener that never returns must not keep the key
+            Objects.requireNonNull(granted.claim.lease())
+                    .stopRenewing(); // a listener that never returns must not keep the key
             return notifications.send(() -> listener.onRevoked(granted, why));
         });
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lease that is renewed in the background, on which locks and elections put their keys. If the process dies or is cut
@@ -177,7 +178,7 @@ public final class LeaseSession implements AutoCloseable {
      * cluster is unavailable, the result fails and the request is retried in the background. After a
      * restore nothing is sent, because the ID may belong to another client by now; a restored lease expires.
      */
-    public CompletableFuture<Void> revoke() {
+    public CompletableFuture<@Nullable Void> revoke() {
         return revocation().first;
     }
 

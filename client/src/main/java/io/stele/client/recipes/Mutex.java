@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A fair, asynchronous lock, compatible with etcd's. Each acquisition excludes all others, also those of its own
@@ -56,6 +57,7 @@ public final class Mutex {
         }
 
         /** Returns an acquisition that keeps the key after this one is unlocked, or null if this one has ended. */
+        @Nullable
         Held extend() {
             return isValid() && userCount.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0
                     ? new Held(claim, userCount)
@@ -104,7 +106,7 @@ public final class Mutex {
          * Releases this acquisition. Has no effect if it has ended, even if the session has locked again. In an outage
          * this fails, and is retried in the background.
          */
-        public CompletableFuture<Void> unlock() {
+        public CompletableFuture<@Nullable Void> unlock() {
             return release().thenAccept(wasHeld -> {});
         }
 

@@ -2,6 +2,7 @@ package io.stele.client.recipes;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Calls one recipe's listeners in order and one at a time, on a background thread, so they may block. */
 final class Notifications {
@@ -10,7 +11,7 @@ final class Notifications {
     private final Executor executor;
     private final String subject;
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
-    private volatile Thread caller;
+    private volatile @Nullable Thread caller;
 
     Notifications(Executor executor, String subject) {
         this.executor = executor;

@@ -16,6 +16,7 @@ import io.stele.protocol.codec.ErrorCode;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A running {@link Election#observe}. Close it to stop the notifications. */
 public final class Observation implements AutoCloseable {
@@ -29,8 +30,8 @@ public final class Observation implements AutoCloseable {
     /** The candidates by create revision. The first is the leader. */
     private final TreeMap<Long, KeyValue> candidates = new TreeMap<>();
 
-    private KeyValue seen;
-    private Watch watch;
+    private @Nullable KeyValue seen;
+    private @Nullable Watch watch;
     private boolean isClosed;
     private boolean isFailing;
 
@@ -57,7 +58,7 @@ public final class Observation implements AutoCloseable {
         });
     }
 
-    private synchronized void readLater(String error) {
+    private synchronized void readLater(@Nullable String error) {
         if (!isFailing) {
             isFailing = true;
             LOG.log(System.Logger.Level.WARNING, "cannot observe election {0}, retrying: {1}", prefix, error);
@@ -133,7 +134,7 @@ public final class Observation implements AutoCloseable {
     }
 
     /** A candidate's key is created on one lease and then moved to its session's, which is no proclamation. */
-    private static boolean isMove(KeyValue before, KeyValue after) {
+    private static boolean isMove(@Nullable KeyValue before, KeyValue after) {
         return before != null
                 && before.createRevision() == after.createRevision()
                 && before.key().equals(after.key())

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.NavigableSet;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /** The keys of a {@link PairMap}. */
 final class PairKeys extends AbstractSet<Bytes> implements NavigableSet<Bytes> {
@@ -31,27 +32,27 @@ final class PairKeys extends AbstractSet<Bytes> implements NavigableSet<Bytes> {
     }
 
     @Override
-    public Comparator<Bytes> comparator() {
+    public @Nullable Comparator<Bytes> comparator() {
         return map.comparator();
     }
 
     @Override
-    public Bytes lower(Bytes key) {
+    public @Nullable Bytes lower(Bytes key) {
         return map.lowerKey(key);
     }
 
     @Override
-    public Bytes floor(Bytes key) {
+    public @Nullable Bytes floor(Bytes key) {
         return map.floorKey(key);
     }
 
     @Override
-    public Bytes ceiling(Bytes key) {
+    public @Nullable Bytes ceiling(Bytes key) {
         return map.ceilingKey(key);
     }
 
     @Override
-    public Bytes higher(Bytes key) {
+    public @Nullable Bytes higher(Bytes key) {
         return map.higherKey(key);
     }
 

@@ -19,6 +19,7 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A range of a {@link PairTree} as an immutable map. Positions count from the map's first key, in its own direction.
@@ -48,16 +49,16 @@ final class PairMap<V> extends AbstractMap<Bytes, V> implements NavigableMap<Byt
         return Math.max(0, Math.min(size(), count));
     }
 
-    private CachedPair at(int position) {
+    private @Nullable CachedPair at(int position) {
         return position < 0 || position >= size() ? null : tree.at(isDescending ? to - 1 - position : from + position);
     }
 
-    private Bytes keyAt(int position) {
+    private @Nullable Bytes keyAt(int position) {
         CachedPair pair = at(position);
         return pair == null ? null : pair.key;
     }
 
-    private Entry<Bytes, V> entryAt(int position) {
+    private @Nullable Entry<Bytes, V> entryAt(int position) {
         CachedPair pair = at(position);
         return pair == null ? null : Map.entry(pair.key, toValue.apply(pair));
     }
@@ -98,7 +99,7 @@ final class PairMap<V> extends AbstractMap<Bytes, V> implements NavigableMap<Byt
         return new AbstractList<>() {
             @Override
             public V get(int position) {
-                return toValue.apply(at(Objects.checkIndex(position, size())));
+                return toValue.apply(Objects.requireNonNull(at(Objects.checkIndex(position, size()))));
             }
 
             @Override
@@ -157,62 +158,62 @@ final class PairMap<V> extends AbstractMap<Bytes, V> implements NavigableMap<Byt
     }
 
     @Override
-    public V get(Object key) {
+    public @Nullable V get(Object key) {
         return containsKey(key) ? toValue.apply(tree.find((Bytes) key)) : null;
     }
 
     @Override
-    public Comparator<Bytes> comparator() {
+    public @Nullable Comparator<Bytes> comparator() {
         return isDescending ? Comparator.reverseOrder() : null;
     }
 
     @Override
-    public Entry<Bytes, V> lowerEntry(Bytes key) {
+    public @Nullable Entry<Bytes, V> lowerEntry(Bytes key) {
         return entryAt(before(key, false) - 1);
     }
 
     @Override
-    public Bytes lowerKey(Bytes key) {
+    public @Nullable Bytes lowerKey(Bytes key) {
         return keyAt(before(key, false) - 1);
     }
 
     @Override
-    public Entry<Bytes, V> floorEntry(Bytes key) {
+    public @Nullable Entry<Bytes, V> floorEntry(Bytes key) {
         return entryAt(before(key, true) - 1);
     }
 
     @Override
-    public Bytes floorKey(Bytes key) {
+    public @Nullable Bytes floorKey(Bytes key) {
         return keyAt(before(key, true) - 1);
     }
 
     @Override
-    public Entry<Bytes, V> ceilingEntry(Bytes key) {
+    public @Nullable Entry<Bytes, V> ceilingEntry(Bytes key) {
         return entryAt(before(key, false));
     }
 
     @Override
-    public Bytes ceilingKey(Bytes key) {
+    public @Nullable Bytes ceilingKey(Bytes key) {
         return keyAt(before(key, false));
     }
 
     @Override
-    public Entry<Bytes, V> higherEntry(Bytes key) {
+    public @Nullable Entry<Bytes, V> higherEntry(Bytes key) {
         return entryAt(before(key, true));
     }
 
     @Override
-    public Bytes higherKey(Bytes key) {
+    public @Nullable Bytes higherKey(Bytes key) {
         return keyAt(before(key, true));
     }
 
     @Override
-    public Entry<Bytes, V> firstEntry() {
+    public @Nullable Entry<Bytes, V> firstEntry() {
         return entryAt(0);
     }
 
     @Override
-    public Entry<Bytes, V> lastEntry() {
+    public @Nullable Entry<Bytes, V> lastEntry() {
         return entryAt(size() - 1);
     }
 

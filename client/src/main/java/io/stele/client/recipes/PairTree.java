@@ -4,6 +4,7 @@ import io.stele.client.Bytes;
 import io.stele.client.KeyValue;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** An immutable, weight-balanced search tree of pairs. A change copies one path, and shares the rest. */
 final class PairTree {
@@ -21,9 +22,9 @@ final class PairTree {
 
     private PairTree() {
         size = 0;
-        own = null;
-        left = null;
-        right = null;
+        own = new CachedPair(new KeyValue(Bytes.EMPTY, Bytes.EMPTY, 0, 0, 0, 0)); // never read
+        left = this;
+        right = this;
     }
 
     private PairTree(PairTree left, CachedPair own, PairTree right) {
@@ -46,8 +47,10 @@ final class PairTree {
     }
 
     /** Returns null if the key is absent. */
+    @Nullable
     CachedPair find(Bytes key) {
-        return subtree(key).own;
+        PairTree tree = subtree(key);
+        return tree.size == 0 ? null : tree.own;
     }
 
     /** Returns the subtree with this key at its root, or the empty tree. */

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A local copy of all keys with a prefix, or of those that match a label selector. It lists them, follows them with a
@@ -39,7 +40,8 @@ public final class PrefixCache implements AutoCloseable {
     /** The latest result of a read, which further reads of that version return instead of allocating. */
     private volatile WeakReference<Snapshot> latest = new WeakReference<>(null);
 
-    private PrefixCache(ClientView client, String prefix, Consumer<WatchEvent> listener, String selector) {
+    private PrefixCache(
+            ClientView client, String prefix, @Nullable Consumer<WatchEvent> listener, @Nullable String selector) {
         this.client = client;
         follower = new CacheFollower(client, prefix, listener, selector);
     }
@@ -153,7 +155,7 @@ public final class PrefixCache implements AutoCloseable {
      * is restored first. A listener that the cache waits for cannot block on the result: {@code join} and {@code get}
      * throw {@link IllegalStateException} there.
      */
-    public CompletableFuture<Void> awaitRevision(long wanted) {
+    public CompletableFuture<@Nullable Void> awaitRevision(long wanted) {
         return follower.awaitRevision(wanted);
     }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the keys of a {@link PrefixCache} from the store: all of them, or only what differs from a known version. */
 final class PrefixReads {
@@ -27,13 +28,18 @@ final class PrefixReads {
     private final BooleanSupplier isAwaited;
 
     /** The selector may be null. An update is abandoned between two reads once it is no longer awaited. */
-    PrefixReads(ClientView client, Bytes prefix, boolean isSingleKey, String selector, BooleanSupplier isAwaited) {
+    PrefixReads(
+            ClientView client,
+            Bytes prefix,
+            boolean isSingleKey,
+            @Nullable String selector,
+            BooleanSupplier isAwaited) {
         this.client = client;
         this.prefix = prefix;
         this.isAwaited = isAwaited;
         hasSelector = selector != null;
         everything = isSingleKey ? GetOptions.DEFAULT : GetOptions.DEFAULT.withPrefix();
-        selected = hasSelector ? everything.withSelector(selector) : everything;
+        selected = selector != null ? everything.withSelector(selector) : everything;
     }
 
     CompletableFuture<GetResult> list() {

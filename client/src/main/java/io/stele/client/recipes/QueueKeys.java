@@ -148,7 +148,7 @@ final class QueueKeys {
     /** Release 0.10.0 can remove an item without its unseen attempts. After a failure, the next read tries. */
     private void dropIfOrphaned(Bytes unseenKey, GetResult firstItems) {
         Bytes item = prefix.plus(unseenKey.from(unseen.length()));
-        if (firstItems.pairs().isEmpty() || firstItems.first().key().compareTo(item) > 0) {
+        if (firstItems.pairs().isEmpty() || firstItems.pairs().get(0).key().compareTo(item) > 0) {
             var unused = client.kv()
                     .txn()
                     .when(Compare.absent(item))

@@ -8,11 +8,14 @@ import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.PutOptions;
 import io.stele.client.TxnResult;
+import io.stele.client.internal.Initializer;
 import io.stele.client.recipes.QueueKeys.Head;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reserves the items of a {@link WorkQueue} with a number of writes that does not depend on the number of consumers.
@@ -40,7 +43,7 @@ final class QueueReserver {
     /** Of this object's calls for which there is no item, one waits in the cluster. */
     private final Turns idle;
 
-    private Offer offer;
+    private @Nullable Offer offer;
     private long offeredNs;
 
     QueueReserver(QueueKeys keys) {
@@ -55,7 +58,8 @@ final class QueueReserver {
             Search search = new Search(attempt, head);
             Claim claim = Claim.start(ClaimRequest.onOwnLease(client, ttl, search, Bytes.EMPTY));
             return attempt.own(claim)
-                    .thenApply(placed -> new ReservedItem(keys, search.item, search.unseenCount, claim));
+                    .thenApply(placed ->
+                            new ReservedItem(keys, Objects.requireNonNull(search.item), search.unseenCount, claim));
         }));
     }
 
@@ -101,7 +105,7 @@ final class QueueReserver {
         private final CompletableFuture<Created> found = new CompletableFuture<>();
         private PutOptions onLease;
         private Bytes ticket;
-        private volatile KeyValue item;
+        private volatile @Nullable KeyValue item;
         private volatile long unseenCount;
 
         Search(Attempt attempt, Head first) {
@@ -110,6 +114,7 @@ final class QueueReserver {
         }
 
         @Override
+        @Initializer
         public CompletableFuture<Created> create(long leaseId) {
             onLease = PutOptions.DEFAULT.withLease(leaseId);
             ticket = WaitQueue.keyOf(keys.tickets, leaseId);

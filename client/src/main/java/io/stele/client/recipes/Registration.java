@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the key {@code SERVICE/INSTANCE} in the store for as long as this process runs. It writes the key again, on a
@@ -31,7 +32,7 @@ public final class Registration implements AutoCloseable {
     private CompletableFuture<Void> outdated = CompletableFuture.completedFuture(null);
 
     /** The claim on the key; null while the key may be missing. */
-    private volatile Claim holder;
+    private volatile @Nullable Claim holder;
 
     private Registration(ClientView client, Bytes key, Bytes value, Duration ttl) {
         this.client = client;
@@ -64,7 +65,7 @@ public final class Registration implements AutoCloseable {
     }
 
     /** Completes when the latest value has been written for the first time. Fails if closed before that. */
-    public synchronized CompletableFuture<Void> registered() {
+    public synchronized CompletableFuture<@Nullable Void> registered() {
         return written.copy();
     }
 
@@ -75,7 +76,7 @@ public final class Registration implements AutoCloseable {
     }
 
     /** Replaces the value. Completes when it, or a later one, has been written. */
-    public synchronized CompletableFuture<Void> update(Bytes newValue) {
+    public synchronized CompletableFuture<@Nullable Void> update(Bytes newValue) {
         value = Objects.requireNonNull(newValue);
         CompletableFuture<Void> earlier = written;
         written = new CompletableFuture<>();

@@ -10,6 +10,7 @@ import io.stele.client.PutOptions;
 import io.stele.client.TxnResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An item from its reservation on, and the count of its attempts.
@@ -101,7 +102,7 @@ final class ReservedItem {
                         timer -> new Op.Put(claim.key(), Bytes.EMPTY, PutOptions.DEFAULT.withLease(timer.leaseId())));
     }
 
-    private CompletableFuture<Boolean> leave(Op last, Compare evidence) {
+    private CompletableFuture<Boolean> leave(Op last, @Nullable Compare evidence) {
         return claim.release(new Settlement(isCounted ? List.of(last) : List.of(counting(), last), evidence));
     }
 
@@ -135,7 +136,7 @@ final class ReservedItem {
         return remove(new Op.Put(keys.deadLetter(item), item.value(), PutOptions.DEFAULT));
     }
 
-    private CompletableFuture<Boolean> remove(Op.Put copy) {
+    private CompletableFuture<Boolean> remove(Op.@Nullable Put copy) {
         return claim.release(new Settlement(removal(), Compare.absent(item.key()), copy));
     }
 

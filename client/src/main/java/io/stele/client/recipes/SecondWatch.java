@@ -10,7 +10,9 @@ import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
 import io.stele.client.recipes.CacheContents.Version;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows a cache's keys while the application's listener holds up the cache's own watch. It reports to no listener,
@@ -19,7 +21,7 @@ import java.util.function.Consumer;
 final class SecondWatch implements WatchListener {
     private final Consumer<Version> show;
     private final long restoreCount;
-    private volatile Watch watch;
+    private volatile @Nullable Watch watch;
     private volatile boolean hasEnded;
 
     /** Used by the watch thread. */
@@ -58,11 +60,11 @@ final class SecondWatch implements WatchListener {
     }
 
     void requestProgress() {
-        watch.requestProgress();
+        Objects.requireNonNull(watch).requestProgress();
     }
 
     void close() {
-        watch.close();
+        Objects.requireNonNull(watch).close();
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The claims of one session, from their start until they are over. They end with the session. */
 final class SessionClaims {
@@ -13,7 +14,7 @@ final class SessionClaims {
 
     private final LeaseSession session;
     private final Map<Claim, Use> claims = new LinkedHashMap<>();
-    private String whyEnded;
+    private @Nullable String whyEnded;
 
     SessionClaims(LeaseSession session) {
         this.session = session;
@@ -48,6 +49,7 @@ final class SessionClaims {
     }
 
     /** The oldest claim under the prefix that is held or waited for, or null. */
+    @Nullable
     Claim firstActive(Bytes prefix) {
         return under(prefix, false).stream().findFirst().orElse(null);
     }

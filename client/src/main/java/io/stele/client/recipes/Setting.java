@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The decoded value of one key, which follows the store. If a malformed value is stored, the setting keeps its last
@@ -22,7 +23,7 @@ public final class Setting<T> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Setting.class.getName());
 
     /** The value is null until there has been a good one. The failure is null while the stored value is good. */
-    private record State<T>(T value, CodecException failure) {}
+    private record State<T>(@Nullable T value, @Nullable CodecException failure) {}
 
     private final TypedKv<T> values;
     private final T fallback;

@@ -3,6 +3,7 @@ package io.stele.client.recipes;
 import io.stele.client.Compare;
 import io.stele.client.Op;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@link Claim} writes in place of its key's deletion, if it still owns the key.
@@ -12,8 +13,8 @@ import java.util.List;
  *     the result is not needed
  * @param copy written with them, or just before them if one request cannot hold both; may be null
  */
-record Settlement(List<Op> ops, Compare evidence, Op.Put copy) {
-    Settlement(List<Op> ops, Compare evidence) {
+record Settlement(List<Op> ops, @Nullable Compare evidence, Op.@Nullable Put copy) {
+    Settlement(List<Op> ops, @Nullable Compare evidence) {
         this(ops, evidence, null);
     }
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of {@link Shards} at one revision.
@@ -52,6 +53,7 @@ record ShardKeys(String name, NavigableMap<Bytes, KeyValue> pairs) {
     }
 
     /** The ID of the instance whose key is the first of the shard's latch, or null. */
+    @Nullable
     String owner(int shard) {
         return oldestValue(latch(name, shard)).orElse(null);
     }

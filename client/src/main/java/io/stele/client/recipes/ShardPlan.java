@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which instance is to own each shard. The instances' numbers of shards differ by at most one, and no other
@@ -29,9 +30,9 @@ final class ShardPlan {
      *
      * @param owners the present owner of each shard, or null
      */
-    static List<String> of(SortedSet<String> instances, List<String> owners) {
+    static List<@Nullable String> of(SortedSet<String> instances, List<@Nullable String> owners) {
         Map<String, Integer> room = quotas(instances, owners);
-        List<String> plan = new ArrayList<>();
+        List<@Nullable String> plan = new ArrayList<>();
         for (String owner : owners) {
             boolean stays = owner != null && room.containsKey(owner) && room.merge(owner, -1, Integer::sum) >= 0;
             plan.add(stays ? owner : null);
@@ -52,12 +53,13 @@ final class ShardPlan {
      *
      * @param decliners those of each shard
      */
-    static List<String> of(SortedSet<String> instances, List<String> owners, List<Set<String>> decliners) {
-        List<String> counted = new ArrayList<>();
+    static List<@Nullable String> of(
+            SortedSet<String> instances, List<@Nullable String> owners, List<Set<String>> decliners) {
+        List<@Nullable String> counted = new ArrayList<>();
         for (int shard = 0; shard < owners.size(); shard++) {
             counted.add(Collections.disjoint(instances, decliners.get(shard)) ? owners.get(shard) : null);
         }
-        List<String> plan = of(instances, counted);
+        List<@Nullable String> plan = of(instances, counted);
         for (int shard = 0; shard < owners.size(); shard++) {
             if (decliners.get(shard).isEmpty()) {
                 continue;
@@ -77,7 +79,7 @@ final class ShardPlan {
     }
 
     /** The remainder of the division goes first to instances that have so many shards already, and then by name. */
-    private static Map<String, Integer> quotas(SortedSet<String> instances, List<String> owners) {
+    private static Map<String, Integer> quotas(SortedSet<String> instances, List<@Nullable String> owners) {
         Map<String, Integer> owned = new HashMap<>();
         owners.forEach(owner -> owned.merge(owner, 1, Integer::sum));
         List<String> ranked = new ArrayList<>(instances);

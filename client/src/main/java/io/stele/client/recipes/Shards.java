@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Spreads a fixed number of shards evenly over the live instances of a service. When an instance comes or goes, only
@@ -160,7 +161,7 @@ public final class Shards implements AutoCloseable {
         }
         latches.values().removeIf(latch -> latch.finished().isDone());
         ShardKeys keys = new ShardKeys(name, cache.shown().pairs());
-        List<String> plan = plan(keys);
+        List<@Nullable String> plan = plan(keys);
         for (int shard = 0; shard < plan.size(); shard++) {
             LeaderLatch latch = latches.get(shard);
             boolean isWanted = id.equals(plan.get(shard));
@@ -201,7 +202,7 @@ public final class Shards implements AutoCloseable {
         });
     }
 
-    private List<String> plan(ShardKeys keys) {
+    private List<@Nullable String> plan(ShardKeys keys) {
         return ShardPlan.of(
                 takers(keys),
                 IntStream.range(0, count).mapToObj(keys::owner).toList(),

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Software transactional memory. A function's writes are buffered and committed in one transaction. On a conflict the
@@ -95,7 +96,8 @@ public final class Stm {
     }
 
     /** Runs the function at most {@link #ATTEMPTS_DEFAULT} times. */
-    public static <T> T run(ClientView client, Isolation isolation, Function<Stm, T> function) {
+    public static <T extends @Nullable Object> T run(
+            ClientView client, Isolation isolation, Function<Stm, T> function) {
         return run(client, isolation, ATTEMPTS_DEFAULT, function);
     }
 
@@ -106,7 +108,8 @@ public final class Stm {
      * @throws RecipeException with {@link RecipeException.Reason#CONFLICT} if no attempt committed, and with {@link
      *     RecipeException.Reason#NOT_HELD} if a condition of {@link #require} does not hold
      */
-    public static <T> T run(ClientView client, Isolation isolation, int attemptsMax, Function<Stm, T> function) {
+    public static <T extends @Nullable Object> T run(
+            ClientView client, Isolation isolation, int attemptsMax, Function<Stm, T> function) {
         if (attemptsMax < 1) {
             throw new IllegalArgumentException("attemptsMax must be at least 1, not " + attemptsMax);
         }
@@ -136,7 +139,7 @@ public final class Stm {
     }
 
     /** Runs the function with {@link Isolation#SERIALIZABLE_SNAPSHOT}. */
-    public static <T> T run(ClientView client, Function<Stm, T> function) {
+    public static <T extends @Nullable Object> T run(ClientView client, Function<Stm, T> function) {
         return run(client, Isolation.SERIALIZABLE_SNAPSHOT, function);
     }
 
@@ -183,12 +186,12 @@ public final class Stm {
     }
 
     /** Like {@link #get(Bytes)}, for a UTF-8 key. */
-    public Bytes get(String key) {
+    public @Nullable Bytes get(String key) {
         return get(Bytes.of(key));
     }
 
     /** Like {@link #find(Bytes)}, with null for no value. */
-    public Bytes get(Bytes key) {
+    public @Nullable Bytes get(Bytes key) {
         return find(key).orElse(null);
     }
 

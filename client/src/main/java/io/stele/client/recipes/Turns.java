@@ -5,12 +5,13 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A fair, asynchronous lock for the calls of one recipe object. */
 final class Turns {
     private final Scheduler scheduler;
     private final Set<Turn> waiters = new LinkedHashSet<>();
-    private Turn holder;
+    private @Nullable Turn holder;
 
     /** One call's turn. */
     final class Turn {
@@ -36,7 +37,7 @@ final class Turns {
                 waiters.remove(this);
                 if (holder == this) {
                     holder = waiters.isEmpty() ? null : waiters.iterator().next();
-                    if (waiters.remove(holder)) {
+                    if (holder != null && waiters.remove(holder)) {
                         scheduler.complete(holder.granted, null);
                     }
                 }

@@ -11,6 +11,7 @@ import io.stele.protocol.codec.SortOrder;
 import io.stele.protocol.codec.SortTarget;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The order of the contenders for a lock or an election, as in etcd: each has a key under a prefix, and the oldest keys
@@ -20,7 +21,11 @@ import java.util.concurrent.CompletableFuture;
  * @param permits how many of the oldest keys hold at once
  * @param ignored a key of the same holder that is no obstacle, or null
  */
-record WaitQueue(ClientView client, Bytes prefix, int permits, Bytes ignored) {
+record WaitQueue(
+        ClientView client,
+        Bytes prefix,
+        int permits,
+        @Nullable Bytes ignored) {
     /** A waiter with more predecessors to watch picks their events from one watch on the prefix. */
     private static final int WATCHES_MAX = 4;
 
@@ -42,7 +47,7 @@ record WaitQueue(ClientView client, Bytes prefix, int permits, Bytes ignored) {
     }
 
     /** The oldest key, or null if the queue is empty. */
-    CompletableFuture<KeyValue> first() {
+    CompletableFuture<@Nullable KeyValue> first() {
         GetOptions options = GetOptions.DEFAULT
                 .withPrefix()
                 .withSort(SortTarget.CREATE, SortOrder.ASCEND)

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A queue for many producers and consumers, ordered by priority and then by age. {@link #reserve} leaves an item in the
@@ -47,7 +48,7 @@ public final class WorkQueue {
         private final WorkQueue queue;
 
         /** The release that waits for the lease of its delay, or null. */
-        private CompletableFuture<Void> delayed;
+        private @Nullable CompletableFuture<Void> delayed;
 
         private Reservation(WorkQueue queue, ReservedItem reserved) {
             this.queue = queue;
@@ -111,7 +112,7 @@ public final class WorkQueue {
          * Returns the item to its place in the queue, unless it was acknowledged. After its {@linkplain
          * WorkQueue#withMaxAttempts last attempt} it becomes a dead letter instead.
          */
-        public CompletableFuture<Void> release() {
+        public CompletableFuture<@Nullable Void> release() {
             return release(Duration.ZERO);
         }
 
@@ -120,7 +121,7 @@ public final class WorkQueue {
          * so it is rounded up to whole seconds, and a change of the leader can prolong it. If the call fails, the item
          * may return at once.
          */
-        public CompletableFuture<Void> release(Duration delay) {
+        public CompletableFuture<@Nullable Void> release(Duration delay) {
             if (delay.isNegative() || delay.compareTo(DELAY_MAX) > 0) {
                 throw new IllegalArgumentException("the delay must be between zero and a year, not " + delay);
             }
@@ -182,12 +183,12 @@ public final class WorkQueue {
     }
 
     /** Adds an item with the priority 0, which is served first. */
-    public CompletableFuture<Void> put(Bytes item) {
+    public CompletableFuture<@Nullable Void> put(Bytes item) {
         return put(item, 0);
     }
 
     /** Adds an item with a priority from 0 (first) to 99,999. */
-    public CompletableFuture<Void> put(Bytes item, int priority) {
+    public CompletableFuture<@Nullable Void> put(Bytes item, int priority) {
         checkPut(priority);
         // The revision is at least that of every put that has returned, and so above the one in its key. Concurrent
         // reads can be served in any order, so it is also raised to that of the previous call.

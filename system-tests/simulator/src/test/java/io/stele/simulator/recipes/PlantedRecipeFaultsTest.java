@@ -49,7 +49,7 @@ final class PlantedRecipeFaultsTest {
         Edit sameKey = new Edit("recipes/ClaimRequest.java", ".plus(suffix)", "");
         Edit adoption = new Edit(
                 claim,
-                "pair.lease() != ownLease.leaseId()",
+                "pair.lease() != Objects.requireNonNull(ownLease).leaseId()",
                 "(pair.lease() != ownLease.leaseId() && pair.lease() != lease().leaseId())");
         return List.of(
                 new Fault("the calls of a session share a mutex", 0, List.of(sameKey, adoption)),
