@@ -9,6 +9,7 @@ import io.stele.server.host.ClusterCa;
 import io.stele.server.host.HostDirectory;
 import io.stele.server.host.HostPorts;
 import io.stele.server.host.HostSettings;
+import io.stele.server.host.OtherUsers;
 import io.stele.server.host.Owner;
 import io.stele.settings.InitialMember;
 import java.io.IOException;
@@ -188,7 +189,7 @@ class HostSafetyTest {
     }
 
     private static void giveToService(Path given) throws IOException {
-        assumeTrue(Owner.isRoot(), "only root can give files away");
+        assumeTrue(OtherUsers.areAvailable(), OtherUsers.REQUIREMENT);
         Files.setAttribute(given, "unix:uid", SERVICE_ID);
     }
 

@@ -9,7 +9,7 @@ import io.stele.server.config.LaunchSettings;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostPorts;
 import io.stele.server.host.LocalAdmin;
-import io.stele.server.host.Owner;
+import io.stele.server.host.OtherUsers;
 import io.stele.server.host.RunningHost;
 import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.Pem;
@@ -84,7 +84,7 @@ class HostSeedsTest {
     void shouldLoseNoSettingAndChangeNothingInASecondRun(int seed) throws IOException {
         random = new SplittableRandom(seed);
         history.append("seed ").append(seed);
-        if (Owner.isRoot()) {
+        if (OtherUsers.areAvailable()) {
             Files.setAttribute(host, "unix:uid", SERVICE_ID);
         }
         run(

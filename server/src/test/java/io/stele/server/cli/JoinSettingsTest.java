@@ -12,6 +12,7 @@ import io.stele.server.host.ClusterSettings;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostPorts;
 import io.stele.server.host.LocalAdmin;
+import io.stele.server.host.OtherUsers;
 import io.stele.server.host.Owner;
 import io.stele.server.host.RunningHost;
 import java.io.IOException;
@@ -117,7 +118,7 @@ class JoinSettingsTest {
 
     @Test
     void shouldKeepItsOwnSettingsAndSayThatTheyDiffer() throws IOException {
-        if (Owner.isRoot()) {
+        if (OtherUsers.areAvailable()) {
             Files.setAttribute(Files.createDirectory(base.resolve("own")), "unix:uid", 54_321);
         }
         String output = setUp("own", joinCommand() + " --set=backup-dir= --set=bcrypt-cost=6")

@@ -8,6 +8,7 @@ import io.stele.harness.Program;
 import io.stele.server.host.Convergence;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostPorts;
+import io.stele.server.host.OtherUsers;
 import io.stele.server.host.Owner;
 import io.stele.server.host.SystemUser;
 import java.io.IOException;
@@ -35,7 +36,7 @@ class RootHabitsTest {
 
     @BeforeEach
     void setUp() throws IOException {
-        assumeTrue(Owner.isRoot(), "only root can give files away");
+        assumeTrue(OtherUsers.areAvailable(), OtherUsers.REQUIREMENT);
         Files.setPosixFilePermissions(base, PosixFilePermissions.fromString(Owner.PUBLIC_DIRECTORY));
         SERVICE.createDirectories(base.resolve("service"), Owner.PUBLIC_DIRECTORY);
         CommandRun.of(

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.protocol.DirectoryTree;
 import io.stele.server.host.HostPorts;
+import io.stele.server.host.OtherUsers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * inputs.
  */
 @Tag("slow")
-@EnabledIfSystemProperty(named = "user.name", matches = "root")
+@EnabledIf(value = "io.stele.server.host.OtherUsers#areAvailable", disabledReason = OtherUsers.REQUIREMENT)
 class RootLinksTest {
     private static final int SERVICE_ID = 54_321;
     private static final String SECRET = "only-root-may-read-this";

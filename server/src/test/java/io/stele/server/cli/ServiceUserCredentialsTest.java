@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stele.server.host.HostPorts;
+import io.stele.server.host.OtherUsers;
 import io.stele.server.host.Owner;
 import io.stele.transport.tls.Pem;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ class ServiceUserCredentialsTest {
 
     @Test
     void shouldIssueCertificatesAndReplaceTheCa(@TempDir Path services, @TempDir Path roots) throws Exception {
-        assumeTrue(Owner.isRoot(), "only root can give files away");
+        assumeTrue(OtherUsers.areAvailable(), OtherUsers.REQUIREMENT);
         Files.setAttribute(services, "unix:uid", 54_321);
         // As under sudo in /root: the client's directory belongs to a user who cannot reach it.
         Files.setAttribute(Files.createDirectory(roots.resolve("client")), "unix:uid", 54_322);

@@ -20,11 +20,11 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A name in the service's directory becomes a link while root is at work. */
-@EnabledIfSystemProperty(named = "user.name", matches = "root")
+@EnabledIf(value = "io.stele.server.host.OtherUsers#areAvailable", disabledReason = OtherUsers.REQUIREMENT)
 class FileAccessTest {
     private static final Owner SERVICE = new Owner(54_321, 54_321);
 
