@@ -144,8 +144,15 @@ final class BrowserRules {
         }
         String used = port(headers.get(HttpHeaderNames.HOST, ""));
         boolean isOwnPort = used.isEmpty() ? port == HTTP_PORT : used.equals(Integer.toString(port));
-        return origin.startsWith("https:")
-                || (!isOwnPort && PROXY_HEADERS.stream().anyMatch(headers::contains));
+        boolean hasProxyHeader = PROXY_HEADERS.stream().anyMatch(headers::contains);
+        if (origin.startsWith("https:")) {
+            // Such a page reaches a plaintext port itself only by submitting a form, which can set no header.
+            return !isOwnPort
+                    || hasProxyHeader
+                    || headers.contains(OWN_PAGE)
+                    || headers.contains(HttpHeaderNames.UPGRADE, "websocket", true);
+        }
+        return !isOwnPort && hasProxyHeader;
     }
 
     /** Empty if the authority has none. */

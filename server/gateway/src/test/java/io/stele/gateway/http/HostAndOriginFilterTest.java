@@ -21,6 +21,7 @@ final class HostAndOriginFilterTest {
             # DNS rebinding
             false | 2379 | POST /v3/kv/range | site.example:2379 | Origin: http://site.example:2379
             false | 2379 | POST /v3/kv/range | site.example:2379 | Origin: null; Stele-Page: 1
+            false | 2379 | POST /v2/keys/a | site.example:2379 | Origin: https://site.example:2379
             false | 2379 | GET /v3/watch | s.io | Origin: http://s.io; Upgrade: websocket; User-Agent: Mozilla/5.0
             false | 2379 | GET /v2/keys | site.example:2379 | User-Agent: node; Accept-Language: *
             false | 2379 | GET /v2/keys | s.io:2379 | User-Agent: Mozilla/5.0 PowerShell/7.4; Accept-Language: en
@@ -42,6 +43,11 @@ final class HostAndOriginFilterTest {
             true  | 2379 | POST /v3/kv/range | ui.example:80 | Origin: http://ui.example
             true  | 2379 | POST /v3/kv/range | upstream | Origin: http://ui.example:8080; X-Forwarded-Host: ui.example
             true  | 2379 | GET /v2/keys | ui.example | Accept-Language: en; X-Real-IP: 10.0.0.1
+            # A proxy that terminates TLS at the member's own port number
+            true  | 2379 | POST /v3/kv/range | lb.test:2379 | Origin: https://lb.test:2379; Sec-Fetch-Site: same-origin
+            true  | 2379 | POST /v3/kv/range | lb.test:2379 | Origin: https://lb.test:2379; X-Forwarded-Proto: https
+            true  | 2379 | POST /v3/kv/range | lb.test:2379 | Origin: https://lb.test:2379; Stele-Page: 1
+            true  | 2379 | GET /v3/watch | b:2379 | Origin: https://b:2379; Upgrade: websocket; Accept-Language: en
             # Programs
             true  | 2379 | POST /v3/kv/range | etcd:2379 | User-Agent: curl/8.5.0
             true  | 2379 | POST /v3/kv/range | etcd:2379 | User-Agent: node; Accept-Language: *; Sec-Fetch-Mode: cors
