@@ -19,6 +19,7 @@ import io.stele.protocol.PrivateFiles;
 import io.stele.protocol.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,6 +138,9 @@ public final class KeyFile {
         try (InputStream in = access.open(path)) {
             current = TextFile.read(in);
         } catch (IOException e) {
+            if (e.getCause() instanceof CharacterCodingException) { // such as a key of raw random bytes
+                throw notAKeyFile();
+            }
             String problem = IoFailures.describe(e);
             throw new IOException(
                     "cannot read the key file: " + (problem.contains(path.toString()) ? "" : path + ": ") + problem, e);
@@ -164,8 +168,12 @@ public final class KeyFile {
             keys = enabled;
             text = json;
         } catch (GeneralSecurityException | RuntimeException e) {
-            throw new IOException(path + " is not a key file, as 'stele backup key create' writes it");
+            throw notAKeyFile();
         }
+    }
+
+    private IOException notAKeyFile() {
+        return new IOException(path + " is not a key file, as 'stele backup key create' writes it");
     }
 
     private static StreamingAead aeadOf(KeysetHandle.Entry entry) throws GeneralSecurityException {

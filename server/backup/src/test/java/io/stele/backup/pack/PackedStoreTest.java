@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -189,8 +190,8 @@ class PackedStoreTest {
         keys.add();
         assertEquals("rw-r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
         String json = Files.readString(path);
-        for (String bad : List.of("", "{}", "[", "secret", json.substring(0, json.length() / 2))) {
-            Files.writeString(path, bad);
+        for (String bad : List.of("", "{}", "[", "secret", "\u00C3(", json.substring(0, json.length() / 2))) {
+            Files.writeString(path, bad, StandardCharsets.ISO_8859_1);
             assertEquals(
                     path + " is not a key file, as 'stele backup key create' writes it",
                     assertThrows(IOException.class, () -> KeyFile.read(path)).getMessage());
