@@ -110,7 +110,9 @@ final class ConnectionFlagsTest {
     @Test
     void shouldTakeTheRangeOfAWatchFromEtcdctlVariables() {
         assertEquals(CliException.BAD_ARGUMENTS, run(Map.of("ETCDCTL_WATCH_RANGE_END", "z"), "watch"));
-        assertTrue(out.toString(UTF_8).contains("WATCH_RANGE_END=\"z\""), out.toString(UTF_8));
+        assertTrue(
+                out.toString(UTF_8).contains("ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=\"z\""),
+                out.toString(UTF_8));
     }
 
     @Test

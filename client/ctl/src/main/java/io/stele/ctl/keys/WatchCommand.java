@@ -52,11 +52,14 @@ public final class WatchCommand {
         environmentEnd = variable(RANGE_END);
     }
 
-    /** etcdctl's two variables apply only together, so that they never widen a watch of the other pair. */
     private String variable(String name) {
+        return Octets.utf8(invocation.runner().context().environment().getOrDefault(nameInUse(name), ""));
+    }
+
+    /** etcdctl's two variables apply only together, so that they never widen a watch of the other pair. */
+    private String nameInUse(String name) {
         Map<String, String> environment = invocation.runner().context().environment();
-        boolean hasOwn = VARIABLES.stream().anyMatch(environment::containsKey);
-        return Octets.utf8(environment.getOrDefault(hasOwn ? name : name.replace("STELECTL_", "ETCDCTL_"), ""));
+        return VARIABLES.stream().anyMatch(environment::containsKey) ? name : name.replace("STELECTL_", "ETCDCTL_");
     }
 
     /** The flags that an interactive line may have too. */
@@ -74,8 +77,8 @@ public final class WatchCommand {
     public static int run(Invocation invocation) {
         WatchCommand command = new WatchCommand(invocation);
         if (command.environmentKey.isEmpty() && !command.environmentEnd.isEmpty()) {
-            throw Invocation.badArguments(
-                    KEY + " is empty but got " + RANGE_END + "=" + GoQuote.quote(command.environmentEnd));
+            throw Invocation.badArguments(command.nameInUse(KEY) + " is empty but got " + command.nameInUse(RANGE_END)
+                    + "=" + GoQuote.quote(command.environmentEnd));
         }
         return invocation.flag("interactive") ? command.interact() : command.watchOnce();
     }
