@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -34,37 +35,63 @@ record Roster(List<Seat> seats) {
         }
     }
 
+    /** Who has answered at a URL, or else why nobody has. */
+    private record Answer(SourceMember.Identity identity, String failure) {}
+
     /**
-     * Asks each member for its ID: at the URLs that it advertises, and then at the given ones.
+     * Asks each member for its ID: at the URLs that only it advertises, and then at the given ones. A URL that leads to
+     * several members, such as a load balancer's, shows neither one member's writes nor its end. So each URL is asked
+     * once, and stands for at most one member.
      *
      * @param isStopping whether to accept a member that does not run
      */
     static Roster find(EtcdNetwork network, List<String> given, List<Member> members, boolean isStopping)
             throws IOException {
+        Map<ListenUrl, Answer> answers = new HashMap<>();
         List<Seat> seats = new ArrayList<>();
         for (Member member : members) {
-            seats.add(seat(network, parse(given), member, isStopping));
+            seats.add(seat(network, answers, parse(given), member, ownUrls(member, members), isStopping));
         }
         return new Roster(List.copyOf(seats));
     }
 
-    private static Seat seat(EtcdNetwork network, List<ListenUrl> given, Member member, boolean isStopping)
+    private static List<String> ownUrls(Member member, List<Member> members) {
+        List<String> urls = new ArrayList<>(member.clientUrls());
+        members.stream()
+                .filter(other -> other.id() != member.id())
+                .forEach(other -> urls.removeAll(other.clientUrls()));
+        return urls;
+    }
+
+    private static Answer ask(EtcdNetwork network, ListenUrl url) {
+        try (SourceMember connection = network.open(url.toString())) {
+            return new Answer(connection.identity(), "");
+        } catch (IOException | KeySourceException e) {
+            return new Answer(null, " (" + e.getMessage() + ")");
+        }
+    }
+
+    private static Seat seat(
+            EtcdNetwork network,
+            Map<ListenUrl, Answer> answers,
+            List<ListenUrl> given,
+            Member member,
+            List<String> ownUrls,
+            boolean isStopping)
             throws IOException {
-        List<ListenUrl> advertised = usable(given, member.clientUrls()).stream()
+        List<ListenUrl> advertised = usable(given, ownUrls).stream()
                 .filter(url -> given.stream().anyMatch(other -> other.scheme() == url.scheme())) // as safe for a login
                 .toList();
         List<ListenUrl> peerPorts = usable(given, member.peerUrls());
         String failure = "";
         // A learner refuses logins and nearly all calls, and takes no part in a write.
         for (ListenUrl url : member.isLearner() ? List.<ListenUrl>of() : join(advertised, given)) {
-            try (SourceMember connection = network.open(url.toString())) {
-                SourceMember.Identity identity = connection.identity();
-                if (identity.memberId() == member.id()) {
-                    return new Seat(member, List.of(url.toString()), join(List.of(url), peerPorts), identity.version());
-                }
-            } catch (IOException | KeySourceException e) {
-                failure = failure.isEmpty() ? " (" + e.getMessage() + ")" : failure;
+            Answer answer = answers.computeIfAbsent(url, unasked -> ask(network, unasked));
+            SourceMember.Identity identity = answer.identity();
+            if (identity != null && identity.memberId() == member.id()) {
+                return new Seat(member, List.of(url.toString()), join(List.of(url), peerPorts), identity.version());
             }
+            failure = failure.isEmpty() ? answer.failure() : failure;
         }
         List<ListenUrl> ports = join(advertised, peerPorts);
         Map<ListenUrl, Port> found = network.probe(join(ports, given));
@@ -79,8 +106,11 @@ record Roster(List<Seat> seats) {
             return new Seat(member, urls.stream().map(ListenUrl::toString).toList(), join(urls, peerPorts), "");
         }
         Seat seat = new Seat(member, List.of(), ports, "");
-        throw new IOException("cannot reach etcd's member " + seat.name() + failure + "; start it, add a URL of it to"
-                + " --endpoints, or remove it with 'etcdctl member remove " + seat.id() + "'");
+        String remedy = member.isLearner()
+                ? "open a URL that this learner advertises to this host"
+                : "give its own URL in --endpoints (and no load balancer's)";
+        throw new IOException("cannot reach etcd's member " + seat.name() + failure + "; start it, " + remedy
+                + ", or remove it with 'etcdctl member remove " + seat.id() + "'");
     }
 
     /** A member's loopback or wildcard URL names another host, unless etcd is reached at such a URL. */

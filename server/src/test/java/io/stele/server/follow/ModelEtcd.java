@@ -15,6 +15,9 @@ import java.util.Map;
 final class ModelEtcd implements EtcdNetwork {
     static final long ACCESS_NUMBER = 2;
 
+    /** Leads to the running members in turn. */
+    static final String BALANCER = "http://192.0.2.200:2379";
+
     final List<Host> hosts = new ArrayList<>();
 
     /** Runs before each call, to let time pass. */
@@ -24,6 +27,8 @@ final class ModelEtcd implements EtcdNetwork {
     long revision = 1;
 
     boolean isFenced;
+
+    private int balancedCount;
 
     /** One member's process and machine. */
     static final class Host {
@@ -102,6 +107,10 @@ final class ModelEtcd implements EtcdNetwork {
     }
 
     private Host hostAt(String url) {
+        if (url.equals(BALANCER)) {
+            List<Host> running = hosts.stream().filter(host -> host.runs).toList();
+            return running.get(balancedCount++ % running.size());
+        }
         return hosts.stream()
                 .filter(host ->
                         host.endpoint.equals(url) || host.member.peerUrls().contains(url))

@@ -58,6 +58,28 @@ final class RosterTest {
     }
 
     @Test
+    void shouldNotTakeAUrlThatSeveralMembersAdvertiseForOneMembers() throws IOException {
+        List<Member> members = etcd.hosts.subList(0, 3).stream()
+                .map(host -> new Member(
+                        host.member.id(),
+                        host.member.name(),
+                        false,
+                        List.of(ModelEtcd.BALANCER, host.endpoint),
+                        host.member.peerUrls()))
+                .toList();
+        List<String> own = List.of(REMOTE, "http://192.0.2.2:2379", "http://192.0.2.3:2379");
+        assertEquals(own, Roster.find(etcd, List.of(REMOTE), members, false).endpoints());
+        etcd.hosts.get(2).stop(); // the balancer's port stays open
+        assertEquals(own, Roster.find(etcd, List.of(REMOTE), members, true).endpoints());
+    }
+
+    @Test
+    void shouldNotFindAllMembersBehindOneGivenUrl() {
+        etcd.hosts.forEach(host -> host.endpoint = "http://192.0.2.100:1237" + host.member.id());
+        assertFails("no load balancer's", () -> find(false, ModelEtcd.BALANCER));
+    }
+
+    @Test
     void shouldAcceptAStoppedMemberOnlyWhileEtcdIsBeingStopped() throws IOException {
         for (int position : List.of(2, 3)) {
             etcd.hosts.get(position).stop();
