@@ -81,6 +81,8 @@ final class FenceGuard implements AutoCloseable {
         if (!ports.containsValue(Port.OPEN) && ports.containsValue(Port.SILENT)) {
             text += ". No answer comes from there. If you are sure that all members have stopped, press Ctrl-C and"
                     + " take over with --stopped-at " + revision;
+        } else if (trustsSilence) {
+            text += ". If a proxy, a tunnel or Stele listens there in etcd's place, make it close that port";
         }
         return new Survey(running.isEmpty(), 2 * voterCount(running) > voterCount(roster.seats()), text);
     }

@@ -113,6 +113,17 @@ final class RosterTest {
     }
 
     @Test
+    void shouldSayWhatElseMayKeepAPortOpenAfterTheStopCommand() throws IOException {
+        try (FenceGuard guard =
+                new FenceGuard(find(false, REMOTE), etcd, Runnable::run, etcd.revision, ModelEtcd.ACCESS_NUMBER)) {
+            etcd.isFenced = true;
+            guard.begin();
+            assertFalse(guard.survey(false).text().contains("a proxy"));
+            assertTrue(guard.survey(true).text().contains("a proxy"));
+        }
+    }
+
+    @Test
     void shouldRefuseAPeerPortThatIsSteles() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.start();
