@@ -391,6 +391,12 @@
                     </rule>
                     <rule>
                       <when>
+                        <prefix>/opt/stele/deploy/stop-etcd</prefix>
+                      </when>
+                      <mode>0755</mode>
+                    </rule>
+                    <rule>
+                      <when>
                         <prefix>/opt/stele/runtime/bin/</prefix>
                       </when>
                       <mode>0755</mode>
