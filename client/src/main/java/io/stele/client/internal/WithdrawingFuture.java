@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * The result of a call that acquires something, or a stage of that result. Not part of the API.
@@ -19,15 +20,32 @@ public final class WithdrawingFuture<T> extends CompletableFuture<T> {
     /** This future, or the one of which it is a stage. */
     private final WithdrawingFuture<?> call;
 
+    private final Consumer<CompletableFuture<T>> beforeUntimedWait;
+    private final Consumer<T> onReceived;
+
     /** Refuses the result while a stage that was given up runs its own stages. */
     private volatile boolean isGivenUp;
 
     public WithdrawingFuture() {
+        this(future -> {}, result -> {});
+    }
+
+    /**
+     * Both functions run on a thread that waits for this future itself.
+     *
+     * @param beforeUntimedWait may fail the call, which has not completed yet
+     * @param onReceived gets the result before {@code join} or {@code get} returns it
+     */
+    public WithdrawingFuture(Consumer<CompletableFuture<T>> beforeUntimedWait, Consumer<T> onReceived) {
         call = this;
+        this.beforeUntimedWait = beforeUntimedWait;
+        this.onReceived = onReceived;
     }
 
     private WithdrawingFuture(WithdrawingFuture<?> call) {
         this.call = call;
+        beforeUntimedWait = future -> {};
+        onReceived = result -> {};
     }
 
     @Override
@@ -42,9 +60,16 @@ public final class WithdrawingFuture<T> extends CompletableFuture<T> {
     }
 
     @Override
+    public T join() {
+        checkUntimedWait();
+        return received(super.join());
+    }
+
+    @Override
     public T get() throws InterruptedException, ExecutionException {
+        checkUntimedWait();
         try {
-            return super.get();
+            return received(super.get());
         } catch (InterruptedException e) {
             return afterInterrupt(e);
         }
@@ -53,7 +78,7 @@ public final class WithdrawingFuture<T> extends CompletableFuture<T> {
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
         try {
-            return super.get(timeout, unit);
+            return received(super.get(timeout, unit));
         } catch (InterruptedException e) {
             return afterInterrupt(e);
         } catch (TimeoutException e) {
@@ -62,6 +87,17 @@ public final class WithdrawingFuture<T> extends CompletableFuture<T> {
             }
             return super.get();
         }
+    }
+
+    private void checkUntimedWait() {
+        if (!isDone()) {
+            beforeUntimedWait.accept(this);
+        }
+    }
+
+    private T received(T result) {
+        onReceived.accept(result);
+        return result;
     }
 
     /** A result that has arrived meanwhile is returned, and the interrupt stays set. */

@@ -75,6 +75,11 @@ final class Acquisition<R> {
         return new Acquisition<>(client, mayRetry, steps, null, new WithdrawingFuture<>());
     }
 
+    /** Like {@link #of}, for a call that fails when one of its requests does, and completes the given future. */
+    static <T> Acquisition<T> into(WithdrawingFuture<T> result, ClientView client, Steps<T> steps) {
+        return new Acquisition<>(client, NO_RETRY, steps, null, result);
+    }
+
     /** A call that acquires nothing, and so goes on when a wait for its result times out. */
     static Acquisition<Void> ofNothing(ClientView client, Steps<Void> steps) {
         return new Acquisition<>(client, NO_RETRY, steps, null, new CompletableFuture<>());

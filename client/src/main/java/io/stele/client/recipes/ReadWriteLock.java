@@ -2,12 +2,17 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.Op;
+import io.stele.client.internal.WithdrawingFuture;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A fair lock for one writer or many readers. A reader waits for earlier writers, and a writer for all earlier
  * requests, also for those of its own session and thread. So the holder of one side passes its acquisition when it asks
  * for the other. Cancel a future to stop waiting.
+ *
+ * <p>A thread that has got one side from {@code join} or {@code get} would wait for itself if it then blocked for the
+ * other without passing it. Unless that wait has a timeout, the call fails with {@link RecipeException.Reason#LOCKED}.
+ * If another thread is going to unlock the first side, wait for the future's {@code copy()}.
  */
 public final class ReadWriteLock {
     private final LeaseSession session;
@@ -25,7 +30,9 @@ public final class ReadWriteLock {
 
     /** Completes when the caller may read. */
     public CompletableFuture<Mutex.Held> readLock() {
-        return start(
+        return startUnlessHolding(
+                writers.prefix(),
+                "this thread holds the write lock, and would wait for itself; to downgrade, call readLock(write)",
                 attempt -> writers.acquire(attempt, claim(attempt, readPrefix)).thenApply(Mutex.Held::of));
     }
 
@@ -40,8 +47,11 @@ public final class ReadWriteLock {
 
     /** Completes when the caller may write. */
     public CompletableFuture<Mutex.Held> writeLock() {
-        return start(attempt ->
-                all.acquire(attempt, claim(attempt, writers.prefix())).thenApply(Mutex.Held::of));
+        return startUnlessHolding(
+                readPrefix,
+                "this thread holds a read lock, and would wait for itself; to upgrade, call writeLock(read)",
+                attempt ->
+                        all.acquire(attempt, claim(attempt, writers.prefix())).thenApply(Mutex.Held::of));
     }
 
     /**
@@ -64,6 +74,18 @@ public final class ReadWriteLock {
         return Acquisition.of(session.client(), Acquisition.NO_RETRY, steps)
                 .during(session)
                 .start();
+    }
+
+    private CompletableFuture<Mutex.Held> startUnlessHolding(
+            Bytes otherSide, String refusal, Acquisition.Steps<Mutex.Held> steps) {
+        WithdrawingFuture<Mutex.Held> result = new WithdrawingFuture<>(
+                call -> {
+                    if (session.claims.hasReceived(otherSide)) {
+                        call.completeExceptionally(new RecipeException(RecipeException.Reason.LOCKED, refusal));
+                    }
+                },
+                held -> session.claims.onReceived(held.claim()));
+        return Acquisition.into(result, session.client(), steps).during(session).start();
     }
 
     private Claim claim(Attempt attempt, Bytes prefix) {

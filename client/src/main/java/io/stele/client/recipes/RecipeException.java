@@ -6,7 +6,7 @@ public final class RecipeException extends RuntimeException {
 
     /** Why the recipe failed. */
     public enum Reason {
-        /** Another writer waits for the read lock of a caller that has asked for the write lock. */
+        /** The call would wait for ever, because the caller holds the other side of the {@link ReadWriteLock}. */
         LOCKED("mutex: Locked by another session"),
         /** The session's lease expired or was revoked. */
         SESSION_EXPIRED("mutex: session is expired"),

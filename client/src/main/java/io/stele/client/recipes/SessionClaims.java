@@ -2,6 +2,7 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ final class SessionClaims {
 
     private final LeaseSession session;
     private final Map<Claim, Use> claims = new LinkedHashMap<>();
+    private final Map<Claim, Thread> receivers = new HashMap<>();
     private @Nullable String whyEnded;
 
     SessionClaims(LeaseSession session) {
@@ -54,6 +56,19 @@ final class SessionClaims {
         return under(prefix, false).stream().findFirst().orElse(null);
     }
 
+    /** The current thread has waited for the claim, and now holds it. */
+    synchronized void onReceived(Claim claim) {
+        if (claims.containsKey(claim)) {
+            receivers.put(claim, Thread.currentThread());
+        }
+    }
+
+    /** Whether the current thread has received a claim under the prefix that is still held. */
+    synchronized boolean hasReceived(Bytes prefix) {
+        return under(prefix, false).stream()
+                .anyMatch(claim -> Thread.currentThread().equals(receivers.get(claim)));
+    }
+
     private synchronized List<Claim> under(Bytes prefix, boolean isGivenUp) {
         return claims.entrySet().stream()
                 .filter(each -> each.getValue().prefix.equals(prefix))
@@ -65,6 +80,7 @@ final class SessionClaims {
 
     private synchronized void forget(Claim claim) {
         claims.remove(claim);
+        receivers.remove(claim);
     }
 
     /** The session has ended, and its keys go with its lease. */

@@ -101,6 +101,28 @@ final class RecipeRulesTest {
         assertEquals(RecipeException.Reason.NOT_HELD, reasonOf(lock.readLock(write)));
     }
 
+    @Test
+    void shouldRefuseToBlockAThreadForTheOtherSideOfItsOwnLock(SteleClient client) {
+        ReadWriteLock lock = new ReadWriteLock(session(client), "sides");
+        Mutex.Held write = lock.writeLock().join();
+        assertEquals(RecipeException.Reason.LOCKED, reasonOf(lock.readLock()));
+        CompletableFuture<Mutex.Held> queued = lock.readLock();
+        write.unlock().join();
+
+        Mutex.Held read = queued.join();
+        assertEquals(RecipeException.Reason.LOCKED, reasonOf(lock.writeLock()));
+        lock.readLock().join().unlock().join();
+
+        CompletableFuture<Mutex.Held> ofOtherThread = new CompletableFuture<>();
+        Thread other = new Thread(() -> ofOtherThread.completeAsync(lock.writeLock()::join, Runnable::run));
+        other.start();
+        while (other.isAlive() && other.getState() != Thread.State.WAITING) {
+            Thread.onSpinWait();
+        }
+        read.unlock().join();
+        assertTrue(ofOtherThread.join().isValid());
+    }
+
     private static RecipeException.Reason reasonOf(CompletableFuture<?> call) {
         return assertThrows(RecipeException.class, () -> BlockingClient.await(call))
                 .reason();
