@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
 final class RestoreOptions {
     @Option(
             names = "--data-dir",
-            description = "Data directory to create; must be empty or absent (default: stele.data if that exists or"
-                    + " the member has the default name, else NAME.stele).")
+            description = "Data directory to create; must be empty or absent (default: the one that a member"
+                    + " of this name uses, which is stele.data for the default name).")
     private Path dataDirectory;
 
     @Option(
