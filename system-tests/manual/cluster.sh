@@ -150,7 +150,7 @@ omit '^stele continue' 'needs old disks on most members; the script "survivors" 
 interrupt
 run 'stele check' 'no damage found'
 run 'mv /var/lib/stele/data'
-$(sed -n 's/^ExecStartPost=-+//p' /etc/systemd/system/stele.service) # as after the first start
+eval "$(sed -n 's/^ExecStartPost=-+//p' /etc/systemd/system/stele.service)" # as after the first start
 systemctl start stele
 await_members 1 2 3
 
