@@ -17,7 +17,7 @@ final class LatestReports<T> {
     private Optional<T> reported;
 
     /**
-     * @param known the value that the listener need not be told at first
+     * @param known the initial value, for which the listener is not called
      * @param current is empty once the recipe is closed
      */
     LatestReports(

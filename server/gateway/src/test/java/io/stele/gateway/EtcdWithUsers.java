@@ -162,7 +162,7 @@ final class EtcdWithUsers implements AutoCloseable {
         }
     }
 
-    /** As 3.6.0 answers a user who is not root. */
+    /** The response of etcd 3.6.0 to a user who is not root. */
     private static final class Maintenance extends MaintenanceGrpc.MaintenanceImplBase {
         @Override
         public void status(StatusRequest request, StreamObserver<StatusResponse> to) {

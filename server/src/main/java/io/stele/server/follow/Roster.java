@@ -35,7 +35,7 @@ record Roster(List<Seat> seats) {
         }
     }
 
-    /** Who has answered at a URL, or else why nobody has. */
+    /** The member that answered at a URL, or the reason why none did. */
     private record Answer(SourceMember.Identity identity, String failure) {}
 
     /**
