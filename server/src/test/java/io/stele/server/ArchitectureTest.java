@@ -30,8 +30,8 @@ import io.stele.node.metadata.MemberMetadata;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.Wal;
-import io.stele.transport.client.ClientLink;
 import io.stele.transport.peer.PeerLink;
+import io.stele.transport.server.ClientLink;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

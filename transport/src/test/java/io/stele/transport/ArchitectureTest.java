@@ -22,7 +22,7 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "..transport.client",
+                        "..transport.server..",
                         "..transport.dial",
                         "..transport.socket",
                         "..transport.frontend",

@@ -16,7 +16,7 @@ import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.PutRequestEncoder;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;

@@ -28,11 +28,11 @@ import io.stele.gateway.service.RequireLeaderMonitor;
 import io.stele.gateway.service.WatchService;
 import io.stele.gateway.v2.VersionTwo;
 import io.stele.protocol.LimitLog;
-import io.stele.transport.client.ClientBudget;
-import io.stele.transport.client.MemoryBudget;
-import io.stele.transport.client.PartialBudget;
-import io.stele.transport.client.PortUse;
 import io.stele.transport.frontend.FrontEndContext;
+import io.stele.transport.server.limit.ClientBudget;
+import io.stele.transport.server.limit.MemoryBudget;
+import io.stele.transport.server.limit.PartialBudget;
+import io.stele.transport.server.port.PortUse;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,6 +1,6 @@
 package io.stele.settings;
 
-import io.stele.transport.client.FrontEndSettings;
+import io.stele.transport.server.port.FrontEndSettings;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.stele.server.network;
 
 import io.stele.protocol.codec.GoodbyeReason;
-import io.stele.transport.client.ChannelCaller;
-import io.stele.transport.client.GoodbyeListener;
+import io.stele.transport.server.connection.GoodbyeListener;
+import io.stele.transport.server.port.ChannelCaller;
 import java.net.SocketAddress;
 import java.util.EnumMap;
 import java.util.HashSet;

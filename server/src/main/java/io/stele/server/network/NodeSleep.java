@@ -1,8 +1,8 @@
 package io.stele.server.network;
 
 import io.stele.node.agent.ParkingIdleStrategy;
-import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.NettyClientLink;
+import io.stele.transport.server.connection.ClientLinkContext;
+import io.stele.transport.server.connection.NettyClientLink;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -3,7 +3,7 @@ package io.stele.server.warmup;
 import io.stele.node.Node;
 import io.stele.server.node.agent.FailStop;
 import io.stele.settings.ServerConfig;
-import io.stele.transport.client.NettyClientLink;
+import io.stele.transport.server.connection.NettyClientLink;
 
 /**
  * A running member of a {@link ScratchCluster}.

@@ -2,9 +2,9 @@ package io.stele.server.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.NettyClientLink;
-import io.stele.transport.client.PortUse;
+import io.stele.transport.server.connection.ClientLinkContext;
+import io.stele.transport.server.connection.NettyClientLink;
+import io.stele.transport.server.port.PortUse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,11 +1,11 @@
 package io.stele.simulator;
 
 import io.stele.protocol.TimelineMark;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientHandler;
-import io.stele.transport.client.ClientLink;
-import io.stele.transport.client.HeldWriters;
-import io.stele.transport.client.IoReader;
+import io.stele.transport.server.ClientHandler;
+import io.stele.transport.server.ClientLink;
+import io.stele.transport.server.IoReader;
+import io.stele.transport.server.limit.HeldWriters;
+import io.stele.transport.server.port.Caller;
 import org.agrona.DirectBuffer;
 
 /** Delegates to another link. Subclasses override methods to observe or alter the traffic. */

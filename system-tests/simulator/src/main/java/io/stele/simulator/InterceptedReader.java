@@ -1,7 +1,7 @@
 package io.stele.simulator;
 
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.IoReader;
+import io.stele.transport.server.IoReader;
+import io.stele.transport.server.port.Caller;
 import java.util.IdentityHashMap;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

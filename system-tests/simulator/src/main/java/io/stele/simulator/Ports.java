@@ -2,7 +2,7 @@ package io.stele.simulator;
 
 import io.stele.index.KeyIndex;
 import io.stele.storage.file.FileStore;
-import io.stele.transport.client.ClientLink;
+import io.stele.transport.server.ClientLink;
 
 /**
  * Hooks between the node and its environment, where tests plant bugs that the checks must find. Other runs use {@link

@@ -1,7 +1,7 @@
 package io.stele.transport.frontend;
 
-import io.stele.transport.client.PortProtocol;
-import io.stele.transport.client.PortUse;
+import io.stele.transport.server.port.PortProtocol;
+import io.stele.transport.server.port.PortUse;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.stele.transport.frontend;
 
-import io.stele.transport.client.FrontEndSettings;
-import io.stele.transport.client.LocalLink;
+import io.stele.transport.server.connection.LocalLink;
+import io.stele.transport.server.port.FrontEndSettings;
 import io.stele.transport.tls.CertificateExpiry;
 import java.util.List;
 import java.util.function.BooleanSupplier;

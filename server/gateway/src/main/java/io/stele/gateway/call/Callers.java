@@ -3,8 +3,8 @@ package io.stele.gateway.call;
 import io.netty.channel.Channel;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ChannelCaller;
+import io.stele.transport.server.port.Caller;
+import io.stele.transport.server.port.ChannelCaller;
 
 /** Builds a request's {@link Caller} from its connection and its token. Only the node verifies either. */
 public final class Callers {

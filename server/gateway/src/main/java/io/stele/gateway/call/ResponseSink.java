@@ -3,8 +3,8 @@ package io.stele.gateway.call;
 import io.grpc.Status;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
+import io.stele.transport.server.port.Caller;
 
 /**
  * Receives the responses of one call, over any protocol. Use it only on the call's thread. Nothing is sent after

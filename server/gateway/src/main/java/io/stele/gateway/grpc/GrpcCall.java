@@ -20,9 +20,9 @@ import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.protocol.Limit;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientBudget;
-import io.stele.transport.client.ConcurrencyLimit;
+import io.stele.transport.server.limit.ClientBudget;
+import io.stele.transport.server.limit.ConcurrencyLimit;
+import io.stele.transport.server.port.Caller;
 
 /** One gRPC call: passes the messages of an HTTP/2 stream to a method, and its responses back. */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty resets the stream if a write fails

@@ -12,7 +12,7 @@ import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
 import io.stele.gateway.call.Callers;
 import io.stele.protocol.TraceParent;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 

@@ -21,8 +21,8 @@ import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.protocol.LimitLog;
-import io.stele.transport.client.ClientBudget;
-import io.stele.transport.client.FrontEndSettings;
+import io.stele.transport.server.limit.ClientBudget;
+import io.stele.transport.server.port.FrontEndSettings;
 import java.util.function.Consumer;
 
 /**

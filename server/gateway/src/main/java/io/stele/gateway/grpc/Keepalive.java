@@ -1,6 +1,6 @@
 package io.stele.gateway.grpc;
 
-import io.stele.transport.client.FrontEndSettings;
+import io.stele.transport.server.port.FrontEndSettings;
 import java.util.concurrent.TimeUnit;
 
 /** gRPC's keepalive rules for one connection: when the server pings, and how often the client may. */

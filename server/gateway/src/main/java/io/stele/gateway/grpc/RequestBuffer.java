@@ -3,7 +3,7 @@ package io.stele.gateway.grpc;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stele.gateway.port.PartialRequests;
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
 
 /**
  * The bytes of one call that were received but not yet parsed. They are copied out of the connection's read buffer, so

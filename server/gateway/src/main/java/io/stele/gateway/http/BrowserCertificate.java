@@ -3,7 +3,7 @@ package io.stele.gateway.http;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.stele.gateway.call.Method;
-import io.stele.transport.client.ChannelCaller;
+import io.stele.transport.server.port.ChannelCaller;
 import io.stele.transport.tls.Certificates;
 import java.security.cert.X509Certificate;
 import java.util.List;

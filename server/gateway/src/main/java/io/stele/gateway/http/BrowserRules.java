@@ -5,7 +5,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.util.NetUtil;
-import io.stele.transport.client.HttpAccess;
+import io.stele.transport.server.port.HttpAccess;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

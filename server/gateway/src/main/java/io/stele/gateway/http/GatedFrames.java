@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.port.PartialRequests;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 
 /**
  * Charges the incomplete messages of a WebSocket to the budget for partial requests, and passes on a long one only for

@@ -13,7 +13,7 @@ import io.stele.gateway.node.Statuses;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.MemberProblem;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -9,8 +9,8 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.stele.transport.client.ChannelCaller;
-import io.stele.transport.client.HttpAccess;
+import io.stele.transport.server.port.ChannelCaller;
+import io.stele.transport.server.port.HttpAccess;
 import java.net.InetSocketAddress;
 
 /**

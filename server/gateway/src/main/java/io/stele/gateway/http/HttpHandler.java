@@ -24,7 +24,7 @@ import io.stele.gateway.call.Requests;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.protocol.Limit;
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;

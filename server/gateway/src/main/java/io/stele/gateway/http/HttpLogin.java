@@ -12,7 +12,7 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.Statuses;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.Access;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.function.Consumer;

@@ -11,8 +11,8 @@ import io.stele.gateway.call.MethodTable;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
 import io.stele.protocol.TraceParent;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ChannelCaller;
+import io.stele.transport.server.port.Caller;
+import io.stele.transport.server.port.ChannelCaller;
 import java.util.List;
 
 /**

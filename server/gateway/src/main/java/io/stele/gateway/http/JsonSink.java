@@ -22,8 +22,8 @@ import io.stele.gateway.node.Statuses;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.JsonPrinter;
 import io.stele.gateway.wire.WireMessage;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
+import io.stele.transport.server.port.Caller;
 import java.util.concurrent.TimeUnit;
 
 /** Sends the responses of one HTTP call: one JSON object, or for a stream one {@code result} object per line. */

@@ -10,8 +10,8 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.stele.protocol.Limit;
 import io.stele.protocol.LimitLog;
-import io.stele.transport.client.ChannelCaller;
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
+import io.stele.transport.server.port.ChannelCaller;
 import java.util.Map;
 
 /**

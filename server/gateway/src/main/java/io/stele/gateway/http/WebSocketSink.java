@@ -20,8 +20,8 @@ import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.JsonPrinter;
 import io.stele.gateway.wire.WireMessage;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
+import io.stele.transport.server.port.Caller;
 
 /**
  * One call over its own WebSocket, with one text message per request or response. It gives browsers bidirectional

@@ -10,12 +10,12 @@ import io.stele.protocol.LimitLog;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.Access;
 import io.stele.protocol.codec.StatusReplyDecoder;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientBudget;
-import io.stele.transport.client.LocalHandler;
-import io.stele.transport.client.MemoryAccount;
-import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.frontend.FrontEndContext;
+import io.stele.transport.server.LocalHandler;
+import io.stele.transport.server.limit.ClientBudget;
+import io.stele.transport.server.limit.MemoryAccount;
+import io.stele.transport.server.limit.MemoryBudget;
+import io.stele.transport.server.port.Caller;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 

@@ -8,8 +8,8 @@ import io.stele.protocol.MessageSequence;
 import io.stele.protocol.ReplyLengths;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.codec.SnapshotReplyDecoder;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ReplyPace;
+import io.stele.transport.server.ReplyPace;
+import io.stele.transport.server.port.Caller;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 

@@ -2,7 +2,7 @@ package io.stele.gateway.node;
 
 import io.grpc.Status;
 import io.stele.protocol.MessageSequence;
-import io.stele.transport.client.ReplyPace;
+import io.stele.transport.server.ReplyPace;
 import org.agrona.DirectBuffer;
 
 /** Receives the result of one request to the node: a reply or a failure, once, on the requesting thread. */

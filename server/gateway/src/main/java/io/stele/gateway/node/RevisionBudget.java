@@ -1,7 +1,7 @@
 package io.stele.gateway.node;
 
 import io.netty.util.concurrent.EventExecutor;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

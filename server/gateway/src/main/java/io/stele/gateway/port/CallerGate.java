@@ -1,8 +1,8 @@
 package io.stele.gateway.port;
 
 import io.grpc.Status;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.Clearance;
+import io.stele.transport.server.port.Caller;
+import io.stele.transport.server.port.Clearance;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

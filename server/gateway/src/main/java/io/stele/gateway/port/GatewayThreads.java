@@ -6,7 +6,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
-import io.stele.transport.client.LocalLink;
+import io.stele.transport.server.connection.LocalLink;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 

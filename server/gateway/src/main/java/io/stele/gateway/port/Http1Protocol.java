@@ -2,7 +2,7 @@ package io.stele.gateway.port;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.stele.transport.client.PortProtocol;
+import io.stele.transport.server.port.PortProtocol;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiConsumer;

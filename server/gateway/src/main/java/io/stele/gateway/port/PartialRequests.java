@@ -6,7 +6,7 @@ import io.netty.channel.EventLoop;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.Limit;
 import io.stele.protocol.LimitLog;
-import io.stele.transport.client.PartialBudget;
+import io.stele.transport.server.limit.PartialBudget;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 

@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 import io.stele.protocol.Limit;
 import io.stele.protocol.LimitLog;
 import io.stele.protocol.ReaderTimeouts;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -15,9 +15,9 @@ import io.stele.protocol.codec.WatchCanceledReplyDecoder;
 import io.stele.protocol.codec.WatchCreatedReplyDecoder;
 import io.stele.protocol.codec.WatchEventDecoder;
 import io.stele.protocol.codec.WatchEventsDecoder;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientBudget;
-import io.stele.transport.client.LocalHandler;
+import io.stele.transport.server.LocalHandler;
+import io.stele.transport.server.limit.ClientBudget;
+import io.stele.transport.server.port.Caller;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 

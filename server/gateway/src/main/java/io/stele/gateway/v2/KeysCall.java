@@ -11,7 +11,7 @@ import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.Statuses;
 import io.stele.gateway.service.KeyWait;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

@@ -16,7 +16,7 @@ import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.http.HttpCall;
 import io.stele.gateway.http.HttpReplies;
 import io.stele.gateway.port.UnreadResponses;
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
 
 /** Sends the response to one v2 request, with the v2 headers. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write is reported as a channel event

@@ -9,7 +9,7 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.PacedReply;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.protocol.MessageSequence;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.function.Consumer;
 
 /**

@@ -8,7 +8,7 @@ import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.Statuses;
 import io.stele.protocol.JsonText;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.node.StatusReader;
 import io.stele.protocol.MessageSequence;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

@@ -6,7 +6,7 @@ import io.stele.gateway.http.HttpCall;
 import io.stele.gateway.http.HttpLogin;
 import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 import java.util.function.Supplier;

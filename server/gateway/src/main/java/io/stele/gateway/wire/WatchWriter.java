@@ -10,7 +10,7 @@ import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.gateway.stelepb.SelectWatchResponse;
 import io.stele.protocol.MessageSequence;
-import io.stele.transport.client.SharedBytes;
+import io.stele.transport.server.SharedBytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

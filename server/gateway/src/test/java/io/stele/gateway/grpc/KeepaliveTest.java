@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.gateway.grpc.Keepalive.Action;
-import io.stele.transport.client.FrontEndSettings;
+import io.stele.transport.server.port.FrontEndSettings;
 import org.junit.jupiter.api.Test;
 
 /** The defaults: clients may ping every 5 s; the server pings after 2 h and waits 20 s. */

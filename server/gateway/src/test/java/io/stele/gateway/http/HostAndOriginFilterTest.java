@@ -7,7 +7,7 @@ import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
-import io.stele.transport.client.HttpAccess;
+import io.stele.transport.server.port.HttpAccess;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.stele.gateway.port.Budgets;
 import io.stele.gateway.port.PartialRequests;
-import io.stele.transport.client.PartialBudget;
+import io.stele.transport.server.limit.PartialBudget;
 import org.junit.jupiter.api.Test;
 
 final class MeteredAggregatorTest {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.stele.gateway.port.Budgets;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

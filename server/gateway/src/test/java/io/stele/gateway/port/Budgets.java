@@ -2,9 +2,9 @@ package io.stele.gateway.port;
 
 import io.netty.channel.Channel;
 import io.stele.protocol.LimitLog;
-import io.stele.transport.client.MemoryAccount;
-import io.stele.transport.client.MemoryBudget;
-import io.stele.transport.client.PartialBudget;
+import io.stele.transport.server.limit.MemoryAccount;
+import io.stele.transport.server.limit.MemoryBudget;
+import io.stele.transport.server.limit.PartialBudget;
 
 /** Budgets for tests, each in a member's memory of its own. */
 public final class Budgets {

@@ -21,7 +21,7 @@ import io.stele.protocol.codec.WatchCreateRequestDecoder;
 import io.stele.protocol.codec.WatchCreatedReplyEncoder;
 import io.stele.protocol.codec.WatchEventEncoder;
 import io.stele.protocol.codec.WatchEventsEncoder;
-import io.stele.transport.client.ClientLinkContext;
+import io.stele.transport.server.connection.ClientLinkContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteOrder;

@@ -3,8 +3,8 @@ package io.stele.gateway.service;
 import io.grpc.Status;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.wire.WireMessage;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
+import io.stele.transport.server.port.Caller;
 
 /** A client that sends no metadata, never cancels and is always ready. */
 abstract class StubSink implements ResponseSink<WireMessage> {

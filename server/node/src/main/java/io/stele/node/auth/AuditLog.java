@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.gson.stream.JsonWriter;
 import io.stele.settings.AuthConfig;
 import io.stele.settings.ConfigException;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringWriter;

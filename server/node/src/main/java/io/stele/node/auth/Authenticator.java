@@ -8,7 +8,7 @@ import io.stele.machine.auth.Principal;
 import io.stele.machine.record.AuthRecord;
 import io.stele.protocol.ApiError;
 import io.stele.settings.AuthConfig;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 

@@ -3,7 +3,7 @@ package io.stele.node.auth;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.Budget;
 import io.stele.protocol.PasswordHash;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,6 @@
 package io.stele.node.diagnostics;
 
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import org.agrona.DirectBuffer;
 
 /** A read that an I/O thread has answered from the key index. It is valid only during the call that passes it. */

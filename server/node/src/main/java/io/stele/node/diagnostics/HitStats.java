@@ -8,7 +8,7 @@ import io.stele.node.envelope.PeerConnections;
 import io.stele.node.envelope.Stage;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.codec.TxnRequestDecoder;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -7,7 +7,7 @@ import io.stele.node.envelope.Stage;
 import io.stele.protocol.TraceParent;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.settings.TracingConfig;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import io.stele.transport.tracing.RequestSpan;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.stele.node.envelope;
 
 import io.stele.storage.page.ExtentLoan;
-import io.stele.transport.client.LentValues;
+import io.stele.transport.server.LentValues;
 import org.agrona.MutableDirectBuffer;
 
 /** The store's loan for the client link, which knows nothing of the store. */

@@ -1,8 +1,8 @@
 package io.stele.node.read;
 
 import io.stele.node.diagnostics.Hit;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.IoReader;
+import io.stele.transport.server.IoReader;
+import io.stele.transport.server.port.Caller;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

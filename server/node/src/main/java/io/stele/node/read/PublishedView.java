@@ -1,7 +1,7 @@
 package io.stele.node.read;
 
 import io.stele.membership.Membership;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.stele.node.read;
 
 import io.stele.machine.auth.Principal;
 import io.stele.machine.auth.ReadableKeys;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 
 /**
  * The node's decision that I/O threads may answer one caller's reads of these keys. It holds within one view, and only

@@ -1,7 +1,7 @@
 package io.stele.node.read;
 
 import io.stele.machine.kv.IndexedReads;
-import io.stele.transport.client.IoReader;
+import io.stele.transport.server.IoReader;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;

@@ -6,7 +6,7 @@ import io.stele.machine.cluster.AlarmTable;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.read.PublishedView.Standing;
 import io.stele.node.state.StateView;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 

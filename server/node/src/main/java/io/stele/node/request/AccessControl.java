@@ -27,7 +27,7 @@ import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.settings.AuthConfig;
 import io.stele.settings.UserLimits;
 import io.stele.storage.file.StorageException;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;

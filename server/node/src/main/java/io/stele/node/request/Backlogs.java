@@ -2,7 +2,7 @@ package io.stele.node.request;
 
 import io.stele.node.envelope.Envelope;
 import io.stele.node.usage.Account;
-import io.stele.transport.client.HeldWriters;
+import io.stele.transport.server.limit.HeldWriters;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Set;

@@ -16,7 +16,7 @@ import io.stele.node.state.StateView;
 import io.stele.node.survivor.LogEnd;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.ErrorCode;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,7 +2,7 @@ package io.stele.node.request;
 
 import io.stele.node.envelope.Envelope;
 import io.stele.storage.page.io.Fetch;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

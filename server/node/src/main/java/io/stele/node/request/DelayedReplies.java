@@ -18,7 +18,7 @@ import io.stele.protocol.codec.CompactRequestDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.PutReplyDecoder;
 import io.stele.storage.file.StorageException;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

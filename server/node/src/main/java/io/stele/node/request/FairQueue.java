@@ -2,7 +2,7 @@ package io.stele.node.request;
 
 import io.stele.node.envelope.Envelope;
 import io.stele.node.usage.Account;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.IdentityHashMap;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;

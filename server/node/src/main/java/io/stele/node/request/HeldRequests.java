@@ -7,8 +7,8 @@ import io.stele.node.envelope.Responder;
 import io.stele.node.envelope.Stage;
 import io.stele.node.member.Peers;
 import io.stele.protocol.ApiError;
-import io.stele.transport.client.HeldWriters;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.HeldWriters;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.function.Consumer;
 
 /**

@@ -6,7 +6,7 @@ import io.stele.node.log.ReplicatedLog;
 import io.stele.node.state.StateView;
 import io.stele.protocol.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.function.LongPredicate;
 
 /**

@@ -3,7 +3,7 @@ package io.stele.node.request;
 import io.stele.node.envelope.Envelope;
 import io.stele.node.envelope.Stage;
 import io.stele.node.read.ReadTickets;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.function.Consumer;

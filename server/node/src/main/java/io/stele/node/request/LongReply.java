@@ -7,7 +7,7 @@ import io.stele.machine.kv.SlicedRead;
 import io.stele.node.envelope.Envelope;
 import io.stele.node.usage.Account;
 import io.stele.storage.page.io.Fetch;
-import io.stele.transport.client.ConcurrencyLimit;
+import io.stele.transport.server.limit.ConcurrencyLimit;
 
 /** One reply that is being sent in slices. */
 final class LongReply implements ConcurrencyLimit.Request {

@@ -10,7 +10,7 @@ import io.stele.protocol.ApiError;
 import io.stele.protocol.Limit;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.storage.file.StorageException;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.ArrayDeque;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;

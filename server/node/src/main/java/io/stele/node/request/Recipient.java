@@ -1,7 +1,7 @@
 package io.stele.node.request;
 
 import io.stele.node.envelope.Envelope;
-import io.stele.transport.client.ReplyPace;
+import io.stele.transport.server.ReplyPace;
 
 /**
  * The call that a long reply goes to.

@@ -6,7 +6,7 @@ import io.stele.node.envelope.Responder;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.SendResult;
 import io.stele.protocol.codec.ErrorCode;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 
 /**
  * Forwarded requests that had no effect here because this member is no longer the leader, or is transferring

@@ -1,7 +1,7 @@
 package io.stele.node.request;
 
 import io.stele.node.envelope.Envelope;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;

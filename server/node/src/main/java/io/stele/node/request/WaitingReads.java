@@ -4,7 +4,7 @@ import io.stele.node.envelope.Envelope;
 import io.stele.node.envelope.Responder;
 import io.stele.node.envelope.Stage;
 import io.stele.protocol.Limit;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.EnumMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

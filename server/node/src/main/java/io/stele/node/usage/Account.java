@@ -3,8 +3,8 @@ package io.stele.node.usage;
 import io.stele.node.watch.WatchQuota;
 import io.stele.settings.UserLimits;
 import io.stele.settings.UserLimits.Limit;
-import io.stele.transport.client.ConcurrencyLimit;
-import io.stele.transport.client.LoadShedder;
+import io.stele.transport.server.limit.ConcurrencyLimit;
+import io.stele.transport.server.limit.LoadShedder;
 import java.util.concurrent.TimeUnit;
 
 /** One user, client address or forwarding member: what it has used, and how far it is within its limits. */

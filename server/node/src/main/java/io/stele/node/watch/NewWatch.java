@@ -2,7 +2,7 @@ package io.stele.node.watch;
 
 import io.stele.machine.auth.Principal;
 import io.stele.machine.index.Selection;
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
 
 /**
  * What a client asks to watch.

@@ -1,8 +1,8 @@
 package io.stele.node.watch;
 
 import io.stele.protocol.Limit;
-import io.stele.transport.client.SharedBytes;
-import io.stele.transport.client.SharedPool;
+import io.stele.transport.server.SharedBytes;
+import io.stele.transport.server.SharedPool;
 import org.agrona.DirectBuffer;
 
 /** Sends watch frames to client connections. */

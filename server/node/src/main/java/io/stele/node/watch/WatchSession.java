@@ -1,6 +1,6 @@
 package io.stele.node.watch;
 
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Long2ObjectHashMap;

@@ -3,8 +3,8 @@ package io.stele.node.sim;
 import io.stele.index.KeyIndex;
 import io.stele.node.Node;
 import io.stele.storage.file.FileStore;
-import io.stele.transport.client.ClientLink;
 import io.stele.transport.peer.PeerLink;
+import io.stele.transport.server.ClientLink;
 
 /** What a driver puts between one process and its host, to observe the process or to plant a bug in it. */
 public interface Wiring {

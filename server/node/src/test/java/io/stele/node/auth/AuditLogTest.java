@@ -10,7 +10,7 @@ import io.stele.machine.model.Request;
 import io.stele.machine.request.RequestType;
 import io.stele.settings.AuthConfig;
 import io.stele.settings.ConfigException;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

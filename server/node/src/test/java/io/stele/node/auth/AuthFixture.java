@@ -9,7 +9,7 @@ import io.stele.machine.auth.Principal;
 import io.stele.machine.record.MachineLimits;
 import io.stele.protocol.ApiError;
 import io.stele.settings.AuthConfig;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

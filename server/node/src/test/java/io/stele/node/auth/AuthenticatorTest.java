@@ -17,7 +17,7 @@ import io.stele.protocol.ApiError;
 import io.stele.protocol.PasswordHash;
 import io.stele.protocol.codec.AuthChange;
 import io.stele.settings.AuthConfig;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

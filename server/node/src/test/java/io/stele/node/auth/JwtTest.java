@@ -14,7 +14,7 @@ import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.AuthChange;
 import io.stele.settings.AuthConfig;
 import io.stele.settings.ConfigException;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;

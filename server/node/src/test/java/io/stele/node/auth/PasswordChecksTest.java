@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.protocol.ApiError;
 import io.stele.protocol.PasswordHash;
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.SendResult;
-import io.stele.transport.client.ClientHandler;
-import io.stele.transport.client.ClientLink;
-import io.stele.transport.client.LentValues;
+import io.stele.transport.server.ClientHandler;
+import io.stele.transport.server.ClientLink;
+import io.stele.transport.server.LentValues;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;

@@ -8,7 +8,7 @@ import io.stele.machine.FeatureLevel;
 import io.stele.machine.model.Request;
 import io.stele.node.SimCluster;
 import io.stele.protocol.ReplySplitter;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

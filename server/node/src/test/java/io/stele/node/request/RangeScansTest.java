@@ -14,7 +14,7 @@ import io.stele.protocol.codec.ErrorReplyDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.RangeReplyDecoder;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;

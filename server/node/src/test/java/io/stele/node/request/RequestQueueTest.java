@@ -7,7 +7,7 @@ import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.node.envelope.Envelope;
 import io.stele.node.envelope.Origin;
-import io.stele.transport.client.MemoryAccount;
+import io.stele.transport.server.limit.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

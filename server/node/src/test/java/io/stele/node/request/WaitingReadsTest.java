@@ -10,7 +10,7 @@ import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.RangeReplyDecoder;
 import io.stele.protocol.codec.SortOrder;
 import io.stele.protocol.codec.SortTarget;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.MutableInteger;

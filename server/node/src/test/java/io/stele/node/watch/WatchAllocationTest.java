@@ -16,7 +16,7 @@ import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;

@@ -13,7 +13,7 @@ import io.stele.machine.StateBootstrap;
 import io.stele.machine.model.Request;
 import io.stele.protocol.ApiError;
 import io.stele.storage.page.PageStore;
-import io.stele.transport.client.ClientBudget;
+import io.stele.transport.server.limit.ClientBudget;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -15,7 +15,7 @@ import io.stele.simulator.Sometimes;
 import io.stele.simulator.cluster.check.PromotionCheck;
 import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.RequestWriter;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -19,7 +19,7 @@ import io.stele.simulator.workload.WatchSpec;
 import io.stele.simulator.workload.Workload;
 import io.stele.simulator.workload.WorkloadOptions;
 import io.stele.simulator.workload.WorkloadOptions.Kind;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -7,7 +7,7 @@ import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Workload;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SplittableRandom;

@@ -1,6 +1,6 @@
 package io.stele.simulator.cluster;
 
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 
 /** A simulated client that is connected to a member. */
 interface ConnectedClient {

@@ -12,7 +12,7 @@ import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.message.Messages;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.WatchSpec;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 
 /**
  * Reads a member's whole history with one watch from the oldest revision, and checks the events. Starts again if the

@@ -15,7 +15,7 @@ import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.Identity;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Workload;
-import io.stele.transport.client.IoReader;
+import io.stele.transport.server.IoReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

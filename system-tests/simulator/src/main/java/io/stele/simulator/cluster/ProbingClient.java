@@ -13,7 +13,7 @@ import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Workload;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

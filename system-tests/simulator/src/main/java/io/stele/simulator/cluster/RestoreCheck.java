@@ -31,7 +31,7 @@ import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalContext;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

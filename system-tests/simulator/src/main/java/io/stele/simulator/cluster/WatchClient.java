@@ -21,7 +21,7 @@ import io.stele.simulator.message.Messages;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.WatchOptions;
 import io.stele.simulator.workload.WatchSpec;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.stele.simulator.Violation;
 import io.stele.simulator.check.ReplyCheck;
 import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;

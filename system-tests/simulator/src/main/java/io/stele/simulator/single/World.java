@@ -27,7 +27,7 @@ import io.stele.simulator.workload.RequestWriter;
 import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.DiskFault;
-import io.stele.transport.client.ClientLink;
+import io.stele.transport.server.ClientLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

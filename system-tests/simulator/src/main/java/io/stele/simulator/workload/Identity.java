@@ -1,6 +1,6 @@
 package io.stele.simulator.workload;
 
-import io.stele.transport.client.Caller;
+import io.stele.transport.server.port.Caller;
 
 /**
  * The credentials that a simulated client sends.

@@ -17,7 +17,7 @@ import io.stele.simulator.workload.AuthRequests;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.Identity;
 import io.stele.simulator.workload.RequestWriter;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.stele.simulator.planted;
 
 import io.stele.index.KeyIndex;
 import io.stele.simulator.Ports;
-import io.stele.transport.client.ClientLink;
-import io.stele.transport.client.IoReader;
+import io.stele.transport.server.ClientLink;
+import io.stele.transport.server.IoReader;
 import java.lang.reflect.Field;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;

@@ -9,8 +9,8 @@ import io.stele.simulator.cluster.ClusterPorts;
 import io.stele.simulator.cluster.Profile;
 import io.stele.simulator.workload.Identity;
 import io.stele.storage.file.FileStore;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientLink;
+import io.stele.transport.server.ClientLink;
+import io.stele.transport.server.port.Caller;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -30,7 +30,7 @@ import io.stele.protocol.MessageSequence;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.codec.ErrorReplyDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.nio.ByteOrder;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

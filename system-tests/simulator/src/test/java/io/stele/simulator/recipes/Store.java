@@ -19,7 +19,7 @@ import io.stele.simulator.NodeLogs;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.storage.file.sim.SimDisk;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

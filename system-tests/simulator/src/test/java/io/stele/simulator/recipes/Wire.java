@@ -13,7 +13,7 @@ import io.stele.protocol.codec.RangeRequestDecoder;
 import io.stele.protocol.codec.TxnReplyDecoder;
 import io.stele.protocol.codec.WatchCanceledReplyDecoder;
 import io.stele.protocol.codec.WatchCreatedReplyDecoder;
-import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.server.sim.SimClient;
 import java.util.HashSet;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;

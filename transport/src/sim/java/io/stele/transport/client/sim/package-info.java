@@ -1,2 +1,0 @@
-/** An in-memory, deterministic client link for the simulator and for tests. */
-package io.stele.transport.client.sim;
