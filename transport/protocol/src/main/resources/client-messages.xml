@@ -318,10 +318,11 @@
             <validValue name="PROMOTE" description="Makes a learner a voter">3</validValue>
             <validValue name="REMOVE" description="Removes the member">4</validValue>
             <validValue name="UPDATE" description="Sets the member's peer URLs">5</validValue>
-            <validValue name="PUBLISH" description="Sets the member's name and client URLs">6</validValue>
+            <validValue name="PUBLISH" description="Sets the member's name and client URLs, and makes a standby a plain replica">6</validValue>
             <validValue name="ADD_AUTO_PROMOTED" description="From feature level 3: adds a learner that the leader promotes once it has caught up">7</validValue>
             <validValue name="REPLACE" description="From feature level 3: replaces the member with a learner, whose ID the reply has">8</validValue>
             <validValue name="ADD_REPLICA" description="From feature level 6: adds a read replica, a learner that serves clients">9</validValue>
+            <validValue name="PUBLISH_STANDBY" description="From feature level 8: PUBLISH of a read replica that has the cluster's keys">10</validValue>
         </enum>
         <enum name="AlarmAction" encodingType="uint8" description="What an AlarmRequest does; etcd's numbers">
             <validValue name="LIST" description="Lists the alarms">0</validValue>
@@ -785,7 +786,7 @@
     </sbe:message>
     <sbe:message name="MemberItem" id="53" semanticType="REPLY_PART" description="One member of a MemberListReply">
         <field name="memberId" id="1" type="int64" description="Member"/>
-        <field name="learner" id="2" type="uint8" description="1: it has no vote"/>
+        <field name="learner" id="2" type="uint8" description="Not 0: it has no vote. 2: it is also a standby, a read replica that may become a voter"/>
         <field name="replica" id="6" type="uint8" sinceVersion="6" description="1: it is a learner that serves clients"/>
         <data name="name" id="3" type="varText" description="Empty: it has not started yet"/>
         <data name="peerUrls" id="4" type="varText" description="Comma-separated"/>

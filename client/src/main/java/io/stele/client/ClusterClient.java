@@ -64,6 +64,15 @@ public final class ClusterClient {
     }
 
     /**
+     * The IDs of the read replicas that are standbys, from the connected member's state. A standby has the cluster's
+     * keys, and so may become a voter. Below feature level 8 there are none.
+     */
+    public CompletableFuture<Set<Long>> standbyIds() {
+        return client.start(
+                Call.of(client, client.writer().memberList(false), false, ReplyReader::standbyIds), callOptions);
+    }
+
+    /**
      * Removes a member and adds a learner, atomically; start its process afterwards, with an empty data directory. The
      * leader promotes it once it has caught up, unless the old member was an ordinary learner or a replica, which
      * the new one then is too. Fails without a change unless a majority of the other voters is running. Needs feature

@@ -324,12 +324,22 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
         return Set.copyOf(replicaIds);
     }
 
+    Set<Long> standbyIds(MessageSequence reply) {
+        Set<Long> standbyIds = new HashSet<>();
+        members(reply, new HashSet<>(), standbyIds);
+        return Set.copyOf(standbyIds);
+    }
+
     MemberListResult members(MessageSequence reply) {
         return members(reply, new HashSet<>());
     }
 
     /** Also adds the IDs of the read replicas to the set. */
     MemberListResult members(MessageSequence reply, Set<Long> replicaIds) {
+        return members(reply, replicaIds, new HashSet<>());
+    }
+
+    private MemberListResult members(MessageSequence reply, Set<Long> replicaIds, Set<Long> standbyIds) {
         var decoder = decode(reply, MemberListReplyDecoder.TEMPLATE_ID, new MemberListReplyDecoder()::wrap);
         Header header = header(decoder.revision(), decoder.raftTerm());
         long changedId = decoder.memberId();
@@ -340,6 +350,9 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
             item.wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
             if (item.replica() == 1) {
                 replicaIds.add(item.memberId());
+            }
+            if (item.learner() == 2) {
+                standbyIds.add(item.memberId());
             }
             String name = item.name();
             List<String> peerUrls = urls(item.peerUrls());

@@ -309,6 +309,7 @@ public final class Server implements AutoCloseable {
                     .keptReplicas(settings.keptReplicas())
                     .knownRevision(others -> KnownRevision.find(config, peers.dialer(), others))
                     .leaderPriority(config.leaderPriority())
+                    .hasClusterKeys(settings.hasClusterKeys())
                     .inviting(settings.inviting())
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)
                     .watchLimits(new WatchLimits()

@@ -81,10 +81,12 @@ public final class EntryLevel {
         }
         requireKnown("membership format", buffer.getByte(offset) & 0xFF, MEMBERSHIP_VERSION);
         MemberRecord record = MemberTable.recordOf(buffer, offset, length);
-        if (record != null && record.isReplica()) {
-            return FeatureLevel.REPLICAS;
-        }
-        return record != null && record.autoPromotes() ? FeatureLevel.AUTO_PROMOTION : FeatureLevel.BASE;
+        return switch (record == null ? MemberRecord.Mark.NONE : record.mark()) {
+            case NONE -> FeatureLevel.BASE;
+            case AUTO_PROMOTED -> FeatureLevel.AUTO_PROMOTION;
+            case REPLICA -> FeatureLevel.REPLICAS;
+            case STANDBY -> FeatureLevel.STANDBYS;
+        };
     }
 
     private int command(DirectBuffer buffer, int offset, int length) {

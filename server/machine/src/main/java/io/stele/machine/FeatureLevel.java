@@ -49,6 +49,9 @@ public final class FeatureLevel {
     /** A transaction is refused when it is applied if it costs too much, and a session stores no costly range. */
     public static final int BOUNDED_TXNS = 8;
 
+    /** The member list tells a standby from a plain replica, and a voter can become a standby. */
+    public static final int STANDBYS = 8;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

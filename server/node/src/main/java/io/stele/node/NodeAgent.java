@@ -307,7 +307,7 @@ public final class NodeAgent implements Agent {
                 || status.followsEtcd() != state.machine().followsEtcd()) {
             publishStatus(nowNs);
         } else if (!isPublished) {
-            isPublished = config.isListedIn(state.machine().members());
+            isPublished = config.isListedIn(state.machine());
         }
         return workCount;
     }

@@ -62,6 +62,7 @@ public final class NodeContext {
     long walRetainedBytes;
     long leaseCheckpointMs = TimeUnit.MINUTES.toMillis(5);
     int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
+    boolean hasClusterKeys = true;
     BooleanSupplier inviting = () -> false;
     long growthWindowNs = TimeUnit.SECONDS.toNanos(5);
 
@@ -223,6 +224,11 @@ public final class NodeContext {
         return this;
     }
 
+    public NodeContext hasClusterKeys(boolean value) {
+        hasClusterKeys = value;
+        return this;
+    }
+
     public NodeContext inviting(BooleanSupplier value) {
         inviting = value;
         return this;
@@ -285,6 +291,7 @@ public final class NodeContext {
                 walRetainedBytes,
                 leaseCheckpointMs,
                 leaderPriority,
+                hasClusterKeys,
                 inviting,
                 watchLimits);
     }

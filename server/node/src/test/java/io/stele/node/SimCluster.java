@@ -100,6 +100,9 @@ public final class SimCluster implements AutoCloseable {
         /** Its --leader-priority, from its next start. */
         public int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
 
+        /** False for the host of a plain replica, from its next start. */
+        boolean hasClusterKeys = true;
+
         private long nextFsyncNs;
 
         /** Simulated time per key removal, during which the other members keep running. */
@@ -209,6 +212,7 @@ public final class SimCluster implements AutoCloseable {
                     .keptReplicas(keptReplicas == null ? List.of() : keptReplicas)
                     .machine(limits)
                     .leaseCheckpointMs(leaseCheckpointMs)
+                    .hasClusterKeys(hasClusterKeys)
                     .leaderPriority(leaderPriority)
                     .lineageQuery(lineageQuery)
                     .trace(trace)

@@ -459,6 +459,7 @@ public final class Main implements Callable<Integer> {
         try (RunningHost running = new RunningHost(host)) {
             HostLifecycle lifecycle = new HostLifecycle(host);
             lifecycle.takeRecoveryRequest(settings);
+            settings.hasClusterKeys(!host.isKeyless());
             command.findOption("--initial-cluster").setValue(lifecycle.awaitStart());
             command.findOption("--initial-cluster-state").setValue("existing");
             return serve(options.fromFlags(), settings, onLaunched.andThen(running::onLaunched), ended);

@@ -8,6 +8,7 @@ public final class LaunchSettings {
     private long warmUpTimeoutNs;
     private BooleanSupplier inviting = () -> false;
     private Runnable onCatchingUp = () -> {};
+    private boolean hasClusterKeys = true;
     private boolean recreatesDirectory;
     private boolean recovers;
     private List<Long> keptReplicas = List.of();
@@ -30,6 +31,16 @@ public final class LaunchSettings {
 
     public BooleanSupplier inviting() {
         return inviting;
+    }
+
+    /** False on the host of a plain replica. Where the operator distributes the keys, each member has them. */
+    public LaunchSettings hasClusterKeys(boolean value) {
+        hasClusterKeys = value;
+        return this;
+    }
+
+    public boolean hasClusterKeys() {
+        return hasClusterKeys;
     }
 
     /** Runs repeatedly during the launch, while the member knows a leader. It must not block. */

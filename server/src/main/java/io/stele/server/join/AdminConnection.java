@@ -3,6 +3,7 @@ package io.stele.server.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.MemberRecord;
+import io.stele.machine.record.MemberRecord.Mark;
 import io.stele.node.lineage.LineageDescriptor;
 import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.LineageRequestDescriptor;
@@ -378,8 +379,9 @@ public final class AdminConnection implements AutoCloseable {
             if (item.learner() == 0) {
                 voterIds.add(item.memberId());
             }
-            members.add(new MemberRecord(item.memberId(), item.name(), split(item.peerUrls()), split(item.clientUrls()))
-                    .withReplicaMark(item.replica() == 1));
+            Mark mark = item.learner() == 2 ? Mark.STANDBY : item.replica() == 1 ? Mark.REPLICA : Mark.NONE;
+            members.add(new MemberRecord(
+                    item.memberId(), item.name(), split(item.peerUrls()), split(item.clientUrls()), mark));
         }
         return new MemberList(clusterId, list.leaderId(), members, voterIds);
     }

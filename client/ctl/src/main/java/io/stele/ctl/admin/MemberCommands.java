@@ -11,11 +11,11 @@ import io.stele.ctl.command.Invocation;
 import io.stele.ctl.command.Security;
 import io.stele.ctl.format.ListFormat;
 import io.stele.ctl.format.OutputFormat;
+import io.stele.ctl.format.Replicas;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Octets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /** The commands member list, add, remove, update and promote, and move-leader. */
 public final class MemberCommands {
@@ -30,7 +30,7 @@ public final class MemberCommands {
         ClusterClient cluster = invocation.client().cluster();
         MemberListResult listed = await(consistency.equals("l") ? cluster.members() : cluster.membersAsKnown());
         boolean hasLearner = listed.members().stream().anyMatch(Member::isLearner);
-        format.members(listed, hasLearner ? await(cluster.replicaIds()) : Set.of());
+        format.members(listed, hasLearner ? new Replicas(await(cluster.replicaIds()), await(cluster.standbyIds())) : Replicas.NONE);
         return 0;
     }
 

@@ -29,7 +29,6 @@ import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.GoQuote;
 import io.stele.ctl.text.Octets;
 import java.util.List;
-import java.util.Set;
 
 /** One field on each line: "Name" : value. */
 public final class FieldsFormat implements OutputFormat {
@@ -180,7 +179,7 @@ public final class FieldsFormat implements OutputFormat {
     }
 
     @Override
-    public void members(MemberListResult reply, Set<Long> replicaIds) {
+    public void members(MemberListResult reply, Replicas replicas) {
         header(reply.header());
         for (Member member : reply.members()) {
             field("ID", memberOrCluster(member.id()));
@@ -188,8 +187,11 @@ public final class FieldsFormat implements OutputFormat {
             member.peerUrls().forEach(url -> quoted("PeerURL", url));
             member.clientUrls().forEach(url -> quoted("ClientURL", url));
             field("IsLearner", member.isLearner());
-            if (replicaIds.contains(member.id())) {
+            if (replicas.contains(member)) {
                 field("IsReplica", true);
+            }
+            if (replicas.isStandby(member)) {
+                field("IsStandby", true);
             }
             console.println("");
         }
@@ -197,12 +199,12 @@ public final class FieldsFormat implements OutputFormat {
 
     @Override
     public void memberAdded(MemberListResult reply) {
-        members(reply, Set.of());
+        members(reply, Replicas.NONE);
     }
 
     @Override
     public void memberChanged(MemberListResult reply, String done) {
-        members(reply, Set.of());
+        members(reply, Replicas.NONE);
     }
 
     @Override

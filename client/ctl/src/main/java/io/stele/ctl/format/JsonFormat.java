@@ -26,7 +26,6 @@ import io.stele.ctl.text.Console;
 import io.stele.ctl.text.Octets;
 import io.stele.protocol.JsonText;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** One JSON object on one line, with etcd's names: bytes in base64, fields that are zero left out. */
@@ -203,8 +202,8 @@ public final class JsonFormat implements OutputFormat {
     }
 
     @Override
-    public void members(MemberListResult reply, Set<Long> replicaIds) {
-        printMembers(memberHeader(reply.header()), reply, replicaIds);
+    public void members(MemberListResult reply, Replicas replicas) {
+        printMembers(memberHeader(reply.header()), reply, replicas);
     }
 
     @Override
@@ -215,20 +214,21 @@ public final class JsonFormat implements OutputFormat {
                 json.objectIfSet("member", member, this::memberFields);
             }
         }
-        printMembers(json, reply, Set.of());
+        printMembers(json, reply, Replicas.NONE);
     }
 
-    private void printMembers(JsonText json, MemberListResult reply, Set<Long> replicaIds) {
+    private void printMembers(JsonText json, MemberListResult reply, Replicas replicas) {
         json.objects("members", reply.members(), (fields, member) -> {
             memberFields(fields, member);
-            fields.flagIfSet("isReplica", replicaIds.contains(member.id()));
+            fields.flagIfSet("isReplica", replicas.contains(member));
+            fields.flagIfSet("isStandby", replicas.isStandby(member));
         });
         println(json.end());
     }
 
     @Override
     public void memberChanged(MemberListResult reply, String done) {
-        members(reply, Set.of());
+        members(reply, Replicas.NONE);
     }
 
     private JsonText memberHeader(Header header) {

@@ -8,7 +8,6 @@ import io.stele.client.VersionResult;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Console;
 import java.util.List;
-import java.util.Set;
 
 /** Prints the replies that every value of --write-out can show, the table included. */
 public interface ListFormat {
@@ -28,7 +27,7 @@ public interface ListFormat {
         indexes(reply);
     }
 
-    void members(MemberListResult reply, Set<Long> replicaIds);
+    void members(MemberListResult reply, Replicas replicas);
 
     void hashes(List<EndpointHash> list);
 

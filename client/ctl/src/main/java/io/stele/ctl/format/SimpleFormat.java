@@ -26,7 +26,6 @@ import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.GoQuote;
 import io.stele.ctl.text.Octets;
 import java.util.List;
-import java.util.Set;
 
 /** The default format: plain lines, with keys and values byte for byte. */
 public final class SimpleFormat implements OutputFormat {
@@ -145,9 +144,9 @@ public final class SimpleFormat implements OutputFormat {
     }
 
     @Override
-    public void members(MemberListResult reply, Set<Long> replicaIds) {
+    public void members(MemberListResult reply, Replicas replicas) {
         for (Member member : reply.members()) {
-            console.println(String.join(", ", TableFormat.memberRow(member, replicaIds)));
+            console.println(String.join(", ", TableFormat.memberRow(member, replicas)));
         }
     }
 

@@ -13,7 +13,6 @@ import io.stele.ctl.text.Octets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /** A table for members, indexes and endpoints. Key and lease replies have no table form. */
 public final class TableFormat implements ListFormat {
@@ -107,23 +106,24 @@ public final class TableFormat implements ListFormat {
     }
 
     @Override
-    public void members(MemberListResult reply, Set<Long> replicaIds) {
+    public void members(MemberListResult reply, Replicas replicas) {
         draw(
                 MEMBER_TITLES,
                 reply.members().stream()
-                        .map(member -> memberRow(member, replicaIds))
+                        .map(member -> memberRow(member, replicas))
                         .toList());
     }
 
     /** A member's cells, which the simple format also prints, separated by commas. */
-    static List<String> memberRow(Member member, Set<Long> replicaIds) {
+    static List<String> memberRow(Member member, Replicas replicas) {
         return List.of(
                 Long.toHexString(member.id()),
                 member.name().isEmpty() ? "unstarted" : "started",
                 Octets.utf8(member.name()),
                 String.join(",", member.peerUrls()),
                 String.join(",", member.clientUrls()),
-                member.isLearner() + (replicaIds.contains(member.id()) ? " (replica)" : ""));
+                member.isLearner()
+                        + (replicas.isStandby(member) ? " (standby)" : replicas.contains(member) ? " (replica)" : ""));
     }
 
     /** An endpoint's cells, which the simple format also prints, separated by commas. */

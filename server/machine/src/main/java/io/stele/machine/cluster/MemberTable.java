@@ -46,10 +46,11 @@ public final class MemberTable {
     private static final byte DISK = 'k';
     private static final byte NEW_CLUSTER = 'n';
 
-    /** These two are only in the digest: the marks themselves are part of the member's record. */
+    /** These three are only in the digest: the marks themselves are part of the member's record. */
     private static final byte AUTO_PROMOTED = 'p';
 
     private static final byte REPLICA = 'l';
+    private static final byte STANDBY = 'b';
 
     private static final int KEY_LENGTH = 1 + Long.BYTES;
     private static final long DIGEST_SEED = 0x452821E638D01377L;
@@ -113,6 +114,12 @@ public final class MemberTable {
         return replicaIds.contains(memberId);
     }
 
+    /** Whether the member is a read replica that has the cluster's keys. False for all below feature level 8. */
+    public boolean isStandby(long memberId) {
+        MemberRecord member = records.get(memberId);
+        return member != null && member.isStandby();
+    }
+
     public int replicaCount() {
         return replicaIds.size();
     }
@@ -172,7 +179,7 @@ public final class MemberTable {
         return record(MembershipChange.decode(buffer, offset, length).context());
     }
 
-    /** Whether an encoded change sets no more than a member's name and client URLs. */
+    /** Whether an encoded change sets no more than a member's name, its client URLs, and whether it has the keys. */
     public static boolean onlyPublishes(DirectBuffer buffer, int offset, int length) {
         MembershipChange change = MembershipChange.decode(buffer, offset, length);
         MemberRecord record = record(change.context());
@@ -278,6 +285,8 @@ public final class MemberTable {
         for (MemberRecord member : members()) {
             if (member.autoPromotes()) {
                 digest(AUTO_PROMOTED, member.memberId());
+            } else if (member.isStandby()) {
+                digest(STANDBY, member.memberId());
             }
             value.putLong(0, member.memberId(), BIG_ENDIAN);
             List<String> urls = member.peerUrls().stream().sorted().toList();
@@ -312,8 +321,8 @@ public final class MemberTable {
         key.putByte(0, CONFIGURATION);
         tree.put(key, 0, 1, value, 0, length, false);
         for (MemberRecord member : members()) {
-            if ((member.autoPromotes() || member.isReplica()) && next.isVoter(member.memberId())) {
-                put(member.withAutoPromotion(false).withReplicaMark(false));
+            if (member.mark() != MemberRecord.Mark.NONE && next.isVoter(member.memberId())) {
+                put(member.withMark(MemberRecord.Mark.NONE));
             }
         }
     }

@@ -19,43 +19,63 @@ import org.agrona.MutableDirectBuffer;
  * </pre>
  *
  * @param name empty until the member has started for the first time
- * @param autoPromotes whether it is a learner that the leader promotes once it has caught up; if so, a byte 1 follows
- *     the client URLs, which needs feature level 3
- * @param isReplica whether it is a learner that serves clients; if so, a byte 2 follows instead, which needs level 6
+ * @param mark unless it is {@link Mark#NONE}, its code follows the client URLs as one byte
  */
-public record MemberRecord(
-        long memberId,
-        String name,
-        List<String> peerUrls,
-        List<String> clientUrls,
-        boolean autoPromotes,
-        boolean isReplica) {
+public record MemberRecord(long memberId, String name, List<String> peerUrls, List<String> clientUrls, Mark mark) {
     private static final int PART_LENGTH_MAX = 16 * 1024;
     private static final int ABSENT = -1;
-    private static final byte AUTO_PROMOTES = 1;
-    private static final byte REPLICA = 2;
+
+    /** What kind of learner a member is. */
+    public enum Mark {
+        /** A voter or an ordinary learner. In an update, the mark is left unchanged. */
+        NONE(0),
+        /** The leader promotes it once it has caught up; feature level 3. */
+        AUTO_PROMOTED(1),
+        /** A read replica, which serves clients; feature level 6. */
+        REPLICA(2),
+        /** A read replica whose host has the cluster's keys, so that it may become a voter; feature level 8. */
+        STANDBY(3);
+
+        private final int code;
+
+        Mark(int code) {
+            this.code = code;
+        }
+    }
 
     public MemberRecord {
-        assert !(autoPromotes && isReplica) : "nothing promotes a replica by itself";
         peerUrls = peerUrls == null ? null : List.copyOf(peerUrls);
         clientUrls = clientUrls == null ? null : List.copyOf(clientUrls);
     }
 
     public MemberRecord(long memberId, String name, List<String> peerUrls, List<String> clientUrls) {
-        this(memberId, name, peerUrls, clientUrls, false);
+        this(memberId, name, peerUrls, clientUrls, Mark.NONE);
     }
 
     public MemberRecord(
             long memberId, String name, List<String> peerUrls, List<String> clientUrls, boolean autoPromotes) {
-        this(memberId, name, peerUrls, clientUrls, autoPromotes, false);
+        this(memberId, name, peerUrls, clientUrls, autoPromotes ? Mark.AUTO_PROMOTED : Mark.NONE);
+    }
+
+    public boolean autoPromotes() {
+        return mark == Mark.AUTO_PROMOTED;
+    }
+
+    /** Whether it is a read replica: a plain one or a standby. */
+    public boolean isReplica() {
+        return mark == Mark.REPLICA || isStandby();
+    }
+
+    public boolean isStandby() {
+        return mark == Mark.STANDBY;
+    }
+
+    public MemberRecord withMark(Mark value) {
+        return new MemberRecord(memberId, name, peerUrls, clientUrls, value);
     }
 
     public MemberRecord withReplicaMark(boolean value) {
-        return new MemberRecord(memberId, name, peerUrls, clientUrls, autoPromotes, value);
-    }
-
-    public MemberRecord withAutoPromotion(boolean value) {
-        return new MemberRecord(memberId, name, peerUrls, clientUrls, value, isReplica);
+        return value == isReplica() ? this : withMark(value ? Mark.REPLICA : Mark.NONE);
     }
 
     /** This record with the parts that a change brings. */
@@ -65,8 +85,7 @@ public record MemberRecord(
                 change.name == null ? name : change.name,
                 change.peerUrls == null ? peerUrls : change.peerUrls,
                 change.clientUrls == null ? clientUrls : change.clientUrls,
-                autoPromotes || change.autoPromotes,
-                isReplica || change.isReplica);
+                change.mark == Mark.NONE ? mark : change.mark);
     }
 
     /** Whether {@link #decode} would accept it. Every member must always be able to decode a committed record. */
@@ -86,8 +105,8 @@ public record MemberRecord(
         int at = putText(buffer, offset + Long.BYTES, name);
         at = putText(buffer, at, peerUrls == null ? null : String.join(",", peerUrls));
         at = putText(buffer, at, clientUrls == null ? null : String.join(",", clientUrls));
-        if (autoPromotes || isReplica) {
-            buffer.putByte(at++, isReplica ? REPLICA : AUTO_PROMOTES);
+        if (mark != Mark.NONE) {
+            buffer.putByte(at++, (byte) mark.code);
         }
         return at - offset;
     }
@@ -106,11 +125,8 @@ public record MemberRecord(
     /** Reads what {@link #encode} has written; throws on anything else. */
     public static MemberRecord decode(DirectBuffer buffer, int offset, int length) {
         Reader reader = new Reader(buffer, offset, offset + length);
-        MemberRecord plain =
-                new MemberRecord(reader.memberId(), reader.text(), split(reader.text()), split(reader.text()));
-        MemberRecord record = reader.takes(REPLICA)
-                ? plain.withReplicaMark(true)
-                : plain.withAutoPromotion(reader.takes(AUTO_PROMOTES));
+        MemberRecord record = new MemberRecord(
+                reader.memberId(), reader.text(), split(reader.text()), split(reader.text()), reader.mark());
         if (reader.at != reader.limit) {
             throw new IllegalArgumentException("bytes are left over behind a member");
         }
@@ -158,10 +174,14 @@ public record MemberRecord(
             return new String(bytes, StandardCharsets.UTF_8);
         }
 
-        boolean takes(byte mark) {
-            boolean isMarked = at < limit && buffer.getByte(at) == mark;
-            at += isMarked ? 1 : 0;
-            return isMarked;
+        Mark mark() {
+            for (Mark mark : Mark.values()) {
+                if (mark != Mark.NONE && at < limit && buffer.getByte(at) == mark.code) {
+                    at++;
+                    return mark;
+                }
+            }
+            return Mark.NONE;
         }
 
         private void check(int length) {

@@ -5,6 +5,7 @@ import io.stele.consensus.ProposeResult;
 import io.stele.consensus.Proposer;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
+import io.stele.machine.record.MemberRecord.Mark;
 import io.stele.membership.Membership;
 import io.stele.membership.MembershipChange;
 import io.stele.node.envelope.Envelope;
@@ -111,7 +112,7 @@ public final class MemberRequests {
         for (MemberRecord member : members) {
             item.wrapAndApplyHeader(buffer, at, headerEncoder)
                     .memberId(member.memberId())
-                    .learner((short) (membership.isLearner(member.memberId()) ? 1 : 0))
+                    .learner((short) (member.isStandby() ? 2 : membership.isLearner(member.memberId()) ? 1 : 0))
                     .replica((short) (member.isReplica() ? 1 : 0));
             item.name(member.name())
                     .peerUrls(String.join(",", member.peerUrls()))
@@ -241,23 +242,34 @@ public final class MemberRequests {
         String name = request.name();
         List<String> peerUrls = split(request.peerUrls());
         List<String> clientUrls = split(request.clientUrls());
+        MemberTable members = state.machine().members();
         return switch (operation) {
             case ADD, ADD_LEARNER -> new MemberRecord(memberId, "", peerUrls, List.of());
-            case ADD_AUTO_PROMOTED -> new MemberRecord(memberId, "", peerUrls, List.of(), true);
-            case ADD_REPLICA -> new MemberRecord(memberId, "", peerUrls, List.of()).withReplicaMark(true);
-            case REPLACE ->
-                new MemberRecord(newMemberId(), "", peerUrls, clientUrls, isOrBecomesVoter(memberId))
-                        .withReplicaMark(state.machine().members().isReplica(memberId));
+            case ADD_AUTO_PROMOTED -> new MemberRecord(memberId, "", peerUrls, List.of(), Mark.AUTO_PROMOTED);
+            case ADD_REPLICA -> new MemberRecord(memberId, "", peerUrls, List.of(), Mark.REPLICA);
+            case REPLACE -> new MemberRecord(newMemberId(), "", peerUrls, clientUrls, markOfReplacement(memberId));
             case UPDATE -> new MemberRecord(memberId, null, peerUrls, null);
-            case PUBLISH -> new MemberRecord(memberId, name, null, clientUrls);
+            case PUBLISH ->
+                new MemberRecord(
+                        memberId, name, null, clientUrls, members.isStandby(memberId) ? Mark.REPLICA : Mark.NONE);
+            case PUBLISH_STANDBY -> // it may have been promoted since it asked
+                new MemberRecord(
+                        memberId, name, null, clientUrls, members.isReplica(memberId) ? Mark.STANDBY : Mark.NONE);
             default -> new MemberRecord(memberId, null, null, null);
         };
     }
 
-    private boolean isOrBecomesVoter(long memberId) {
+    /** The replacement of a standby says itself whether it has the keys. */
+    private Mark markOfReplacement(long memberId) {
         MemberTable members = state.machine().members();
         MemberRecord member = members.member(memberId);
-        return member != null && (member.autoPromotes() || members.membership().isVoter(memberId));
+        if (member == null) {
+            return Mark.NONE;
+        }
+        if (member.isReplica()) {
+            return Mark.REPLICA;
+        }
+        return members.membership().isVoter(memberId) ? Mark.AUTO_PROMOTED : member.mark();
     }
 
     private static List<String> split(String urls) {
@@ -426,7 +438,7 @@ public final class MemberRequests {
         return 0;
     }
 
-    /** Publishes this member's name and client URLs, retrying until they are in the member list. */
+    /** Publishes this member's name, its client URLs and whether it is a standby, retrying until they are in the member list. */
     private int publish(InternalRequests requests, long nowNs) {
         if (nowNs - nextPublishNs < 0 || raft.leaderId() == 0) {
             return 0;
@@ -435,14 +447,15 @@ public final class MemberRequests {
             return 0; // a joining member has yet to apply its own addition
         }
         nextPublishNs = nowNs + PUBLISH_INTERVAL_NS;
-        if (config.isListedIn(state.machine().members())) {
+        if (config.isListedIn(state.machine())) {
             return 0;
         }
         MemberChangeRequestEncoder request = new MemberChangeRequestEncoder();
         request.wrapAndApplyHeader(buffer, 0, headerEncoder)
                 .correlationId(0)
                 .memberId(raft.memberId())
-                .operation(MemberOperation.PUBLISH);
+                .operation(
+ config.isStandbyIn(state.machine()) ? MemberOperation.PUBLISH_STANDBY : MemberOperation.PUBLISH);
         request.name(config.name()).peerUrls("").clientUrls(String.join(",", config.clientUrls()));
         requests.submit(buffer, request.limit());
         return 1;

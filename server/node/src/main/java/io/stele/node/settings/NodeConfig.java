@@ -1,7 +1,8 @@
 package io.stele.node.settings;
 
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.MachineView;
 import io.stele.machine.RequestLevel;
-import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
 import io.stele.node.state.NodeIdentity;
 import io.stele.node.watch.WatchLimits;
@@ -20,6 +21,7 @@ import java.util.function.BooleanSupplier;
  * @param walRetainedBytes checkpointed WAL bytes kept for lagging followers
  * @param leaseCheckpointMs interval at which the remaining TTL of long leases is replicated
  * @param leaderPriority {@code --leader-priority}
+ * @param hasClusterKeys false on the host of a plain replica, which must not become a voter
  * @param inviting whether this member may still add pods to the cluster that it began
  */
 public record NodeConfig(
@@ -30,6 +32,7 @@ public record NodeConfig(
         long walRetainedBytes,
         long leaseCheckpointMs,
         int leaderPriority,
+        boolean hasClusterKeys,
         BooleanSupplier inviting,
         WatchLimits watchLimits) {
     /** More than one, so that the members' election timeouts can differ by less than a heartbeat. */
@@ -61,12 +64,20 @@ public record NodeConfig(
         return server.advertiseClientUrls().stream().map(ListenUrl::toString).toList();
     }
 
-    /** Whether the member list has this member with its name and client URLs. */
-    public boolean isListedIn(MemberTable members) {
-        MemberRecord known = members.member(memberId());
+    /** Whether the member list has this member with its name and client URLs, and as a standby if it is one. */
+    public boolean isListedIn(MachineView machine) {
+        MemberRecord known = machine.members().member(memberId());
         return known != null
                 && known.name().equals(name())
-                && known.clientUrls().equals(clientUrls());
+                && known.clientUrls().equals(clientUrls())
+                && known.isStandby() == isStandbyIn(machine);
+    }
+
+    /** Whether the member list should have this member as a standby. */
+    public boolean isStandbyIn(MachineView machine) {
+        return hasClusterKeys
+                && machine.featureLevel() >= FeatureLevel.STANDBYS
+                && machine.members().isReplica(memberId());
     }
 
     public MemberRules memberRules() {
