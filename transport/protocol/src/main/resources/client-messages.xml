@@ -404,7 +404,7 @@
             <choice name="succeeded" description="TxnReply, and ErrorReply with previous: all comparisons held. ErrorReply with learner: the cluster follows etcd">2</choice>
             <choice name="previous" description="PutReply: the previous pair follows as one KeyValue. ErrorReply: a previous attempt has run the write, whose pairs have been compacted">3</choice>
             <choice name="notApplied" description="ErrorReply: had no effect and never will; safe to retry">4</choice>
-            <choice name="learner" description="StatusReply: the member is a learner. ErrorReply: it is a read replica that is behind; use another member">5</choice>
+            <choice name="learner" description="StatusReply: the member is a learner. ErrorReply: it is a read replica that is behind, or was declared lost; use another member">5</choice>
             <choice name="applied" description="ErrorReply: was applied once; only its reply is lost">6</choice>
             <choice name="outline" description="Between members only: the frame is the reply's outline; see ReplyOutline">7</choice>
         </set>

@@ -206,7 +206,7 @@ final class KeptReplicaTest {
         cluster.until(member.name + " is lost", member.node::isLost);
         cluster.rounds(QUERIED_ROUNDS);
         assertFalse(member.node.isKept());
-        assertEquals(ApiError.UNHEALTHY.text(), member.getNow("owner", true));
+        assertEquals(ApiError.DECLARED_LOST.text(), member.getNow("owner", true));
     }
 
     private static int voterCount(Member member) {

@@ -277,8 +277,8 @@ final class LostMemberTest {
     private void awaitLost(Member... members) {
         for (Member member : members) {
             cluster.until(member.name + " is lost", member.node::isLost);
-            assertEquals(ApiError.UNHEALTHY.text(), member.putNow("owner", "lost"));
-            assertEquals(ApiError.UNHEALTHY.text(), member.getNow("owner", true));
+            assertEquals(ApiError.DECLARED_LOST.text(), member.putNow("owner", "lost"));
+            assertEquals(ApiError.DECLARED_LOST.text(), member.getNow("owner", true));
             assertTrue(refusedPeers(member) > 0);
         }
     }

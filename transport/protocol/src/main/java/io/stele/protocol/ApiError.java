@@ -111,6 +111,11 @@ public enum ApiError {
             ErrorCode.UNAVAILABLE,
             Prefix.STELE,
             "this cluster follows etcd, and serves no clients until 'stele migrate take-over' has run"),
+    /** Its reply has the flag {@code learner}. */
+    DECLARED_LOST(
+            ErrorCode.UNAVAILABLE,
+            Prefix.STELE,
+            "this member was declared lost by a recovery or a restore, and serves no clients"),
     /** These three refuse a {@code FollowRequest}. */
     FOLLOW_OUT_OF_ORDER(ErrorCode.ABORTED, Prefix.STELE, "the cluster is at another revision than the request expects"),
     FOLLOW_DIVERGED(ErrorCode.DATA_LOSS, Prefix.STELE, "etcd's next revision does not fit this cluster's keys"),
@@ -191,6 +196,11 @@ public enum ApiError {
     public static boolean needsNewToken(String errorText) {
         ApiError error = ErrorTexts.etcdError(errorText);
         return error == INVALID_AUTH_TOKEN || error == AUTH_OLD_REVISION || error == USER_NAME_EMPTY;
+    }
+
+    /** Whether this member has refused the request without any effect, and its client should go to another. */
+    public boolean sendsClientAway() {
+        return this == REPLICA_BEHIND || this == FOLLOWS_ETCD || this == DECLARED_LOST;
     }
 
     /** Whether the request may have been applied, or may still be. */

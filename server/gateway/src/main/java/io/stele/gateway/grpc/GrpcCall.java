@@ -434,7 +434,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R>, ConcurrencyLimit.Request 
 
     @Override
     public void fail(Status status) {
-        if (isOver || !Statuses.isReplicaBehind(status)) {
+        if (isOver || !Statuses.sendsClientAway(status)) {
             endWith(status);
             return;
         }

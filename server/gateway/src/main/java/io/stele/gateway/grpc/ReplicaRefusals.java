@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * How a read replica that is behind refuses a gRPC call, so that the client repeats it at another member. The replica
- * keeps accepting connections, because it still serves serializable reads and its status.
+ * keeps accepting connections, because it still serves serializable reads and its status. A member that follows etcd,
+ * or was declared lost, refuses calls in the same way.
  *
  * <p>A refusal also ends the connection with GOAWAY, so that the next one can reach another member behind a Service or
  * a TCP proxy.

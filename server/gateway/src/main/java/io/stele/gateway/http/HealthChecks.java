@@ -202,11 +202,13 @@ final class HealthChecks {
             }
         }
 
-        /** A damaged member that refuses the read is alive, and a restart would begin its repair again. */
+        /** A damaged or lost member that refuses the read is alive, and a restart would not mend it. */
         private boolean isExcused(Status failure) {
             return root.equals("/livez")
                     && failure != null
-                    && (Statuses.is(failure, ApiError.UNHEALTHY) || Statuses.is(failure, ApiError.CORRUPT));
+                    && (Statuses.sendsClientAway(failure)
+                            || Statuses.is(failure, ApiError.UNHEALTHY)
+                            || Statuses.is(failure, ApiError.CORRUPT));
         }
 
         private static String textOrNull(Status failure) {

@@ -253,7 +253,7 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
             channel.close();
             return;
         }
-        keepAlive &= !Statuses.isReplicaBehind(status); // a load balancer can then choose another member
+        keepAlive &= !Statuses.sendsClientAway(status); // a load balancer can then choose another member
         String body = isWrapped ? "{\"error\":" + call.failure(status) + "}\n" : call.failure(status);
         if (!hasBegun) {
             HttpReplies.send(channel, keepAlive, HttpReplies.status(status.getCode()), HttpReplies.JSON, body);

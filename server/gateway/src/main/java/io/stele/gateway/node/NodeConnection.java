@@ -453,12 +453,11 @@ public final class NodeConnection implements LocalHandler {
     }
 
     private Status errorStatus() {
-        if (error.flags().learner()) {
-            return error.flags().succeeded() ? Statuses.FOLLOWS_ETCD : Statuses.REPLICA_BEHIND;
+        if (error.flags().more()) {
+            return Statuses.OVERLOADED;
         }
-        return error.flags().more()
-                ? Statuses.OVERLOADED
-                : Status.fromCodeValue(error.code().value()).withDescription(error.text());
+        Status status = Status.fromCodeValue(error.code().value()).withDescription(error.text());
+        return error.flags().learner() ? Statuses.sendingClientAway(status) : status;
     }
 
     private void join(Pending call, DirectBuffer buffer, int offset, int length, boolean partial) {

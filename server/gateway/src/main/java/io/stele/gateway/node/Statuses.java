@@ -18,11 +18,14 @@ public final class Statuses {
             ApiError.AUTH_FAILED,
             ApiError.NO_PASSWORD_USER);
 
-    /** The refusal of a read replica that is behind. The request has had no effect. */
-    static final Status REPLICA_BEHIND = of(ApiError.REPLICA_BEHIND);
+    /** The cause of each status that {@link #sendsClientAway}. A cause never leaves the process. */
+    private static final class UseAnotherMemberException extends Exception {
+        private static final long serialVersionUID = 1L;
 
-    /** The same for a cluster that follows etcd. */
-    static final Status FOLLOWS_ETCD = of(ApiError.FOLLOWS_ETCD);
+        UseAnotherMemberException() {
+            super(null, null, false, false);
+        }
+    }
 
     private Statuses() {}
 
@@ -35,9 +38,14 @@ public final class Statuses {
         return ErrorTexts.etcdError(status.getDescription()) == error;
     }
 
-    /** A {@link Status} equals only itself, so this does not depend on its text. */
-    public static boolean isReplicaBehind(Status status) {
-        return REPLICA_BEHIND.equals(status) || FOLLOWS_ETCD.equals(status);
+    /** Marks a refusal that the node has flagged; see {@link ApiError#sendsClientAway}. */
+    static Status sendingClientAway(Status refusal) {
+        return refusal.withCause(new UseAnotherMemberException());
+    }
+
+    /** Whether the request has had no effect, and its client should repeat it at another member. */
+    public static boolean sendsClientAway(Status status) {
+        return status.getCause() instanceof UseAnotherMemberException;
     }
 
     /** Whether credentials were missing, wrong or insufficient. */

@@ -182,7 +182,7 @@ public final class ReplyEncoder {
         errorReply
                 .flags()
                 .more(error == ApiError.OVERLOADED)
-                .learner(error == ApiError.REPLICA_BEHIND || error == ApiError.FOLLOWS_ETCD)
+                .learner(error.sendsClientAway())
                 .succeeded(error == ApiError.FOLLOWS_ETCD);
         writtenError = error;
     }

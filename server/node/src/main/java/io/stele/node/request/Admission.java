@@ -74,7 +74,10 @@ final class Admission {
             return request.origin() == Origin.PEER_PORT ? ApiError.NOT_ON_PEER_PORT : ApiError.UNIMPLEMENTED;
         }
         if (!state.serves() && !isServedDespiteCorruption(request)) {
-            return state.isFencedOrLost() ? ApiError.UNHEALTHY : ApiError.CORRUPT;
+            if (state.lostReason() != null) {
+                return ApiError.DECLARED_LOST;
+            }
+            return state.isFenced() ? ApiError.UNHEALTHY : ApiError.CORRUPT;
         }
         if (catchUp.bars(request) || (state.areFilesLost() && !isServedWithoutFiles(request))) {
             return ApiError.UNHEALTHY;
