@@ -323,6 +323,7 @@
             <validValue name="REPLACE" description="From feature level 3: replaces the member with a learner, whose ID the reply has">8</validValue>
             <validValue name="ADD_REPLICA" description="From feature level 6: adds a read replica, a learner that serves clients">9</validValue>
             <validValue name="PUBLISH_STANDBY" description="From feature level 8: PUBLISH of a read replica that has the cluster's keys">10</validValue>
+            <validValue name="DEMOTE" description="From feature level 8: makes a voter a standby">11</validValue>
         </enum>
         <enum name="AlarmAction" encodingType="uint8" description="What an AlarmRequest does; etcd's numbers">
             <validValue name="LIST" description="Lists the alarms">0</validValue>

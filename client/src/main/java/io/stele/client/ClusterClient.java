@@ -86,9 +86,17 @@ public final class ClusterClient {
         return change(MemberOperation.REPLACE, memberId, peerUrls, clientUrls);
     }
 
-    /** Promotes a learner to a voting member. */
+    /** Promotes a learner or a standby to a voting member. A plain read replica is refused. */
     public CompletableFuture<MemberListResult> promote(long memberId) {
         return change(MemberOperation.PROMOTE, memberId, List.of());
+    }
+
+    /**
+     * Makes a voter a standby: a read replica that can be promoted again. The member keeps running, with its data and
+     * its clients. Fails without a change unless a majority of the other voters is running. Needs feature level 8.
+     */
+    public CompletableFuture<MemberListResult> demote(long memberId) {
+        return change(MemberOperation.DEMOTE, memberId, List.of());
     }
 
     /** Removes a voter or a learner from the cluster permanently. The result lists the remaining members. */

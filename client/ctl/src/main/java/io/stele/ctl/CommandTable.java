@@ -331,10 +331,12 @@ final class CommandTable {
                                         Flag.string("peer-urls", "", "comma separated peer URLs for the new member."),
                                         Flag.bool("replica", "add a read replica: a learner that serves clients"))
                                 .does(MemberCommands::add),
+                        new Command("demote <memberID or name>...", "Makes voters standbys, which keep their data")
+                                .does(MemberCommands::demote),
                         new Command("list", "Lists all members in the cluster")
                                 .flags(Flag.string("consistency", "l", "Linearizable(l) or Serializable(s)"))
                                 .does(MemberCommands::list),
-                        new Command("promote <memberID>", "Promotes a non-voting member in the cluster")
+                        new Command("promote <memberID or name>...", "Promotes a non-voting member in the cluster")
                                 .does(MemberCommands::promote),
                         new Command("remove <memberID>", "Removes a member from the cluster")
                                 .does(MemberCommands::remove),

@@ -34,7 +34,7 @@ public final class RequestLevel {
                 .wrapAndApplyHeader(request, offset, new MessageHeaderDecoder())
                 .operation();
         return switch (operation) {
-            case PUBLISH_STANDBY -> FeatureLevel.STANDBYS;
+            case PUBLISH_STANDBY, DEMOTE -> FeatureLevel.STANDBYS;
             case ADD_REPLICA -> FeatureLevel.REPLICAS;
             case ADD_AUTO_PROMOTED, REPLACE -> FeatureLevel.AUTO_PROMOTION;
             default -> FeatureLevel.BASE;

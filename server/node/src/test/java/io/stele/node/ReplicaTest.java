@@ -437,7 +437,7 @@ final class ReplicaTest {
         return new StatusReplyDecoder().wrapAndApplyHeader(cluster.next(probe), 0, new MessageHeaderDecoder());
     }
 
-    private static SimClient watch(Member member) {
+    static SimClient watch(Member member) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         WatchCreateRequestEncoder create =
                 new WatchCreateRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
@@ -448,7 +448,7 @@ final class ReplicaTest {
         return client;
     }
 
-    private static Received take(SimClient client) {
+    static Received take(SimClient client) {
         return take(client, new Received());
     }
 

@@ -126,6 +126,18 @@ public enum ApiError {
     /** Sent with a detail that names the members to upgrade. */
     FEATURE_LEVEL_TOO_LOW(
             ErrorCode.FAILED_PRECONDITION, Prefix.STELE, "the cluster's feature level is too low for this request"),
+    NOT_A_STANDBY(
+            ErrorCode.FAILED_PRECONDITION,
+            Prefix.STELE,
+            "can only promote a read replica that is a standby; this one lacks the cluster's keys, or has not run"
+                    + " release 0.11.0 or later yet"),
+    MEMBER_NOT_VOTER(ErrorCode.FAILED_PRECONDITION, Prefix.STELE, "can only demote a voter"),
+    ONLY_VOTER(
+            ErrorCode.FAILED_PRECONDITION, Prefix.STELE, "cannot demote the only voter; promote another member first"),
+    DEMOTION_COSTS_QUORUM(
+            ErrorCode.FAILED_PRECONDITION,
+            Prefix.STELE,
+            "without this voter, too few would serve for a quorum; start the others, or promote a standby first"),
     NOT_ON_PEER_PORT(ErrorCode.PERMISSION_DENIED, Prefix.STELE, "this is a peer port; send requests to a client URL"),
     DOWNGRADE_UNSUPPORTED(
             ErrorCode.UNIMPLEMENTED,

@@ -13,11 +13,15 @@ import io.stele.ctl.format.ListFormat;
 import io.stele.ctl.format.OutputFormat;
 import io.stele.ctl.format.Replicas;
 import io.stele.ctl.text.CliException;
+import io.stele.ctl.text.GoQuote;
 import io.stele.ctl.text.Octets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
-/** The commands member list, add, remove, update and promote, and move-leader. */
+/** The commands member list, add, remove, update, promote and demote, and move-leader. */
 public final class MemberCommands {
     private MemberCommands() {}
 
@@ -30,7 +34,9 @@ public final class MemberCommands {
         ClusterClient cluster = invocation.client().cluster();
         MemberListResult listed = await(consistency.equals("l") ? cluster.members() : cluster.membersAsKnown());
         boolean hasLearner = listed.members().stream().anyMatch(Member::isLearner);
-        format.members(listed, hasLearner ? new Replicas(await(cluster.replicaIds()), await(cluster.standbyIds())) : Replicas.NONE);
+        format.members(
+                listed,
+                hasLearner ? new Replicas(await(cluster.replicaIds()), await(cluster.standbyIds())) : Replicas.NONE);
         return 0;
     }
 
@@ -94,10 +100,52 @@ public final class MemberCommands {
     }
 
     public static int promote(Invocation invocation) {
-        long id = id(invocation);
+        return changeEach(invocation, ClusterClient::promote, "promoted in");
+    }
+
+    public static int demote(Invocation invocation) {
+        return changeEach(invocation, ClusterClient::demote, "demoted in");
+    }
+
+    /** Looks all members up first, so that a mistyped one changes nothing. Stops at the first refusal. */
+    private static int changeEach(
+            Invocation invocation,
+            BiFunction<ClusterClient, Long, CompletableFuture<MemberListResult>> change,
+            String outcome) {
+        List<String> arguments = invocation.arguments();
+        if (arguments.isEmpty()) {
+            throw Invocation.badArguments("member ID is not provided");
+        }
         OutputFormat format = invocation.format();
-        format.memberChanged(await(invocation.client().cluster().promote(id)), "promoted in");
+        ClusterClient cluster = invocation.client().cluster();
+        List<Member> members = await(cluster.membersAsKnown()).members();
+        for (long id : ids(arguments, members)) {
+            format.memberChanged(await(change.apply(cluster, id)), outcome);
+        }
         return 0;
+    }
+
+    /** A single ID need not be listed, because the list may be stale, and the cluster has etcd's error for it. */
+    static List<Long> ids(List<String> arguments, List<Member> members) {
+        List<Long> ids = new ArrayList<>();
+        for (String argument : arguments) {
+            Long id = argument.matches("\\p{XDigit}{1,16}") ? Long.parseUnsignedLong(argument, 16) : null;
+            List<Long> found = members.stream()
+                    .filter(member -> Objects.equals(id, member.id())
+                            || (!argument.isEmpty()
+                                    && Octets.utf8(member.name()).equals(argument)))
+                    .map(Member::id)
+                    .toList();
+            if (found.size() > 1) {
+                throw Invocation.badArguments("several members are called " + GoQuote.quote(argument) + "; give an ID");
+            }
+            if (found.isEmpty() && (id == null || arguments.size() > 1)) {
+                throw Invocation.badArguments(
+                        "no member has the ID or name " + GoQuote.quote(argument) + "; see member list");
+            }
+            ids.add(found.isEmpty() ? id : found.get(0));
+        }
+        return ids.stream().distinct().toList();
     }
 
     /** Finds the leader among the endpoints and sends it the request. */

@@ -1,6 +1,7 @@
 package io.stele.ctl.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.Header;
@@ -69,6 +70,17 @@ final class MemberCommandsTest {
 
     private void add(long id, String name, String... clientUrls) {
         members.add(new Member(id, name, List.of("http://old:2380"), List.of(clientUrls), false));
+    }
+
+    @Test
+    void shouldFindTheMembersToPromoteOrDemoteByIdOrName() {
+        add(2, "db1");
+        add(3, "1");
+        assertEquals(List.of(2L, 1L, 3L), MemberCommands.ids(List.of("db1", "only", "3", "2"), members));
+        assertEquals(List.of(0x7bL), MemberCommands.ids(List.of("7b"), members));
+        for (List<String> wrong : List.of(List.of("1"), List.of("m9"), List.of("only", "db2"), List.of(""))) {
+            assertThrows(CliException.class, () -> MemberCommands.ids(wrong, members), wrong.toString());
+        }
     }
 
     @Test

@@ -190,7 +190,7 @@ final class MemberCalls {
                                 .addAllPeerURLs(urls)
                                 .build(),
                         done -> reply(exchange, done.getHeader(), done.getMembersList(), id, 0));
-            case ADD_REPLICA -> exchange.fail(Failure.unsupported("stele: etcd has no read replicas"));
+            case ADD_REPLICA, DEMOTE -> exchange.fail(Failure.unsupported("stele: etcd has no read replicas"));
             case ADD_AUTO_PROMOTED, REPLACE, PUBLISH, PUBLISH_STANDBY, SBE_UNKNOWN, NULL_VAL ->
                 exchange.fail(Failure.unsupported(
                         "stele: etcd can only add, promote, update or remove a member, one step at a time"));

@@ -124,7 +124,7 @@ public final class LeadershipLog {
     private String causeOfLoss(long nowNs) {
         String leader = "leader " + peers.describe(leaderId);
         if (!raft.membership().isEmpty() && !raft.membership().isVoter(leaderId)) {
-            return leader + " was removed from the cluster";
+            return leader + (raft.membership().contains(leaderId) ? " was demoted" : " was removed from the cluster");
         }
         if (hasEvidence(nowNs)) {
             return evidence;

@@ -307,6 +307,9 @@ public final class IncarnationHandshake {
             log.abstainThrough(Incarnation.abstentionTerm(raft.term(), handshake.term(), false));
             replicaProof.await(false);
         } else if (codec.vouchesFor(config.bootId())) {
+            if (handshake.term() > raft.term()) {
+                log.abstainThrough(handshake.term()); // it may have been a voter until that term
+            }
             replicaProof.onVouched(memberId, handshake.memberDigest(), handshake.voterCount());
         }
         return !replicaProof.isAwaited();

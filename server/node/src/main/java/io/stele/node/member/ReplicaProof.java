@@ -8,6 +8,9 @@ import java.util.Map;
  * Collects the proof that a rolled-back read replica was not promoted on the disk that it has lost. A committed
  * promotion is in the logs of a majority of the voters. So there is none if a majority of one configuration {@linkplain
  * Incarnation#mayVouch vouches} for this process.
+ *
+ * <p>The replica may also have been a voter that was demoted. Each quorum that counted it then has another member in
+ * that majority, so the replica raises its vote floor to the term of each voter that vouches.
  */
 final class ReplicaProof {
     /** The digest of the membership in which each voter has vouched. */

@@ -3,6 +3,7 @@ package io.stele.node.request;
 import io.stele.consensus.Leadership;
 import io.stele.consensus.ProposeResult;
 import io.stele.consensus.Proposer;
+import io.stele.machine.FeatureLevel;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
 import io.stele.machine.record.MemberRecord.Mark;
@@ -156,18 +157,20 @@ public final class MemberRequests {
         if (error == ApiError.NOT_AT_LISTED_URL) {
             peers.listedAddresses().queryAgain();
         }
+        ApiError noQuorum = operation == MemberOperation.DEMOTE ? ApiError.DEMOTION_COSTS_QUORUM : ApiError.UNHEALTHY;
         boolean mayPass = error == ApiError.NOT_AT_LISTED_URL // the next query may find this member there
-                || (error == ApiError.UNHEALTHY && check().mayHavePausedVoter());
+                || (error == noQuorum && check().mayHavePausedVoter());
         if (mayPass && hasWaitedLess(envelope, REPORT_WAIT_NS, nowNs)) {
             return false;
         }
-        if (error == null && operation == MemberOperation.REPLACE && !check().isQuorumHeard(memberId, envelope)) {
+        boolean needsReports = operation == MemberOperation.REPLACE || operation == MemberOperation.DEMOTE;
+        if (error == null && needsReports && !check().isQuorumHeard(memberId, envelope)) {
             if (hasWaitedLess(envelope, REPORT_WAIT_NS, nowNs)) {
                 return false;
             }
-            error = ApiError.UNHEALTHY;
+            error = noQuorum;
         }
-        if (error == null && isRemoval(operation) && transfersLeadershipFirst(memberId)) {
+        if (error == null && takesVote(operation) && transfersLeadershipFirst(memberId)) {
             return false;
         }
         if (error == null) {
@@ -212,8 +215,10 @@ public final class MemberRequests {
                 || operation == MemberOperation.ADD_REPLICA;
     }
 
-    private static boolean isRemoval(MemberOperation operation) {
-        return operation == MemberOperation.REMOVE || operation == MemberOperation.REPLACE;
+    private static boolean takesVote(MemberOperation operation) {
+        return operation == MemberOperation.REMOVE
+                || operation == MemberOperation.REPLACE
+                || operation == MemberOperation.DEMOTE;
     }
 
     private ReconfigurationCheck check() {
@@ -221,8 +226,8 @@ public final class MemberRequests {
     }
 
     /**
-     * A leader that is one of two voters transfers leadership instead of removing itself. The reply proves only that
-     * the leader has saved the commit index, and it is the remaining voter that needs it once the other has gone.
+     * A leader that is one of two voters transfers leadership instead of giving up its vote. The reply proves only
+     * that the leader has saved the commit index, and it is the remaining voter that needs it once the other has gone.
      */
     private boolean transfersLeadershipFirst(long memberId) {
         Membership membership = raft.membership();
@@ -248,6 +253,7 @@ public final class MemberRequests {
             case ADD_AUTO_PROMOTED -> new MemberRecord(memberId, "", peerUrls, List.of(), Mark.AUTO_PROMOTED);
             case ADD_REPLICA -> new MemberRecord(memberId, "", peerUrls, List.of(), Mark.REPLICA);
             case REPLACE -> new MemberRecord(newMemberId(), "", peerUrls, clientUrls, markOfReplacement(memberId));
+            case DEMOTE -> new MemberRecord(memberId, null, null, null, Mark.STANDBY);
             case UPDATE -> new MemberRecord(memberId, null, peerUrls, null);
             case PUBLISH ->
                 new MemberRecord(
@@ -280,7 +286,7 @@ public final class MemberRequests {
     private static MembershipChange toChange(MemberOperation operation, long memberId, MemberRecord record) {
         return switch (operation) {
             case ADD, PROMOTE -> MembershipChange.addVoter(memberId);
-            case ADD_LEARNER, ADD_AUTO_PROMOTED, ADD_REPLICA -> MembershipChange.addLearner(memberId);
+            case ADD_LEARNER, ADD_AUTO_PROMOTED, ADD_REPLICA, DEMOTE -> MembershipChange.addLearner(memberId);
             case REPLACE -> MembershipChange.addLearner(record.memberId()).and(MembershipChange.Kind.REMOVE, memberId);
             case REMOVE -> MembershipChange.remove(memberId);
             default -> MembershipChange.update(memberId);
@@ -318,7 +324,8 @@ public final class MemberRequests {
             case ADD_LEARNER, ADD_AUTO_PROMOTED -> check.addLearner();
             case ADD_REPLICA -> check.addReplica();
             case REPLACE -> check.replace(memberId);
-            case PROMOTE -> lacksLevel(memberId) ? ApiError.LEARNER_NOT_READY : check.promote(memberId);
+            case PROMOTE -> promotionRefusal(check, memberId);
+            case DEMOTE -> check.demote(memberId);
             case UPDATE ->
                 memberId != raft.memberId() || peers.listedAddresses().mayUpdateSelf()
                         ? null
@@ -330,6 +337,15 @@ public final class MemberRequests {
         return error == null && bringsMember && !peers.listedAddresses().admitsMembers()
                 ? ApiError.NOT_AT_LISTED_URL
                 : error;
+    }
+
+    /** A replica tells whether it has the keys together with its name, so until then it is only not ready. */
+    private ApiError promotionRefusal(ReconfigurationCheck check, long memberId) {
+        MemberRecord member = state.machine().members().member(memberId);
+        if (member.mark() == Mark.REPLICA && state.machine().featureLevel() >= FeatureLevel.STANDBYS) {
+            return member.name().isEmpty() ? ApiError.LEARNER_NOT_READY : ApiError.NOT_A_STANDBY;
+        }
+        return lacksLevel(memberId) ? ApiError.LEARNER_NOT_READY : check.promote(memberId);
     }
 
     /** The feature level rises without the replicas, and a voter that cannot follow it would cost the quorum. */
@@ -438,7 +454,7 @@ public final class MemberRequests {
         return 0;
     }
 
-    /** Publishes this member's name, its client URLs and whether it is a standby, retrying until they are in the member list. */
+    /** Publishes this member's name, its client URLs and whether it is a standby, until the member list has them. */
     private int publish(InternalRequests requests, long nowNs) {
         if (nowNs - nextPublishNs < 0 || raft.leaderId() == 0) {
             return 0;
@@ -455,7 +471,9 @@ public final class MemberRequests {
                 .correlationId(0)
                 .memberId(raft.memberId())
                 .operation(
- config.isStandbyIn(state.machine()) ? MemberOperation.PUBLISH_STANDBY : MemberOperation.PUBLISH);
+                        config.isStandbyIn(state.machine())
+                                ? MemberOperation.PUBLISH_STANDBY
+                                : MemberOperation.PUBLISH);
         request.name(config.name()).peerUrls("").clientUrls(String.join(",", config.clientUrls()));
         requests.submit(buffer, request.limit());
         return 1;

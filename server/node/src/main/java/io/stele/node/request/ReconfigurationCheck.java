@@ -111,6 +111,17 @@ final class ReconfigurationCheck {
         return membership.isLearner(memberId) || isUnchecked ? null : removeVoter(memberId);
     }
 
+    /** Checked also without {@code --strict-reconfig-check}. The caller adds {@link #isQuorumHeard}. */
+    ApiError demote(long memberId) {
+        if (!membership.isVoter(memberId)) {
+            return ApiError.MEMBER_NOT_VOTER;
+        }
+        if (membership.voterCount() == 1) {
+            return ApiError.ONLY_VOTER;
+        }
+        return removeVoter(memberId) == null ? addReplica() : ApiError.DEMOTION_COSTS_QUORUM;
+    }
+
     private ApiError removeVoter(long memberId) {
         int remaining = membership.voterCount() - 1;
         if (remaining > 0 && memberId == raft.memberId() && !hasSuccessor()) {

@@ -1,6 +1,7 @@
 package io.stele.node.request;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.machine.cluster.MemberTable;
 import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateView;
 import io.stele.protocol.codec.ErrorCode;
@@ -16,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * a slow disk and a snapshot alike. The leader's messages could not tell: their commit index waits in the same queue as
  * the entries.
  *
- * <p>A replica starts as behind. No guarantee of a read or a watch depends on these times.
+ * <p>A replica starts as behind. A voter that is demoted does not, so that it keeps its clients while it makes its
+ * first read. No guarantee of a read or a watch depends on these times.
  */
 final class ReplicaLag {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLag.class);
@@ -36,6 +38,10 @@ final class ReplicaLag {
     private boolean isCurrent;
     private boolean isReading;
     private long beganNs;
+
+    /** When the last successful read began, or the member last was a voter. */
+    private long confirmedNs;
+
     private volatile OptionalLong currentAsOfNs = OptionalLong.empty();
 
     ReplicaLag(NodeConfig config, RaftStatus raft, StateView state, ReadBarrier barrier, NanoClock clock) {
@@ -48,9 +54,12 @@ final class ReplicaLag {
         beganNs = clock.nanoTime() - retryNs;
     }
 
+    /** A demotion takes effect in Raft before it is applied. */
     boolean isReplica() {
-        return raft.membership().isLearner(raft.memberId())
-                && state.machine().members().isReplica(raft.memberId());
+        MemberTable members = state.machine().members();
+        long memberId = raft.memberId();
+        return raft.membership().isLearner(memberId)
+                && (members.isReplica(memberId) || members.membership().isVoter(memberId));
     }
 
     boolean isBehind() {
@@ -64,18 +73,17 @@ final class ReplicaLag {
 
     int onTick(long nowNs) {
         if (!isReplica()) {
-            if (currentAsOfNs.isPresent()) { // it was promoted
-                isCurrent = false;
-                currentAsOfNs = OptionalLong.empty();
-            }
+            isCurrent = raft.membership().isVoter(raft.memberId());
+            confirmedNs = nowNs;
+            currentAsOfNs = OptionalLong.empty();
             return 0;
         }
-        if (isCurrent && nowNs - currentAsOfNs.orElseThrow() >= ageNsMax) {
+        if (isCurrent && nowNs - confirmedNs >= ageNsMax) {
             isCurrent = false;
             LOG.warn(
                     "this replica may be {} s behind its cluster; it ends its watches, and serves only serializable"
                             + " reads until it has caught up. Check the voters, the network path to them, and its disk",
-                    TimeUnit.NANOSECONDS.toSeconds(nowNs - currentAsOfNs.orElseThrow()));
+                    TimeUnit.NANOSECONDS.toSeconds(nowNs - confirmedNs));
         }
         if (isReading || nowNs - beganNs < (isCurrent ? INTERVAL_NS : retryNs)) {
             return 0;
@@ -91,6 +99,7 @@ final class ReplicaLag {
         if (outcome != ErrorCode.OK) {
             return;
         }
+        confirmedNs = beganNs;
         currentAsOfNs = OptionalLong.of(beganNs);
         if (!isCurrent && clock.nanoTime() - beganNs < ageNsMax / CATCH_UP_DIVISOR) {
             isCurrent = true;
