@@ -150,12 +150,21 @@ public final class AdminConnection implements AutoCloseable {
         return memberName;
     }
 
-    public Status status() throws IOException {
+    /** The cluster's, as far as this member has applied. */
+    public int featureLevel() throws IOException {
+        return askStatus().clusterFeatureLevel();
+    }
+
+    private StatusReplyDecoder askStatus() throws IOException {
         StatusRequestEncoder request = new StatusRequestEncoder()
                 .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
                 .correlationId(++correlationId);
-        StatusReplyDecoder reply = new StatusReplyDecoder()
+        return new StatusReplyDecoder()
                 .wrapAndApplyHeader(call(request.limit(), StatusReplyDecoder.TEMPLATE_ID), 0, header);
+    }
+
+    public Status status() throws IOException {
+        StatusReplyDecoder reply = askStatus();
         Survivor survivor = new Survivor(
                 origin(reply.originId(), reply.originStatus()),
                 new LogEnd(reply.durableTerm(), reply.durableIndex()),
@@ -237,6 +246,16 @@ public final class AdminConnection implements AutoCloseable {
     /** Needs the client port. */
     public void addReplica(String peerUrls) throws IOException {
         change(MemberOperation.ADD_REPLICA, 0, peerUrls);
+    }
+
+    /** Needs the client port. */
+    public void promote(long standbyId) throws IOException {
+        change(MemberOperation.PROMOTE, standbyId, "");
+    }
+
+    /** Needs the client port. */
+    public void demote(long voterId) throws IOException {
+        change(MemberOperation.DEMOTE, voterId, "");
     }
 
     /** Needs the client port. */

@@ -1,5 +1,6 @@
 package io.stele.server.lifecycle;
 
+import io.stele.machine.FeatureLevel;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
 import io.stele.protocol.PrintableText;
@@ -102,13 +103,7 @@ public final class ResizeJob {
             if (login.user() != null) {
                 member.logIn(login.user(), login.password());
             }
-            if (step.action() == Action.ADD) {
-                member.add(surveyor.roster().url(step.pod()).toString());
-            } else if (step.action() == Action.ADD_REPLICA) {
-                member.addReplica(surveyor.roster().url(step.pod()).toString());
-            } else {
-                member.remove(survey.quorum().listedAt(step.pod()).id());
-            }
+            take(step, survey.quorum().listedAt(step.pod()), member);
             return null;
         } catch (IOException e) {
             String failure =
@@ -118,6 +113,26 @@ public final class ResizeJob {
                         failure + "; it needs a user with the root role (with Helm: the values under 'admin')", e);
             }
             return failure;
+        }
+    }
+
+    /** {@code listed} is null for an addition. */
+    private void take(Step step, ListedMember listed, AdminConnection member) throws IOException {
+        String peerUrl = surveyor.roster().url(step.pod()).toString();
+        switch (step.action()) {
+            case ADD -> member.add(peerUrl);
+            case ADD_REPLICA -> member.addReplica(peerUrl);
+            case PROMOTE -> member.promote(listed.id());
+            case DEMOTE -> {
+                if (member.featureLevel() >= FeatureLevel.STANDBYS) {
+                    member.demote(listed.id());
+                } else {
+                    log.log(Level.INFO, "the feature level is too low for a demotion, so the pod joins again");
+                    member.remove(listed.id());
+                }
+            }
+            case REMOVE -> member.remove(listed.id());
+            case DONE, WAIT -> throw new IllegalArgumentException("not a change: " + step);
         }
     }
 

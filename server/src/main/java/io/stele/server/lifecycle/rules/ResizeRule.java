@@ -1,12 +1,14 @@
 package io.stele.server.lifecycle.rules;
 
 import io.stele.server.lifecycle.rules.PodStatus.State;
+import java.util.Comparator;
 import java.util.List;
 
 /**
  * Decides the next step before an upgrade or rollback: the first {@code replicas} pods become the members, and a
  * rolling restart is allowed only if the quorum survives it. The caller repeats it until {@link Action#DONE}, and fails
- * if it has to wait for too long. Read replicas are added last, and no step waits for one.
+ * if it has to wait for too long. Read replicas are added last, and no step waits for one. A pod whose member has the
+ * other role, as after the loss of a site, gets its own back in place.
  */
 public final class ResizeRule {
     /** The steps. */
@@ -19,6 +21,10 @@ public final class ResizeRule {
         ADD,
         /** Add the pod as a read replica. */
         ADD_REPLICA,
+        /** Make the pod's standby a voter. */
+        PROMOTE,
+        /** Make the pod's voter a standby. */
+        DEMOTE,
         /** Remove the pod's member. */
         REMOVE
     }
@@ -26,7 +32,7 @@ public final class ResizeRule {
     /**
      * A step, and its reason for the log.
      *
-     * @param pod the pod to add or remove
+     * @param pod the pod that the step changes
      */
     public record Step(Action action, int pod, String reason) {}
 
@@ -56,8 +62,10 @@ public final class ResizeRule {
                                 + "' and repeat this command");
             }
         }
-        // Adding a pod that exists already is right even if the upgrade is then refused. The other changes are not.
-        Step repair = addition(survey, Math.min(previousReplicas, survey.replicas()));
+        // Giving an existing pod its vote is right even if the upgrade is then refused. The other changes are not.
+        int keptCount = Math.min(previousReplicas, survey.replicas());
+        Step repair = addition(survey, keptCount);
+        repair = repair != null ? repair : promotion(survey, keptCount);
         if (repair != null) {
             return repair;
         }
@@ -73,6 +81,7 @@ public final class ResizeRule {
             return removal;
         }
         Step growth = addition(survey, survey.replicas());
+        growth = growth != null ? growth : demotion(survey);
         growth = growth != null ? growth : replicaAddition(survey);
         return growth != null ? growth : step(Action.DONE, "the first " + survey.replicas() + " pods are the members");
     }
@@ -99,7 +108,7 @@ public final class ResizeRule {
         Step first = null;
         for (int pod = survey.pods().size() - 1; pod >= survey.replicas(); pod--) {
             ListedMember listed = survey.quorum().listedAt(pod);
-            if (listed != null && !(listed.isReplica() && survey.replicaPods().wants(pod))) {
+            if (listed != null && !survey.replicaPods().wants(pod)) {
                 Step step = new Step(
                         Action.REMOVE, pod, "removing " + survey.pod(pod).name());
                 if (!survey.isServing(survey.quorum(), pod)) {
@@ -109,6 +118,41 @@ public final class ResizeRule {
             }
         }
         return first;
+    }
+
+    /** A standby that is down stays one, because the upgrade may be its repair. */
+    private static Step promotion(Survey survey, int podCount) {
+        for (int pod = 0; pod < podCount; pod++) {
+            if (survey.quorum().listsReplicaAt(pod) && survey.isServing(survey.quorum(), pod)) {
+                return new Step(
+                        Action.PROMOTE, pod, "promoting " + survey.pod(pod).name());
+            }
+        }
+        return null;
+    }
+
+    /** The replicas' pods keep their votes until the voters' pods can do without them. Those that are down go first. */
+    private static Step demotion(Survey survey) {
+        PodStatus quorum = survey.quorum();
+        ListedMember next = quorum.members().stream()
+                .filter(member -> !member.isReplica() && survey.replicaPods().wants(member.pod()))
+                .min(Comparator.comparing(member -> survey.isServing(quorum, member.pod())))
+                .orElse(null);
+        if (next == null) {
+            return null;
+        }
+        String name = survey.pod(next.pod()).name();
+        if (!next.isVoter()) { // a learner that a recovery has kept for promotion
+            return new Step(Action.REMOVE, next.pod(), "removing " + name);
+        }
+        List<PodStatus> absent = survey.pods().subList(0, survey.replicas()).stream()
+                .filter(pod -> !isServingVoter(quorum, pod))
+                .toList();
+        return absent.isEmpty()
+                ? new Step(Action.DEMOTE, next.pod(), "demoting " + name)
+                : step(
+                        Action.WAIT,
+                        name + " keeps its vote until these pods are serving voters: " + Survey.describe(absent));
     }
 
     private static Step replicaAddition(Survey survey) {

@@ -128,10 +128,27 @@ class RulesTest {
                 ResizeRule.decide(withReplica("QQQ?x", 3, true, 2), 3, false));
         ResizeRule.Step removal = new ResizeRule.Step(ResizeRule.Action.REMOVE, 3, "removing p3");
         assertEquals(removal, ResizeRule.decide(withReplica("QQQQx", 3, true, 0), 3, false));
+        assertEquals(removal, ResizeRule.decide(withReplica("QQQQx", 3, false, 0), 3, false));
+    }
+
+    @Test
+    void shouldGiveEachPodItsRoleBackInPlace() {
         assertEquals(
-                removal,
-                ResizeRule.decide(withReplica("QQQQx", 3, false, 1), 3, false),
-                "a recovery has made it a voter");
+                new ResizeRule.Step(ResizeRule.Action.DEMOTE, 3, "demoting p3"),
+                ResizeRule.decide(withReplica("QQQQx", 3, false, 1), 3, false));
+        assertEquals(
+                ResizeRule.Action.WAIT,
+                ResizeRule.decide(withReplica("QQ?Qx", 3, false, 1), 3, false).action());
+
+        List<ListedMember> swapped = new ArrayList<>(survey("QQ").pod(0).members());
+        swapped.add(new ListedMember(3, 2, false, true, "p2", true));
+        swapped.add(new ListedMember(4, 3, true, true, "p3"));
+        assertEquals(
+                new ResizeRule.Step(ResizeRule.Action.PROMOTE, 2, "promoting p2"),
+                ResizeRule.decide(withMembers("QQQQx", swapped, 1), 3, true));
+        assertEquals(
+                ResizeRule.Action.WAIT,
+                ResizeRule.decide(withMembers("QQ?Qx", swapped, 1), 3, false).action());
     }
 
     @Test
@@ -166,6 +183,10 @@ class RulesTest {
     private static Survey withReplica(String pods, int pod, boolean isReplica, int wantedCount) {
         List<ListedMember> members = new ArrayList<>(survey("QQQ").pod(0).members());
         members.add(new ListedMember(4, pod, !isReplica, true, "r", isReplica));
+        return withMembers(pods, members, wantedCount);
+    }
+
+    private static Survey withMembers(String pods, List<ListedMember> members, int wantedCount) {
         List<PodStatus> statuses = survey(pods).pods().stream()
                 .map(each -> each.hasMember()
                         ? answering(each.name(), each.state(), 9, each.memberId(), each.survivor(), members)

@@ -460,7 +460,7 @@ final class Steps {
             case ADD -> isCurrent && add(world, asked, step.pod());
             case REMOVE -> isCurrent && remove(world, asked, step.pod());
             case DONE, WAIT -> false;
-            case ADD_REPLICA -> throw new AssertionError("the roster has no pod for a read replica");
+            case ADD_REPLICA, PROMOTE, DEMOTE -> throw new AssertionError("the roster has no pod for a read replica");
         };
         if (hasProgress) {
             return true;
