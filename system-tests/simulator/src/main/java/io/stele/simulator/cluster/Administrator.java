@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Adds, promotes, replaces and removes members and transfers leadership, regardless of faults. Starts the processes of
- * added members, and stops those of removed ones after a delay. It adds read replicas also where the voters are fixed.
+ * Adds, promotes, demotes, replaces and removes members and transfers leadership, regardless of faults. Starts the
+ * processes of added members, and stops those of removed ones after a delay. It adds read replicas also where the
+ * voters are fixed.
  */
 final class Administrator {
     private static final int MEMBERS_EVER_MAX = 16;
@@ -36,6 +37,7 @@ final class Administrator {
     private final ClusterWorld world;
     private final SplittableRandom random;
     private final SplittableRandom variants;
+    private final SplittableRandom roles;
     private final PromotionCheck promotions;
     private final int slot;
     private final int replicaCount;
@@ -58,6 +60,7 @@ final class Administrator {
         this.replicaCount = replicaCount;
         random = world.prng.stream(Decision.ADMIN, 0, 0);
         variants = world.prng.stream(Decision.ADMIN, 1, 0);
+        roles = world.prng.stream(Decision.ADMIN, 2, 0);
         promotions = new PromotionCheck(world.coverage);
         slot = world.scheduler.add(this::turn);
         long intervalNs = world.options.membershipChangeIntervalNs;
@@ -112,9 +115,8 @@ final class Administrator {
             if (world.memberById(record.memberId()) == null) {
                 world.coverage.note(Sometimes.MEMBER_JOINED);
                 NodeIdentity any = world.up().get(0).node().identity();
-                world.join(new Joining(new NodeIdentity(any.clusterId(), record.memberId()), table.members()))
-                                .joinedAsReplica =
-                        record.isReplica();
+                Joining joining = new Joining(new NodeIdentity(any.clusterId(), record.memberId()), table.members());
+                world.join(joining, !PromotionCheck.isKeyless(record)).mayBeReplica = record.isReplica();
             }
         }
         for (SimMember each : world.members) {
@@ -199,6 +201,9 @@ final class Administrator {
         long[] voters = table.membership().voters();
         long[] learners = table.membership().learners();
         long voter = voters[random.nextInt(voters.length)];
+        if (world.options.has(Feature.ROLE_CHANGES) && roles.nextBoolean() && changeRole(table, voter)) {
+            return;
+        }
         switch (random.nextInt(6)) {
             case 0 ->
                 add(
@@ -225,6 +230,32 @@ final class Administrator {
         }
     }
 
+    /** Returns whether it has asked for a change. */
+    private boolean changeRole(MemberTable table, long voter) {
+        if (member.node().machine().featureLevel() < FeatureLevel.STANDBYS) {
+            return false;
+        }
+        List<MemberRecord> replicas =
+                table.members().stream().filter(MemberRecord::isReplica).toList();
+        boolean mayDemote = table.membership().voterCount() > world.options.votersMin;
+        if (roles.nextInt(8) == 0 && world.members.size() < MEMBERS_EVER_MAX) {
+            change(MemberOperation.ADD_REPLICA, 0, nextUrl(PromotionCheck.KEYLESS_PORT), Sometimes.REPLICA_ADDED);
+        } else if (!replicas.isEmpty() && (!mayDemote || roles.nextBoolean())) {
+            long replicaId = replicas.get(roles.nextInt(replicas.size())).memberId();
+            promotions.onPromotionRequested(replicaId);
+            change(MemberOperation.PROMOTE, replicaId, "", Sometimes.STANDBY_PROMOTED);
+        } else if (mayDemote) {
+            promotions.onDemotionRequested(voter);
+            world.memberById(voter).mayBeReplica = true;
+            change(MemberOperation.DEMOTE, voter, "", Sometimes.VOTER_DEMOTED);
+        }
+        return asked != null;
+    }
+
+    private String nextUrl(int port) {
+        return "http://m" + (world.members.size() + 1) + ":" + port;
+    }
+
     private void add(MemberOperation operation, long replacedId, Sometimes onSuccess) {
         if (world.members.size() < MEMBERS_EVER_MAX) {
             int port = switch (operation) {
@@ -232,7 +263,7 @@ final class Administrator {
                 case ADD_REPLICA -> PromotionCheck.REPLICA_PORT;
                 default -> PromotionCheck.AUTO_PROMOTED_PORT;
             };
-            change(operation, replacedId, "http://m" + (world.members.size() + 1) + ":" + port, onSuccess);
+            change(operation, replacedId, nextUrl(port), onSuccess);
         }
     }
 

@@ -175,7 +175,7 @@ final class ClusterClient implements ConnectedClient {
                 world.log("client " + number + " is answered by " + member + " " + call
                         + (error == null ? "" : ": " + error));
             }
-            if (member.joinedAsReplica && !call.mayWrite() && CanonicalReply.errorText(frame) == null) {
+            if (member.mayBeReplica && !call.mayWrite() && CanonicalReply.errorText(frame) == null) {
                 world.coverage.note(Sometimes.REPLICA_SERVED_READ);
             }
             if (world.hasOneTimeline()) {

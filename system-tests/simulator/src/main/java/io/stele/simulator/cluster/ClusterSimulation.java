@@ -75,7 +75,7 @@ public final class ClusterSimulation {
     private void injectFaults() {
         // A replica needs the newest feature level, which few clusters reach under faults.
         if (world.options.replicaCount > 0 && world.options.rolloutNs == 0) {
-            nemesis.holdBackUntil(() -> world.members.stream().anyMatch(each -> each.joinedAsReplica), JOIN_NS_MAX);
+            nemesis.holdBackUntil(() -> world.members.stream().anyMatch(each -> each.mayBeReplica), JOIN_NS_MAX);
         }
         if (world.options.has(Feature.OVERLOAD)) {
             new Overloads(world).schedule();

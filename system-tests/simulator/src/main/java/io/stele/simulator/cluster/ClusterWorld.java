@@ -148,8 +148,9 @@ final class ClusterWorld {
     }
 
     /** Starts a member that has been added to the cluster. */
-    SimMember join(Joining joining) {
+    SimMember join(Joining joining, boolean hasClusterKeys) {
         SimMember member = addMember(testbed.addHost("m" + (members.size() + 1), joining));
+        member.hasClusterKeys = hasClusterKeys;
         member.boot();
         return member;
     }

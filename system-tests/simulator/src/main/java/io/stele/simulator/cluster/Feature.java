@@ -43,6 +43,8 @@ enum Feature {
     PROBED_READS(100, FULL),
     /** The {@link Administrator} adds read replicas, which then have the same faults and clients as other members. */
     REPLICAS(35, FULL),
+    /** Half of the {@link #MEMBERSHIP_CHANGES} demote a voter, promote a replica, or add one that has no keys. */
+    ROLE_CHANGES(60, FULL),
     /** {@link Overloads}. Every process has the duty cycles of {@link #SINGLE_STEP_CYCLES}. */
     OVERLOAD(15, FULL);
 

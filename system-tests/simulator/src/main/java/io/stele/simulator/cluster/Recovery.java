@@ -145,7 +145,7 @@ final class Recovery {
         boolean isDamaged = core.stream().anyMatch(member -> member.rot.isDamaged());
         boolean mayLeaveSome = world.options.membershipChangeIntervalNs == 0 && random.nextBoolean() && !isDamaged;
         List<SimMember> replicas =
-                core.stream().filter(member -> member.joinedAsReplica).toList();
+                core.stream().filter(member -> member.mayBeReplica).toList();
         core.removeAll(replicas);
         int majority = core.size() / 2 + 1;
         while (mayLeaveSome && core.size() > majority) {

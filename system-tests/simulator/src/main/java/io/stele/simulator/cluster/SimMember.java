@@ -53,8 +53,10 @@ final class SimMember {
     /** Null if the members do not back up. */
     final MemberBackup backup;
 
-    /** It may have been promoted since. */
-    boolean joinedAsReplica;
+    /** It has joined as a read replica, or the administrator has tried to demote it. */
+    boolean mayBeReplica;
+
+    boolean hasClusterKeys = true;
 
     /** Whether it will not start again. */
     boolean isGone;
@@ -239,6 +241,7 @@ final class SimMember {
 
     private NodeContext context() {
         return settings.tune(new NodeContext())
+                .hasClusterKeys(hasClusterKeys)
                 .config(world.config(this, false))
                 .featureLevel(build().supportedLevel())
                 .cycleQuotaNs(world.options.cycleQuotaNs(bootNumber()))

@@ -422,7 +422,7 @@ final class WatchClient implements ConnectedClient {
             world.coverage.note(Sometimes.WATCH_WITHOUT_LEADER);
         } else if (reason.equals(ApiError.UNHEALTHY.text()) && member.rot.isDamaged()) {
             world.coverage.note(Sometimes.WATCH_ENDED_BY_ROT);
-        } else if (reason.equals(ApiError.UNHEALTHY.text()) && member.joinedAsReplica) {
+        } else if (reason.equals(ApiError.UNHEALTHY.text()) && member.mayBeReplica) {
             world.coverage.note(Sometimes.REPLICA_ENDED_WATCH);
         } else if (reason.contains(ApiError.USER_NAME_EMPTY.text()) && world.options.authChangeNs > 0) {
             log(watch.check + " was opened before authentication was enabled");
@@ -468,7 +468,7 @@ final class WatchClient implements ConnectedClient {
         if (member.tracked.installCount() > installCount) {
             world.coverage.note(Sometimes.WATCH_ACROSS_SNAPSHOT);
         }
-        if (member.joinedAsReplica) {
+        if (member.mayBeReplica) {
             world.coverage.note(
                     member.tracked.installCount() > installCount
                             ? Sometimes.REPLICA_SENT_EVENTS_ACROSS_SNAPSHOT

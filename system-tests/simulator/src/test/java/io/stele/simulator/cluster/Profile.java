@@ -40,6 +40,11 @@ public enum Profile {
             && options.injects(ClusterFault.POWER_CUT)
             && options.injects(ClusterFault.CLEAN_STOP)
             && options.thinkNs < 60 * MS_NS),
+    ROLE_CHANGES(
+            ClusterKind.FULL,
+            options -> options.has(Feature.ROLE_CHANGES)
+                    && options.membershipChangeIntervalNs > 0
+                    && options.membershipChangeIntervalNs < 3 * SECOND_NS),
     MEMBERSHIP(options -> options.membershipChangeIntervalNs > 0 && options.membershipChangeIntervalNs < 2 * SECOND_NS),
     WATCHES(options ->
             options.watches != null && options.watches.clientCount > 1 && options.watches.readPauseOneIn > 0),

@@ -211,8 +211,7 @@ class ScenariosTest {
 
     private static SimMember readyReplica(ClusterWorld world) {
         return world.up().stream()
-                .filter(member ->
-                        member.joinedAsReplica && member.node().status().ready())
+                .filter(member -> member.mayBeReplica && member.node().status().ready())
                 .findFirst()
                 .orElse(null);
     }
