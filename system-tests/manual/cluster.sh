@@ -137,6 +137,11 @@ run_when_allowed 'member remove'
 eventually "m4 stops by itself" has_ended "${member[4]}"
 await_members 1 2 3
 
+page docs/operate.md#promote-a-standby-or-demote-a-voter
+run 'member demote' demoted
+eventually "m3 is a standby" prints 'm3, .*(standby)' stelectl member list
+run_when_allowed 'member promote'
+
 page docs/operate.md
 id=$(id_of m3)
 run move-leader 'Leadership transferred'
