@@ -43,7 +43,7 @@ import org.agrona.concurrent.SystemEpochClock;
  * lagging member does not reject a new token or a new permission. After a restart, nothing passes until the state has
  * reached the {@link AuthFloor}.
  */
-final class AccessControl implements AutoCloseable {
+public final class AccessControl implements AutoCloseable {
     private record Login(long connectionId, long correlationId) {}
 
     private final Set<Login> awaitedLogins = new HashSet<>();
@@ -62,7 +62,7 @@ final class AccessControl implements AutoCloseable {
     /** Null without an audit log. */
     private final RequestAudit audit;
 
-    AccessControl(
+    public AccessControl(
             NodeConfig config,
             Consumer<Caller> onAuthenticated,
             ReplicatedLog log,
@@ -88,7 +88,7 @@ final class AccessControl implements AutoCloseable {
     }
 
     /** Why the state denies an authenticated request now; null if it allows it. */
-    static ApiError denial(StateView state, Envelope request) {
+    public static ApiError denial(StateView state, Envelope request) {
         long appliedIndex = state.machine().appliedIndex();
         if (request.isAuthorizedAt(appliedIndex)) {
             return null; // the authorizer depends on nothing but the state
@@ -102,18 +102,18 @@ final class AccessControl implements AutoCloseable {
         return denial;
     }
 
-    void startThreads(Wakeable node) {
+    public void startThreads(Wakeable node) {
         workers.start(node::wake);
     }
 
-    void onArrival(Envelope request) {
+    public void onArrival(Envelope request) {
         if (audit != null) {
             audit.onArrival(request);
         }
     }
 
     /** True if the request may proceed; otherwise it has been failed or parked. */
-    boolean admit(Envelope request, long nowNs) {
+    public boolean admit(Envelope request, long nowNs) {
         try {
             return switch (request.origin()) {
                 case INTERNAL -> true;
@@ -129,16 +129,16 @@ final class AccessControl implements AutoCloseable {
     }
 
     /** Authorizes a request that has its principal. True if it may proceed; otherwise it has been failed. */
-    boolean confirm(Envelope request) {
+    public boolean confirm(Envelope request) {
         return passOrFail(request, denial(state, request));
     }
 
     /** How long the caller is sure to have this principal in the current state. It counts as a use of its token. */
-    long remainingNs(Caller caller, Principal principal, long nowNs) {
+    public long remainingNs(Caller caller, Principal principal, long nowNs) {
         return principal.equals(authenticator.identify(caller, nowNs)) ? authenticator.remainingNs(caller) : 0;
     }
 
-    void login(Envelope request, long nowNs) {
+    public void login(Envelope request, long nowNs) {
         AuthenticateRequestDecoder login = new AuthenticateRequestDecoder()
                 .wrapAndApplyHeader(request.buffer(), request.offset(), new MessageHeaderDecoder());
         String name = login.name();
@@ -160,19 +160,19 @@ final class AccessControl implements AutoCloseable {
     }
 
     /** If this is a login that waits, its password will not be checked. */
-    void cancelLogin(long connectionId, long correlationId) {
+    public void cancelLogin(long connectionId, long correlationId) {
         awaitedLogins.remove(new Login(connectionId, correlationId));
     }
 
-    int doWork(long nowNs) {
+    public int doWork(long nowNs) {
         return authenticator.doWork(nowNs) + calls.doWork() + parked.doWork();
     }
 
-    UserLimits limits() {
+    public UserLimits limits() {
         return limits.limits();
     }
 
-    void onTick(long nowNs) {
+    public void onTick(long nowNs) {
         limits.onTick(nowNs);
         if (!state.isFenced()) {
             authenticator.onTick(nowNs);
@@ -239,7 +239,7 @@ final class AccessControl implements AutoCloseable {
     }
 
     /** A request that fails validation is not authenticated, but the audit log must still know who sent it. */
-    void onRefused(Envelope request, long nowNs) {
+    public void onRefused(Envelope request, long nowNs) {
         if (audit == null
                 || request.origin() != Origin.CLIENT
                 || !audit.isAdministrative(request)

@@ -5,11 +5,11 @@ import io.stele.machine.request.Permission;
 import io.stele.node.envelope.Envelope;
 import io.stele.node.envelope.Origin;
 import io.stele.node.envelope.PeerConnections;
-import io.stele.node.read.CallerHits;
 import io.stele.node.usage.Account;
 import io.stele.node.usage.Accounts;
 import io.stele.protocol.view.BytesView;
 import io.stele.protocol.view.RequestHead;
+import io.stele.transport.client.Caller;
 
 /** Finds the accounts of a request, and adds what it has used to them and to its key prefix. Allocates nothing. */
 final class Billing {
@@ -50,10 +50,9 @@ final class Billing {
     }
 
     /** Adds a caller's hits to its accounts. The I/O thread counts the prefixes. */
-    void add(CallerHits hits) {
-        Account address = accounts.ofAddress(hits.permit().caller().address());
-        Account payer = payer(hits.permit().principal(), address);
-        add(payer, address, hits.count(), hits.requestBytes() + hits.replyBytes(), hits.executionNs());
+    void addHits(Caller caller, Principal principal, long count, long bytes, long executionNs) {
+        Account address = accounts.ofAddress(caller.address());
+        add(payer(principal, address), address, count, bytes, executionNs);
     }
 
     private void add(Account payer, Account address, long count, long bytes, long executionNs) {

@@ -20,7 +20,7 @@ public final class Completions {
     private final Responder responder;
     private final NodeCounters counters;
 
-    Completions(
+    public Completions(
             RaftStatus raft,
             PendingProposals pending,
             WriteWindow window,
@@ -89,13 +89,13 @@ public final class Completions {
     }
 
     /** A snapshot does not show which proposals it includes. */
-    void onSnapshotInstalled(long logIndex) {
+    public void onSnapshotInstalled(long logIndex) {
         while (pending.begins(logIndex)) {
             responder.fail(pending.removeOldest(), ApiError.TIMEOUT_LEADER_LOST);
         }
     }
 
-    int expire(long nowNs) {
+    public int expire(long nowNs) {
         int workCount = 0;
         while (pending.stalledNs(nowNs) >= Envelope.TIMEOUT_NS) {
             responder.fail(pending.removeOldest(), raft.isLeader() ? ApiError.TIMEOUT : ApiError.TIMEOUT_LEADER_LOST);

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * Requests that wait for the node's time or for its log. Each account's requests leave in their order of arrival, and
  * the accounts take turns by cost, so that each gets the same part of the time (self-clocked fair queueing).
  */
-final class FairQueue {
+public final class FairQueue {
     private static final class Line {
         private final Account account;
         private final RequestQueue<Envelope> requests;
@@ -34,21 +34,21 @@ final class FairQueue {
     private final PriorityQueue<Line> turns = new PriorityQueue<>((a, b) -> Long.signum(a.dueNs - b.dueNs));
     private long virtualNs;
 
-    FairQueue(MemoryAccount memory) {
+    public FairQueue(MemoryAccount memory) {
         this.memory = memory;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return turns.isEmpty();
     }
 
     /** Whether requests of the same account wait. */
-    boolean hasLineFor(Envelope request) {
+    public boolean hasLineFor(Envelope request) {
         return lines.containsKey(request.account());
     }
 
     /** The request must have been retained. The owner keeps the bound on memory. */
-    void add(Envelope request) {
+    public void add(Envelope request) {
         Line line = lineFor(request);
         line.requests.add(request);
         if (line.requests.count() == 1) {
@@ -67,12 +67,12 @@ final class FairQueue {
     }
 
     /** The request whose turn it is. The queue must not be empty. */
-    Envelope peek() {
+    public Envelope peek() {
         return turns.element().requests.peek();
     }
 
     /** Removes that request to serve it, which ends its account's turn. */
-    Envelope poll() {
+    public Envelope poll() {
         Line line = turns.remove();
         virtualNs = line.dueNs;
         Envelope request = line.requests.poll();
@@ -85,7 +85,7 @@ final class FairQueue {
     }
 
     /** Removes that request to refuse it. The next one of its account gets the turn. */
-    Envelope skip() {
+    public Envelope skip() {
         Line line = turns.element();
         Envelope request = line.requests.poll();
         if (line.requests.isEmpty()) {
@@ -95,7 +95,7 @@ final class FairQueue {
     }
 
     /** Undoes {@link #poll}. */
-    void addFirst(Envelope request) {
+    public void addFirst(Envelope request) {
         Line line = lineFor(request);
         turns.remove(line);
         line.requests.addFirst(request);
@@ -112,7 +112,7 @@ final class FairQueue {
     }
 
     /** Hands over the matching requests, and returns their number. {@code to} must not use this queue. */
-    int removeIf(Predicate<Envelope> isRemoved, Consumer<Envelope> to) {
+    public int removeIf(Predicate<Envelope> isRemoved, Consumer<Envelope> to) {
         int count = 0;
         for (Line line : turns) {
             count += line.requests.removeIf(isRemoved, to);
@@ -122,7 +122,7 @@ final class FairQueue {
     }
 
     /** Likewise, but only up to the first request of each account that does not match. */
-    int removeOldestWhile(Predicate<Envelope> isRemoved, Consumer<Envelope> to) {
+    public int removeOldestWhile(Predicate<Envelope> isRemoved, Consumer<Envelope> to) {
         int count = 0;
         for (Line line : turns) {
             for (; !line.requests.isEmpty() && isRemoved.test(line.requests.peek()); count++) {
@@ -134,7 +134,7 @@ final class FairQueue {
     }
 
     /** Removes the request that its client has cancelled; null if it is not here. */
-    Envelope remove(long connectionId, long correlationId) {
+    public Envelope remove(long connectionId, long correlationId) {
         for (Line line : turns) {
             Envelope found = line.requests.remove(connectionId, correlationId);
             if (found != null) {

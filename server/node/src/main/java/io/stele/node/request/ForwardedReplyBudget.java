@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
  * <p>A follower passes a whole reply on at once, even while it catches up. But it cannot defer one, so it has to close
  * a connection on which too many wait, and the leader does not see how fast that connection is read.
  */
-final class ForwardedReplyBudget {
+public final class ForwardedReplyBudget {
     /** Several seconds' worth fit into a connection's queue. */
-    static final int BYTES_PER_SECOND = 4 * 1024 * 1024;
+    public static final int BYTES_PER_SECOND = 4 * 1024 * 1024;
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 

@@ -53,7 +53,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * After a transfer, a write also gets {@link #RETURN_NS_MAX} from when it was sent, or from the reply to the one before
  * it, since a busy member answers late. A request that is safe to repeat is sent to the next leader instead.
  */
-final class ForwardedRequests {
+public final class ForwardedRequests {
 
     /** What the requests in flight may take of the leader's heap. Urgent ones have as much again. */
     static final int BYTES_MAX = 8 * 1024 * 1024;
@@ -145,7 +145,7 @@ final class ForwardedRequests {
     /** When the leader last answered one of the requests before the oldest. That one's timeout counts from then. */
     private long progressNs;
 
-    ForwardedRequests(
+    public ForwardedRequests(
             NodeConfig config,
             RaftStatus raft,
             Peers peers,
@@ -166,7 +166,7 @@ final class ForwardedRequests {
     }
 
     /** Sends a request to the leader; null if it is on its way, else why not. */
-    ApiError forward(Envelope envelope, long nowNs) {
+    public ApiError forward(Envelope envelope, long nowNs) {
         waitAfterLongPause(nowNs);
         long leaderId = raft.leaderId();
         if (!peers.hasAcknowledged(leaderId) || !peers.isHeard(leaderId)) {
@@ -246,17 +246,17 @@ final class ForwardedRequests {
     }
 
     /** Sends a request that another member forwarded, and that had no effect, back to that member. */
-    void sendBack(Envelope request) {
+    public void sendBack(Envelope request) {
         returned.add(request);
     }
 
     /** Whether requests still have to be sent back. */
-    boolean isReturning() {
+    public boolean isReturning() {
         return !returned.isEmpty();
     }
 
     /** The member's process has ended or restarted, so it will not answer after a leader change. */
-    void onPeerStopped(long memberId) {
+    public void onPeerStopped(long memberId) {
         for (Waiting request : inOrder) {
             request.hasLeaderStopped |= request.leaderId == memberId;
         }
@@ -304,7 +304,7 @@ final class ForwardedRequests {
     }
 
     /** Repeats or fails the requests whose reply will not come. */
-    int doWork(long nowNs) {
+    public int doWork(long nowNs) {
         waitAfterLongPause(nowNs);
         followLeader(nowNs);
         int workCount = returned.doWork(nowNs);
@@ -351,7 +351,7 @@ final class ForwardedRequests {
     }
 
     /** Handles a request from a member that believes this one to be the leader. */
-    void onRequest(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
+    public void onRequest(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
         header.wrap(source, offset);
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int frameAt = blockAt + header.blockLength() + LENGTH_LENGTH;
@@ -399,7 +399,7 @@ final class ForwardedRequests {
     }
 
     /** Handles the leader's reply. */
-    void onReply(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
+    public void onReply(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
         header.wrap(source, offset);
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int frameAt = blockAt + header.blockLength() + LENGTH_LENGTH;

@@ -28,9 +28,9 @@ import java.util.function.Consumer;
  * <p>During a leadership transfer a full line causes back pressure instead of refusals. A request does not time out
  * while the writes ahead of it are answered.
  */
-final class HeldRequests {
+public final class HeldRequests {
     /** Heap bytes of the requests of this member's clients at which a line is full. */
-    static final int BYTES_MAX = 16 * 1024 * 1024;
+    public static final int BYTES_MAX = 16 * 1024 * 1024;
 
     /** What the requests of a line wait for. */
     private enum Wait {
@@ -77,7 +77,7 @@ final class HeldRequests {
     private long answeredCount;
     private long progressNs;
 
-    HeldRequests(
+    public HeldRequests(
             RaftStatus raft,
             Peers peers,
             WriteWindow window,
@@ -98,7 +98,7 @@ final class HeldRequests {
     }
 
     /** Holds the request, or fails it with {@code ifFull}. */
-    void hold(Envelope request, ApiError ifFull, long nowNs) {
+    public void hold(Envelope request, ApiError ifFull, long nowNs) {
         if (!fits(request) && (!raft.isTransferring() || evadesBackPressure(request))) {
             responder.fail(request, ifFull);
         } else {
@@ -125,7 +125,7 @@ final class HeldRequests {
     }
 
     /** Holds a request for which the link to the leader, or its log, has no capacity. */
-    void holdBackPressured(Envelope request, long nowNs) {
+    public void holdBackPressured(Envelope request, long nowNs) {
         if (request.origin() == Origin.FORWARDED ? !fits(request) : evadesBackPressure(request)) {
             responder.fail(request, ApiError.TOO_MANY_REQUESTS); // a full line stops clients, but not followers
         } else {
@@ -141,14 +141,14 @@ final class HeldRequests {
     }
 
     /** Removes a request that its client has cancelled; null if it is not here. */
-    Envelope remove(long connectionId, long correlationId) {
+    public Envelope remove(long connectionId, long correlationId) {
         Envelope found = urgent.requests.remove(connectionId, correlationId);
         found = found == null ? ordinary.requests.remove(connectionId, correlationId) : found;
         return found == null ? null : lineOf(found).counted(found, -1);
     }
 
     /** Whether requests wait for capacity or for a long request, so that this one has to queue behind them. */
-    boolean isAheadOf(Envelope request) {
+    public boolean isAheadOf(Envelope request) {
         return lineOf(request).wait != Wait.LEADER;
     }
 
@@ -162,7 +162,7 @@ final class HeldRequests {
     }
 
     /** Whether requests are held here even if their line is full, so that their clients have to be slowed. */
-    boolean isBackPressured() {
+    public boolean isBackPressured() {
         return ordinary.wait != Wait.LEADER || urgent.wait != Wait.LEADER || raft.isTransferring();
     }
 
@@ -172,12 +172,12 @@ final class HeldRequests {
         progressNs = nowNs;
     }
 
-    long answeredCount() {
+    public long answeredCount() {
         return answeredCount;
     }
 
     /** Removes the requests that other members have forwarded, and returns their number. */
-    int removeForwarded(Consumer<Envelope> to) {
+    public int removeForwarded(Consumer<Envelope> to) {
         return removeForwarded(urgent, to) + removeForwarded(ordinary, to);
     }
 
@@ -199,7 +199,7 @@ final class HeldRequests {
     }
 
     /** Fails the requests that have timed out. */
-    int expire(long nowNs) {
+    public int expire(long nowNs) {
         return expire(urgent, nowNs) + expire(ordinary, nowNs);
     }
 
@@ -221,7 +221,7 @@ final class HeldRequests {
     }
 
     /** Resubmits at most so many requests of each line once they can go on. */
-    int doWork(int limit, long nowNs) {
+    public int doWork(int limit, long nowNs) {
         return doWork(urgent, limit, nowNs) + doWork(ordinary, limit, nowNs);
     }
 

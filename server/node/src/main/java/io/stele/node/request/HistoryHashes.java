@@ -14,7 +14,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Computes hashes of the history for clients, in slices between the node's other work, the oldest request first. */
-final class HistoryHashes {
+public final class HistoryHashes {
     private static final int HASHES_MAX = 4;
     /** etcd's hash of an empty store. A hash of 0 would be left out of JSON, where scripts expect the field. */
     private static final int EMPTY_HASH = 1_084_519_789;
@@ -33,16 +33,16 @@ final class HistoryHashes {
 
     private record PendingRequest(long connectionId, long correlationId, HistoryHash hash) {}
 
-    HistoryHashes(StateView state, Responder responder) {
+    public HistoryHashes(StateView state, Responder responder) {
         this.state = state;
         this.responder = responder;
     }
 
-    boolean hasCapacity() {
+    public boolean hasCapacity() {
         return asked.size() < HASHES_MAX;
     }
 
-    void start(long connectionId, DirectBuffer frame, int offset) {
+    public void start(long connectionId, DirectBuffer frame, int offset) {
         request.wrapAndApplyHeader(frame, offset, requestHeader);
         long correlationId = request.correlationId();
         long wanted = request.atRevision();
@@ -62,7 +62,7 @@ final class HistoryHashes {
         asked.add(new PendingRequest(connectionId, correlationId, state.historyHash(wanted)));
     }
 
-    int doWork() {
+    public int doWork() {
         if (asked.isEmpty()) {
             return 0;
         }
@@ -90,7 +90,7 @@ final class HistoryHashes {
     }
 
     /** Cancels a hash request; false if there is none with these IDs. */
-    boolean cancel(long connectionId, long correlationId) {
+    public boolean cancel(long connectionId, long correlationId) {
         for (PendingRequest each : asked) {
             if (each.connectionId == connectionId && each.correlationId == correlationId) {
                 responder.sendError(connectionId, correlationId, ApiError.CANCELLED);
@@ -101,7 +101,7 @@ final class HistoryHashes {
         return false;
     }
 
-    void onDisconnected(long connectionId) {
+    public void onDisconnected(long connectionId) {
         for (int i = asked.size() - 1; i >= 0; i--) {
             if (asked.get(i).connectionId == connectionId) {
                 close(asked.get(i));
@@ -110,7 +110,7 @@ final class HistoryHashes {
     }
 
     /** Fails all requests, because the state is being replaced. */
-    void failAll() {
+    public void failAll() {
         while (!asked.isEmpty()) {
             PendingRequest first = asked.get(0);
             responder.sendError(first.connectionId, first.correlationId, ApiError.LEADER_CHANGED);

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  * <p>A caller with a rate limit gets no permit, because its limit must be checked before each read.
  */
 @SuppressWarnings("ReferenceEquality") // the compared objects are replaced when they change
-final class IoThreadReads implements IoReader.Factory {
+public final class IoThreadReads implements IoReader.Factory {
     /** The permit of a caller that has not read for this long ends. */
     private static final long PERMIT_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -59,7 +59,7 @@ final class IoThreadReads implements IoReader.Factory {
     private long sweptNs;
     private long readNs;
 
-    IoThreadReads(
+    public IoThreadReads(
             HitReader.Context context,
             StateView state,
             AccessControl access,
@@ -92,7 +92,7 @@ final class IoThreadReads implements IoReader.Factory {
     }
 
     /** The node has admitted a read. Its caller's next ones may be answered by the I/O threads. */
-    void onAdmitted(Envelope read, long nowNs) {
+    public void onAdmitted(Envelope read, long nowNs) {
         Caller caller = read.caller();
         if (read.origin() != Origin.CLIENT || caller.isProbe() || caller.token().length() > TOKEN_LENGTH_MAX) {
             return;
@@ -113,7 +113,7 @@ final class IoThreadReads implements IoReader.Factory {
     }
 
     /** Whether a client has read within the life of a permit, on the node thread or on an I/O thread. */
-    boolean hasReadLately(long nowNs) {
+    public boolean hasReadLately(long nowNs) {
         return nowNs - readNs < PERMIT_NS;
     }
 
@@ -123,7 +123,7 @@ final class IoThreadReads implements IoReader.Factory {
     }
 
     /** Collects the counts of the I/O threads, without waiting for any. */
-    void onTick(long nowNs) {
+    public void onTick(long nowNs) {
         boolean takesPrefixes = nowNs - prefixesTakenNs >= PREFIX_INTERVAL_NS;
         if (collect(false, takesPrefixes) && takesPrefixes) {
             prefixesTakenNs = nowNs;
@@ -131,7 +131,7 @@ final class IoThreadReads implements IoReader.Factory {
     }
 
     /** Collects all counts, so that a report includes every read that a client has seen. */
-    void beforeReport() {
+    public void beforeReport() {
         collect(true, true);
     }
 
@@ -147,7 +147,7 @@ final class IoThreadReads implements IoReader.Factory {
     }
 
     /** Collects from the threads that have woken the node, because they hold many callers or single reads. */
-    void collectHalfFull() {
+    public void collectHalfFull() {
         for (int i = 0; i < threads.size(); i++) {
             HitCounter counter = threads.get(i).counter;
             if (counter.isHalfFull()) {
@@ -158,14 +158,16 @@ final class IoThreadReads implements IoReader.Factory {
 
     private void onCaller(CallerHits hits) {
         readNs = time.nanoTime();
-        usage.onHits(hits);
+        ReadPermit permit = hits.permit();
+        long bytes = hits.requestBytes() + hits.replyBytes();
+        usage.onHits(permit.caller(), permit.principal(), hits.count(), bytes, hits.executionNs());
         if (state.serves()) {
-            renew(hits.permit(), time.nanoTime());
+            renew(permit, time.nanoTime());
         }
     }
 
     /** Wakes the I/O threads whose reads may go on. Returns how many. */
-    int wakeReaders(boolean isTick) {
+    public int wakeReaders(boolean isTick) {
         int count = 0;
         for (int i = 0; i < threads.size(); i++) {
             count += threads.get(i).reader.wakeIfDue(isTick) ? 1 : 0;
@@ -174,7 +176,7 @@ final class IoThreadReads implements IoReader.Factory {
     }
 
     /** Ends the permits that new limits may forbid, and forgets the expired ones. */
-    void removeOldPermits(long nowNs) {
+    public void removeOldPermits(long nowNs) {
         if (limits != access.limits()) {
             limits = access.limits();
             views.removePermits(permit -> true);

@@ -16,7 +16,7 @@ import java.util.function.LongPredicate;
  * entries that are committed and not applied can change its answer. So a leader whose apply waits for the disk still
  * renews leases, and a keep-alive never waits for the memory or the turn of other reads.
  */
-final class KeepAliveQueue implements LinearizableReads.Server {
+public final class KeepAliveQueue implements LinearizableReads.Server {
     /** The keep-alives that wait for log entries may take this fraction of the heap. */
     private static final int HEAP_FRACTION = 16;
 
@@ -37,7 +37,7 @@ final class KeepAliveQueue implements LinearizableReads.Server {
      * @param isKnown whether the leader has a timer for a lease
      * @param server takes over the keep-alives that leave this queue
      */
-    KeepAliveQueue(
+    public KeepAliveQueue(
             ReplicatedLog log,
             StateView state,
             long firstRequestId,
@@ -63,17 +63,17 @@ final class KeepAliveQueue implements LinearizableReads.Server {
     }
 
     /** The queue of those that wait for their read index. */
-    LinearizableReads unconfirmed() {
+    public LinearizableReads unconfirmed() {
         return unconfirmed;
     }
 
     /** Whether a keep-alive that arrived before this time still waits. */
-    boolean hasOlderThan(long timeNs) {
+    public boolean hasOlderThan(long timeNs) {
         Envelope oldest = behind.isEmpty() ? unconfirmed.oldest() : behind.peek().request;
         return oldest != null && oldest.arrivedBefore(timeNs);
     }
 
-    int doWork() {
+    public int doWork() {
         int workCount = 0;
         for (; !behind.isEmpty(); workCount++) {
             Behind first = behind.peek();
@@ -115,7 +115,7 @@ final class KeepAliveQueue implements LinearizableReads.Server {
         server.expire(request);
     }
 
-    int expire(long nowNs) {
+    public int expire(long nowNs) {
         int workCount = unconfirmed.expire(nowNs - Envelope.TIMEOUT_NS, server);
         for (; behind.hasExpired(nowNs); workCount++) {
             server.expire(behind.poll().request);
@@ -123,7 +123,7 @@ final class KeepAliveQueue implements LinearizableReads.Server {
         return workCount;
     }
 
-    void dropAll() {
+    public void dropAll() {
         unconfirmed.dropAll(server);
         while (!behind.isEmpty()) {
             server.drop(behind.poll().request);

@@ -10,15 +10,15 @@ import io.stele.protocol.codec.MemberOperation;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 
 /** etcd's error for a request that has waited in vain for a leader, and has had no effect. */
-final class LeaderlessErrors {
+public final class LeaderlessErrors {
     private final Responder responder;
     private final Router router = new Router();
 
-    LeaderlessErrors(Responder responder) {
+    public LeaderlessErrors(Responder responder) {
         this.responder = responder;
     }
 
-    ApiError errorFor(Envelope request) {
+    public ApiError errorFor(Envelope request) {
         // etcd's Go client sends a request again after this error. Native clients know only the timeout.
         ApiError notProposed = responder.isLocal(request.connectionId()) ? ApiError.NOT_PROPOSED : ApiError.TIMEOUT;
         return switch (request.type()) {

@@ -28,7 +28,7 @@ import org.agrona.ExpandableArrayBuffer;
  * <p>A keep-alive that reaches the leader in time saves its lease, however late it is answered: no lease expires while
  * a keep-alive from before its deadline waits, and one that the leader fails for lack of time still restarts the TTL.
  */
-final class LeaseRequests {
+public final class LeaseRequests {
     private final StateView state;
     private final LeaseKeeper keeper;
     private final KeepAliveQueue queue;
@@ -46,7 +46,7 @@ final class LeaseRequests {
     private long seenEndCount;
     private int retriedCount;
 
-    LeaseRequests(
+    public LeaseRequests(
             StateView state,
             LeaseKeeper keeper,
             KeepAliveQueue queue,
@@ -64,24 +64,24 @@ final class LeaseRequests {
     }
 
     /** Whether it is the read by which the lease clock confirms the leadership. */
-    static boolean isConfirmation(Envelope request) {
+    public static boolean isConfirmation(Envelope request) {
         return request.origin() == Origin.INTERNAL && request.type() == RequestType.LEASE_KEEP_ALIVE;
     }
 
     /** Takes over a keep-alive that has reached the leader. */
-    void onKeepAliveArrived(Envelope request, long nowNs) {
+    public void onKeepAliveArrived(Envelope request, long nowNs) {
         if (!queue.unconfirmed().add(request, nowNs)) {
             failKeepAlive(request, ApiError.TOO_MANY_REQUESTS);
         }
     }
 
     /** Fails a keep-alive that the leader has no time or memory for. Its client gets a whole TTL to try again. */
-    void failKeepAlive(Envelope request, ApiError error) {
+    public void failKeepAlive(Envelope request, ApiError error) {
         keeper.extend(queue.leaseId(request));
         responder.fail(request, error);
     }
 
-    void keepAlive(Envelope request) {
+    public void keepAlive(Envelope request) {
         if (isConfirmation(request)) {
             if (keeper.isActive()) {
                 keeper.clock().confirm(request.correlationId());
@@ -95,7 +95,7 @@ final class LeaseRequests {
     }
 
     /** Returns the work done, in keys read. */
-    int timeToLive(Envelope request, LongReplies replies, long nowNs) {
+    public int timeToLive(Envelope request, LongReplies replies, long nowNs) {
         if (!isClockConfirmed()) {
             resubmit.accept(request);
             return 1;
@@ -111,7 +111,7 @@ final class LeaseRequests {
         return 1 + keyCount;
     }
 
-    int doWork(long nowNs) {
+    public int doWork(long nowNs) {
         if (keeper.isActive() && keeper.takePaused()) {
             confirmLeadership(nowNs);
         }
@@ -134,7 +134,7 @@ final class LeaseRequests {
     }
 
     /** An entry may stay undecided for long: a leader whose disk hangs may have no successor. */
-    int expire(long nowNs) {
+    public int expire(long nowNs) {
         int count = 0;
         for (Envelope late = waiting.pollExpired(nowNs); late != null; late = waiting.pollExpired(nowNs)) {
             responder.fail(late, ApiError.TIMEOUT);
@@ -144,7 +144,7 @@ final class LeaseRequests {
     }
 
     /** The read index that was to confirm the leadership after a pause has failed. */
-    void onConfirmationFailed(Envelope request) {
+    public void onConfirmationFailed(Envelope request) {
         responder.release(request, ErrorCode.UNAVAILABLE);
         if (keeper.isActive()) {
             keeper.retryConfirmation();

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * confirmed its index and the state machine has applied it. Batches are confirmed in any order and served in order.
  * Reads that wait on an I/O thread join a batch with a {@linkplain ReadTickets ticket}.
  */
-final class LinearizableReads {
+public final class LinearizableReads {
     /** Heap bytes of the waiting reads, not counting the last one added. */
     static final int BYTES_MAX = 48 * 1024 * 1024;
 
@@ -31,7 +31,7 @@ final class LinearizableReads {
     private static final long UNCONFIRMED = Long.MAX_VALUE;
 
     /** Takes over the reads that leave this queue. */
-    interface Server {
+    public interface Server {
         /** Returns the work done, in keys read. */
         int serve(Envelope request);
 
@@ -59,28 +59,28 @@ final class LinearizableReads {
     private final long firstRequestId;
     private long nextRequestId;
 
-    LinearizableReads(long firstRequestId) {
+    public LinearizableReads(long firstRequestId) {
         this.firstRequestId = firstRequestId;
         nextRequestId = firstRequestId;
     }
 
-    ReadTickets tickets() {
+    public ReadTickets tickets() {
         return tickets;
     }
 
     /** Whether the ID is that of one of this queue's batches. */
-    boolean hasIssued(long requestId) {
+    public boolean hasIssued(long requestId) {
         return Long.compareUnsigned(requestId - firstRequestId, nextRequestId - firstRequestId) < 0;
     }
 
     /** The read that has waited longest; null if there is none. */
-    Envelope oldest() {
+    public Envelope oldest() {
         Batch first = waiting.isEmpty() ? open : waiting.peek();
         return first == null ? null : first.reads.peek();
     }
 
     /** False if the queue is full. */
-    boolean add(Envelope request, long nowNs) {
+    public boolean add(Envelope request, long nowNs) {
         if (account.isFull()) {
             return false;
         }
@@ -97,7 +97,7 @@ final class LinearizableReads {
     }
 
     /** Removes a read that its client has cancelled; null if it does not wait here. */
-    Envelope remove(long connectionId, long correlationId) {
+    public Envelope remove(long connectionId, long correlationId) {
         Envelope found = open == null ? null : open.reads.remove(connectionId, correlationId);
         for (Iterator<Batch> batches = waiting.iterator(); found == null && batches.hasNext(); ) {
             found = batches.next().reads.remove(connectionId, correlationId);
@@ -106,12 +106,12 @@ final class LinearizableReads {
     }
 
     /** Whether reads were added since the last {@link #closeBatch}, and their batch may end now. */
-    boolean wantsClosing() {
+    public boolean wantsClosing() {
         return (open != null || tickets.isWanted()) && waiting.size() < BATCHES_MAX;
     }
 
     /** Ends the batch, and returns the ID under which to request its read index. */
-    long closeBatch(long nowNs) {
+    public long closeBatch(long nowNs) {
         openBatch();
         open.ticket = tickets.close();
         open.closedNs = nowNs;
@@ -123,7 +123,7 @@ final class LinearizableReads {
         return nextRequestId++;
     }
 
-    void onConfirmed(long requestId, long readIndex, long nowNs) {
+    public void onConfirmed(long requestId, long readIndex, long nowNs) {
         Batch batch = find(requestId);
         if (batch != null) {
             batch.readIndex = readIndex;
@@ -131,7 +131,7 @@ final class LinearizableReads {
         }
     }
 
-    void onDropped(long requestId, Server server) {
+    public void onDropped(long requestId, Server server) {
         Batch dropped = find(requestId);
         if (dropped != null) {
             waiting.remove(dropped);
@@ -140,7 +140,7 @@ final class LinearizableReads {
     }
 
     /** Serves the confirmed batches whose index is applied. If a damaged page interrupts it, the rest stays queued. */
-    int serve(long appliedIndex, Server server) {
+    public int serve(long appliedIndex, Server server) {
         int workCount = 0;
         Batch batch = waiting.peek();
         while (batch != null
@@ -159,7 +159,7 @@ final class LinearizableReads {
         return workCount;
     }
 
-    void dropAll(Server server) {
+    public void dropAll(Server server) {
         if (open != null) {
             closeBatch(0);
         }
@@ -169,7 +169,7 @@ final class LinearizableReads {
     }
 
     /** Expires the batches that were closed at or before {@code closedNs}. */
-    int expire(long closedNs, Server server) {
+    public int expire(long closedNs, Server server) {
         int workCount = 0;
         while (!waiting.isEmpty() && waiting.peek().closedNs - closedNs <= 0) {
             drain(waiting.poll(), server::expire);
@@ -178,7 +178,7 @@ final class LinearizableReads {
         return workCount;
     }
 
-    int waitingCount() {
+    public int waitingCount() {
         return waiting.size();
     }
 

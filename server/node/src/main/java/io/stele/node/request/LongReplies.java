@@ -51,10 +51,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Of a range's long values the node finds only the places. The connection's I/O thread copies and verifies them.
  *
- * <p>An open reply delays the removal of compacted versions or the reuse of pages. It gives way to {@link SpaceNeeds}
+ * <p>An open reply delays the removal of compacted versions or the reuse of pages. It gives way to a {@link SpaceDemand}
  * and to {@link WaitingReads}, after the {@link ReaderTimeouts}.
  */
-final class LongReplies {
+public final class LongReplies {
     static final int SLICE_BYTES = MachineLimits.SLICE_LENGTH;
 
     /** Heap bytes of the open replies. Reads wait from half of it on, because the reply to a write cannot. */
@@ -79,7 +79,7 @@ final class LongReplies {
     private static final int QUEUED_REPLY_LENGTH_MAX = 4 * 1024;
 
     /** Slows the long reads of some clients. */
-    interface Rests {
+    public interface Rests {
         boolean mustRest(Envelope read, long nowNs);
     }
 
@@ -118,7 +118,7 @@ final class LongReplies {
     private long checkedNs;
     private long checkedAwakeNs;
 
-    LongReplies(StateView state, PeerConnections connections, Responder responder, CycleTime time, Rests rests) {
+    public LongReplies(StateView state, PeerConnections connections, Responder responder, CycleTime time, Rests rests) {
         this.state = state;
         this.connections = connections;
         this.responder = responder;
@@ -134,7 +134,7 @@ final class LongReplies {
         checkedAwakeNs = time.awakeNs();
     }
 
-    WaitingReads waiting() {
+    public WaitingReads waiting() {
         return waiting;
     }
 
@@ -163,16 +163,16 @@ final class LongReplies {
         return isSocket(connectionId) && !connections.hasMemoryForLongReply();
     }
 
-    boolean hasHeapForRead() {
+    public boolean hasHeapForRead() {
         return heap.bytes() < HEAP_BYTES_MAX / 2;
     }
 
-    boolean hasLinkMemory() {
+    public boolean hasLinkMemory() {
         return connections.hasMemoryForLongReply();
     }
 
     /** A sort that has found no memory tries again when no other is collecting rows, so that one of them finishes. */
-    boolean maySortAgain() {
+    public boolean maySortAgain() {
         return sortedRows.bytes() < sortedRows.shareBytes()
                 && turns.all().stream()
                         .flatMap(turn -> turn.replies.stream())
@@ -263,7 +263,7 @@ final class LongReplies {
     }
 
     /** Sends the reply in the responder's encoder, which the state machine may have cut. */
-    void complete(Envelope request, boolean isApplied, long nowNs) {
+    public void complete(Envelope request, boolean isApplied, long nowNs) {
         ReplyEncoder reply = responder.reply();
         if (!reply.isCut() && !(reply.hasOutline() && lacksMemory(request, reply.length(), nowNs))) {
             responder.complete(request);
@@ -279,7 +279,7 @@ final class LongReplies {
     }
 
     /** Sends the reply that an outline stands for. The state must have reached its revision. */
-    void expand(Envelope request, DirectBuffer outline, boolean isApplied, long nowNs) {
+    public void expand(Envelope request, DirectBuffer outline, boolean isApplied, long nowNs) {
         if (!responder.isConnected(request.connectionId())) {
             responder.release(request, isApplied ? ErrorCode.OK : ErrorCode.CANCELLED);
             return;
@@ -326,7 +326,7 @@ final class LongReplies {
     }
 
     /** Ends the replies that have kept others from what they need for too long. Call it at every tick. */
-    void giveWay(SpaceNeeds needs, long nowNs) {
+    public void giveWay(SpaceDemand needs, long nowNs) {
         long pauseNs = Math.max(0, time.awakeNs() - checkedAwakeNs - CHECK_GAP_NS_MAX);
         long elapsedNs = Math.max(0, nowNs - checkedNs - pauseNs);
         checkedAwakeNs = time.awakeNs();
@@ -371,7 +371,7 @@ final class LongReplies {
     }
 
     /** Gives each client that has room a slice, as far as the cycle's time allows. */
-    int doWork(long nowNs) {
+    public int doWork(long nowNs) {
         if (turns.isEmpty()) {
             lacksTime = false;
             return 0;
@@ -573,7 +573,7 @@ final class LongReplies {
     }
 
     /** Ends a reply that only its connection paces. The others are cancelled through their pace. */
-    void cancel(long connectionId, long correlationId) {
+    public void cancel(long connectionId, long correlationId) {
         Turn turn = byConnection.get(connectionId);
         for (LongReply reply : turn == null ? List.<LongReply>of() : turn.replies) {
             if (reply.recipient.correlationId() == correlationId) {
@@ -583,7 +583,7 @@ final class LongReplies {
         }
     }
 
-    void onDisconnected(long connectionId) {
+    public void onDisconnected(long connectionId) {
         if (byConnection.containsKey(connectionId) || (openCount > 0 && responder.isLocal(connectionId))) {
             forEach((turn, reply) -> {
                 if (reply.recipient.connectionId() == connectionId) {
@@ -598,7 +598,7 @@ final class LongReplies {
     }
 
     /** Fails all replies, because the state is being replaced. */
-    void failAll() {
+    public void failAll() {
         forEach((turn, reply) -> end(turn, reply, ApiError.LEADER_CHANGED));
     }
 
@@ -608,7 +608,7 @@ final class LongReplies {
         }
     }
 
-    int openCount() {
+    public int openCount() {
         return openCount;
     }
 }

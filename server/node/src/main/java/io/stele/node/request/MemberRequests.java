@@ -71,7 +71,7 @@ public final class MemberRequests {
     private long transferTarget;
     private long transferDeadlineNs;
 
-    MemberRequests(
+    public MemberRequests(
             NodeConfig config,
             ReplicatedLog log,
             StateView state,
@@ -92,7 +92,7 @@ public final class MemberRequests {
         promotion = new AutoPromotion(config, raft, state, peers, nowNs);
     }
 
-    void list(Envelope envelope) {
+    public void list(Envelope envelope) {
         sendList(envelope, 0);
     }
 
@@ -124,7 +124,7 @@ public final class MemberRequests {
     }
 
     /** Without a leader, an update of a member's peer URLs may be what restores the quorum that it needs. */
-    void anticipateUpdate(Envelope envelope, long nowNs) {
+    public void anticipateUpdate(Envelope envelope, long nowNs) {
         MemberChangeRequestDecoder request = new MemberChangeRequestDecoder();
         request.wrapAndApplyHeader(envelope.buffer(), envelope.offset(), header);
         long memberId = request.memberId();
@@ -140,7 +140,7 @@ public final class MemberRequests {
     }
 
     /** Proposes a change on the leader. False, with no effect, if it has to wait for this or another leader. */
-    boolean change(Envelope envelope, long nowNs) {
+    public boolean change(Envelope envelope, long nowNs) {
         if (!raft.hasCommittedInTerm() || log.awaitsOrigin() || awaitsAuthState()) {
             return false;
         }
@@ -194,7 +194,7 @@ public final class MemberRequests {
      * Membership changes and leadership transfers are not authorized again at apply, so a new leader first applies the
      * revocations that its predecessors acknowledged.
      */
-    boolean awaitsAuthState() {
+    public boolean awaitsAuthState() {
         return raft.isLeader() && state.machine().appliedTerm() != raft.term();
     }
 
@@ -380,7 +380,7 @@ public final class MemberRequests {
         sendList(envelope, change.stepCount() == 0 ? 0 : change.memberId(0));
     }
 
-    void moveLeader(Envelope envelope, long nowNs) {
+    public void moveLeader(Envelope envelope, long nowNs) {
         MoveLeaderRequestDecoder request = new MoveLeaderRequestDecoder();
         request.wrapAndApplyHeader(envelope.buffer(), envelope.offset(), header);
         long target = request.targetId();
@@ -405,13 +405,13 @@ public final class MemberRequests {
         leadership.transferLeadership(target);
     }
 
-    int doWork(InternalRequests requests, long nowNs) {
+    public int doWork(InternalRequests requests, long nowNs) {
         int workCount = watchTransfer(nowNs) + publish(requests, nowNs);
         return workCount + addInvited(requests) + promotion.doWork(nowNs);
     }
 
     /** Any thread. */
-    void invite(MemberOperation operation, String peerUrls) {
+    public void invite(MemberOperation operation, String peerUrls) {
         invited.add(new Invitation(operation, peerUrls));
     }
 

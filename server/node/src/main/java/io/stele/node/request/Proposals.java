@@ -31,7 +31,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /** The leader's write path: checks alarms, disk space and quota, and proposes the request. */
-final class Proposals {
+public final class Proposals {
     private final MessageHeaderDecoder grantHeader = new MessageHeaderDecoder();
     private final LeaseGrantRequestDecoder grant = new LeaseGrantRequestDecoder();
     private final LeaseGrantRequestEncoder completedGrant = new LeaseGrantRequestEncoder();
@@ -51,7 +51,7 @@ final class Proposals {
     private final PrincipalEntry principals = new PrincipalEntry();
     private final ExpandableArrayBuffer rewritten = new ExpandableArrayBuffer(128);
 
-    Proposals(
+    public Proposals(
             StateView state,
             PendingProposals pending,
             WriteWindow window,
@@ -75,17 +75,17 @@ final class Proposals {
         leaseIds = new SplittableRandom(config.bootId());
     }
 
-    QuotaGuard quota() {
+    public QuotaGuard quota() {
         return quota;
     }
 
     /** As in etcd, a follower holds its own clients to its own quota, whatever the leader's is. */
-    boolean exceedsOwnQuota(Envelope request) {
+    public boolean exceedsOwnQuota(Envelope request) {
         return request.origin() == Origin.CLIENT && quota.refuses(request.buffer(), request.offset(), request.length());
     }
 
     /** Proposes a request whose reply is awaited, or holds or fails it. */
-    void propose(Envelope request, long nowNs) {
+    public void propose(Envelope request, long nowNs) {
         if (log.awaitsOrigin() || (request.principal().isUser() && isLevelUncertain())) {
             held.hold(request, ApiError.NO_LEADER, nowNs);
             return;
@@ -150,7 +150,7 @@ final class Proposals {
     }
 
     /** Proposes a request without waiting for its reply; the caller keeps the envelope. */
-    boolean tryPropose(Envelope request) {
+    public boolean tryPropose(Envelope request) {
         return !log.awaitsOrigin() && refusal(request) == null && reserve(request) && append(request) > 0;
     }
 

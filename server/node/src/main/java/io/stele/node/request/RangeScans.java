@@ -24,7 +24,7 @@ import org.agrona.concurrent.NanoClock;
  * <p>While the store is cold, a read runs only once its blocks are cached. A read that has not begun waits for
  * them among the {@link ColdReads}, and is authorized again.
  */
-final class RangeScans {
+public final class RangeScans {
     private static final int SLICE_BYTES = LongReplies.SLICE_BYTES;
 
     /** Heap bytes of the queued and deferred reads of all connections. */
@@ -51,7 +51,7 @@ final class RangeScans {
     /** When a dry run last missed, which takes time but sends no reply. */
     private long missedNs;
 
-    RangeScans(StateView state, Responder responder, CycleTime time, LongReplies longReplies) {
+    public RangeScans(StateView state, Responder responder, CycleTime time, LongReplies longReplies) {
         this.longReplies = longReplies;
         this.state = state;
         this.responder = responder;
@@ -60,7 +60,7 @@ final class RangeScans {
     }
 
     /** Answers a read or sends its first slice, unless its connection or this cycle has no capacity left. */
-    void start(Envelope request, long nowNs) {
+    public void start(Envelope request, long nowNs) {
         if (request.isUrgent()) {
             restart(request, nowNs);
         } else if (mustQueue(request, nowNs)) {
@@ -92,7 +92,7 @@ final class RangeScans {
     }
 
     /** Begins a read that has had its turn here, and has then been among the {@link WaitingReads}. */
-    void restart(Envelope request, long nowNs) {
+    public void restart(Envelope request, long nowNs) {
         if (hasCapacity(request.connectionId())) {
             begin(request, null, nowNs);
         } else {
@@ -191,7 +191,7 @@ final class RangeScans {
     }
 
     /** Starts the reads that have waited, for each connection that has capacity. */
-    int doWork(long nowNs) {
+    public int doWork(long nowNs) {
         return resumeParked(nowNs) + beginAllDeferred(nowNs) + beginQueued(nowNs);
     }
 
@@ -257,7 +257,7 @@ final class RangeScans {
         }
     }
 
-    void cancel(long connectionId, long correlationId) {
+    public void cancel(long connectionId, long correlationId) {
         if (cold.count() > 0) {
             cold.remove(request -> request.is(connectionId, correlationId))
                     .forEach(request -> responder.fail(request, ApiError.CANCELLED));
@@ -274,7 +274,7 @@ final class RangeScans {
         }
     }
 
-    void onDisconnected(long connectionId) {
+    public void onDisconnected(long connectionId) {
         if (cold.count() > 0) {
             cold.remove(request -> request.connectionId() == connectionId)
                     .forEach(request -> responder.release(request, ErrorCode.CANCELLED));
@@ -286,7 +286,7 @@ final class RangeScans {
     }
 
     /** Fails all reads, because the state is being replaced. */
-    void failAll() {
+    public void failAll() {
         cold.remove(request -> true).forEach(request -> responder.fail(request, ApiError.LEADER_CHANGED));
         queued.removeIf(request -> true, request -> responder.fail(request, ApiError.LEADER_CHANGED));
         for (ConnectionReads reads : deferring) {
@@ -295,7 +295,7 @@ final class RangeScans {
     }
 
     /** Reads that wait for the disk before they begin. */
-    int parkedCount() {
+    public int parkedCount() {
         return cold.count();
     }
 }

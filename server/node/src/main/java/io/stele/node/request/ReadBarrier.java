@@ -9,13 +9,13 @@ import java.util.function.Consumer;
 import org.agrona.ExpandableArrayBuffer;
 
 /** An internal linearizable read. Once it succeeds, this member has applied everything committed before it began. */
-final class ReadBarrier {
+public final class ReadBarrier {
     private final Responder responder;
     private final Consumer<Envelope> submit;
     private final ExpandableArrayBuffer request = new ExpandableArrayBuffer();
     private final int length;
 
-    ReadBarrier(Responder responder, Consumer<Envelope> submit) {
+    public ReadBarrier(Responder responder, Consumer<Envelope> submit) {
         this.responder = responder;
         this.submit = submit;
         // The one linearizable read that is also served under a CORRUPT alarm and by learners.
@@ -26,7 +26,7 @@ final class ReadBarrier {
                 .limit();
     }
 
-    void begin(long nowNs, ReplyListener listener) {
+    public void begin(long nowNs, ReplyListener listener) {
         submit.accept(responder.openInternal(request, length, nowNs).listener(listener));
     }
 }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * <p>A replica starts as behind. A voter that is demoted does not, so that it keeps its clients while it makes its
  * first read. No guarantee of a read or a watch depends on these times.
  */
-final class ReplicaLag {
+public final class ReplicaLag {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLag.class);
 
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -44,7 +44,7 @@ final class ReplicaLag {
 
     private volatile OptionalLong currentAsOfNs = OptionalLong.empty();
 
-    ReplicaLag(NodeConfig config, RaftStatus raft, StateView state, ReadBarrier barrier, NanoClock clock) {
+    public ReplicaLag(NodeConfig config, RaftStatus raft, StateView state, ReadBarrier barrier, NanoClock clock) {
         this.raft = raft;
         this.state = state;
         this.barrier = barrier;
@@ -55,23 +55,23 @@ final class ReplicaLag {
     }
 
     /** A demotion takes effect in Raft before it is applied. */
-    boolean isReplica() {
+    public boolean isReplica() {
         MemberTable members = state.machine().members();
         long memberId = raft.memberId();
         return raft.membership().isLearner(memberId)
                 && (members.isReplica(memberId) || members.membership().isVoter(memberId));
     }
 
-    boolean isBehind() {
+    public boolean isBehind() {
         return !isCurrent && isReplica();
     }
 
     /** The beginning of the last read that succeeded; any thread. */
-    OptionalLong currentAsOfNs() {
+    public OptionalLong currentAsOfNs() {
         return currentAsOfNs;
     }
 
-    int onTick(long nowNs) {
+    public int onTick(long nowNs) {
         if (!isReplica()) {
             isCurrent = raft.membership().isVoter(raft.memberId());
             confirmedNs = nowNs;

@@ -15,32 +15,32 @@ import java.util.function.ToIntFunction;
  *
  * @param <T> a request, or a record with one. It must have been retained, and stay open while it is here.
  */
-final class RequestQueue<T> {
+public final class RequestQueue<T> {
     private final MemoryAccount account;
     private final Function<T, Envelope> requestOf;
     private final ToIntFunction<T> footprintOf;
     private final ArrayDeque<T> entries = new ArrayDeque<>();
 
-    RequestQueue(MemoryAccount account, Function<T, Envelope> requestOf) {
+    public RequestQueue(MemoryAccount account, Function<T, Envelope> requestOf) {
         this(account, requestOf, entry -> requestOf.apply(entry).footprint());
     }
 
     /** An entry's footprint must not change while it waits. */
-    RequestQueue(MemoryAccount account, Function<T, Envelope> requestOf, ToIntFunction<T> footprintOf) {
+    public RequestQueue(MemoryAccount account, Function<T, Envelope> requestOf, ToIntFunction<T> footprintOf) {
         this.account = account;
         this.requestOf = requestOf;
         this.footprintOf = footprintOf;
     }
 
-    static RequestQueue<Envelope> of(MemoryAccount account) {
+    public static RequestQueue<Envelope> of(MemoryAccount account) {
         return new RequestQueue<>(account, Function.identity(), Envelope::footprint);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return entries.isEmpty();
     }
 
-    int count() {
+    public int count() {
         return entries.size();
     }
 
@@ -49,7 +49,7 @@ final class RequestQueue<T> {
     }
 
     /** Returns false if the queue is full. */
-    boolean offer(T entry) {
+    public boolean offer(T entry) {
         if (isFull()) {
             return false;
         }
@@ -58,7 +58,7 @@ final class RequestQueue<T> {
     }
 
     /** For an owner that keeps the bound in another way, such as back pressure. */
-    void add(T entry) {
+    public void add(T entry) {
         entries.add(charged(entry));
     }
 
@@ -68,22 +68,22 @@ final class RequestQueue<T> {
     }
 
     /** The oldest entry, or null. */
-    T peek() {
+    public T peek() {
         return entries.peek();
     }
 
     /** Removes the oldest entry; null if there is none. */
-    T poll() {
+    public T poll() {
         return entries.isEmpty() ? null : released(entries.poll());
     }
 
     /** Whether the oldest entry has passed its deadline. */
-    boolean hasExpired(long nowNs) {
+    public boolean hasExpired(long nowNs) {
         return !entries.isEmpty() && requestOf.apply(entries.peek()).isExpired(nowNs);
     }
 
     /** Removes the request that its client has cancelled; null if it is not here. */
-    T remove(long connectionId, long correlationId) {
+    public T remove(long connectionId, long correlationId) {
         for (Iterator<T> each = entries.iterator(); each.hasNext(); ) {
             T entry = each.next();
             if (requestOf.apply(entry).is(connectionId, correlationId)) {
@@ -95,7 +95,7 @@ final class RequestQueue<T> {
     }
 
     /** Hands over the matching entries in order, and returns their number. {@code to} must not use this queue. */
-    int removeIf(Predicate<T> isRemoved, Consumer<T> to) {
+    public int removeIf(Predicate<T> isRemoved, Consumer<T> to) {
         int count = entries.size();
         for (int i = 0; i < count; i++) {
             if (isRemoved.test(entries.peek())) {
@@ -107,7 +107,7 @@ final class RequestQueue<T> {
         return count - entries.size();
     }
 
-    void drain(Consumer<T> to) {
+    public void drain(Consumer<T> to) {
         while (!entries.isEmpty()) {
             to.accept(poll());
         }

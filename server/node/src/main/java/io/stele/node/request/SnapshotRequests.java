@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Starts the snapshots that clients ask for. Each has a chunk on the heap, so only some run at a time. Only
  * etcd's API, which reaches the node through the gateway, has a choice of formats.
  */
-final class SnapshotRequests {
+public final class SnapshotRequests {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRequests.class);
     private static final int SNAPSHOTS_MAX = 16;
     private static final int WARNINGS_MAX = 20;
@@ -29,7 +29,7 @@ final class SnapshotRequests {
     private final Responder responder;
     private int openCount;
 
-    SnapshotRequests(NodeConfig config, LongReplies longReplies, StateView state, Responder responder) {
+    public SnapshotRequests(NodeConfig config, LongReplies longReplies, StateView state, Responder responder) {
         gatewayFormat = config.server().frontEnds().snapshotFormat();
         identity = config.identity();
         this.longReplies = longReplies;
@@ -37,11 +37,11 @@ final class SnapshotRequests {
         this.responder = responder;
     }
 
-    boolean hasCapacity() {
+    public boolean hasCapacity() {
         return openCount < SNAPSHOTS_MAX;
     }
 
-    void start(Envelope request, long nowNs) {
+    public void start(Envelope request, long nowNs) {
         long connectionId = request.connectionId();
         if (responder.isConnected(connectionId)) {
             boolean isExport = gatewayFormat == SnapshotFormat.ETCD && responder.isLocal(connectionId);

@@ -4,13 +4,14 @@ import io.stele.machine.kv.SlicedRead;
 import io.stele.node.state.StateView;
 
 /** Decides whether the disk, the quota or a physical compaction needs the space that a read holds. */
-record SpaceNeeds(StateView state, QuotaGuard quota, DelayedReplies delayed) {
-    boolean isAnyOpen() {
+public record SpaceNeeds(StateView state, QuotaGuard quota, DelayedReplies delayed) implements SpaceDemand {
+    @Override
+    public boolean isAnyOpen() {
         return state.isDiskLow() || quota.needsSweep() || delayed.awaitsSweep();
     }
 
-    /** The need, as a cause for the client and the log; null if there is none. */
-    String on(SlicedRead read) {
+    @Override
+    public String on(SlicedRead read) {
         boolean delaysSweep = read.heldRevision() < state.machine().compactRevision();
         if (state.isDiskLow() && (delaysSweep || (read.pinsPages() && state.areManyPagesPinned()))) {
             return "the disk is nearly full";

@@ -1,5 +1,6 @@
 package io.stele.node.request;
 
+import io.stele.machine.auth.Principal;
 import io.stele.machine.request.Permission;
 import io.stele.machine.request.RequestType;
 import io.stele.machine.request.RouteRule;
@@ -8,22 +9,22 @@ import io.stele.node.envelope.Origin;
 import io.stele.node.envelope.PeerConnections;
 import io.stele.node.envelope.ReplyMeter;
 import io.stele.node.envelope.Responder;
-import io.stele.node.read.CallerHits;
 import io.stele.node.usage.Account;
 import io.stele.node.usage.Accounts;
 import io.stele.protocol.Limit;
 import io.stele.settings.UserLimits;
+import io.stele.transport.client.Caller;
 import java.util.function.Supplier;
 
 /** Charges each request to its account, and enforces the rates that the operator has configured. */
-final class UsageMeter implements ReplyMeter {
+public final class UsageMeter implements ReplyMeter {
     private final Accounts accounts;
     private final Billing billing;
     private final Responder responder;
     private final Supplier<UserLimits> limits;
     private long wakeNs;
 
-    UsageMeter(PeerConnections connections, Responder responder, Supplier<UserLimits> limits, long nowNs) {
+    public UsageMeter(PeerConnections connections, Responder responder, Supplier<UserLimits> limits, long nowNs) {
         accounts = new Accounts(nowNs);
         this.responder = responder;
         this.limits = limits;
@@ -31,12 +32,12 @@ final class UsageMeter implements ReplyMeter {
         wakeNs = nowNs;
     }
 
-    Accounts accounts() {
+    public Accounts accounts() {
         return accounts;
     }
 
     /** True if the authorized request may proceed; otherwise it has been refused. A resubmitted one counts once. */
-    boolean admit(Envelope request, long nowNs) {
+    public boolean admit(Envelope request, long nowNs) {
         if (!Billing.isBilled(request) || request.account() != null) {
             return true;
         }
@@ -52,8 +53,8 @@ final class UsageMeter implements ReplyMeter {
     }
 
     /** Counts a caller's hits towards its usage. They were under no limit. */
-    void onHits(CallerHits hits) {
-        billing.add(hits);
+    public void onHits(Caller caller, Principal principal, long count, long bytes, long executionNs) {
+        billing.addHits(caller, principal, count, bytes, executionNs);
     }
 
     private static boolean isRead(RequestType type) {
@@ -78,7 +79,7 @@ final class UsageMeter implements ReplyMeter {
     }
 
     /** Whether the next slice of a long read has to wait for its account's limit. */
-    boolean mustRest(Envelope read, long nowNs) {
+    public boolean mustRest(Envelope read, long nowNs) {
         long delayNs = read.account() == null ? 0 : read.account().readDelayNs(nowNs);
         if (delayNs > 0 && (wakeNs - nowNs <= 0 || delayNs < wakeNs - nowNs)) {
             wakeNs = nowNs + delayNs;
@@ -87,7 +88,7 @@ final class UsageMeter implements ReplyMeter {
     }
 
     /** Time until a rest ends; 0 if there is none. */
-    long delayNs(long nowNs) {
+    public long delayNs(long nowNs) {
         return Math.max(0, wakeNs - nowNs);
     }
 }

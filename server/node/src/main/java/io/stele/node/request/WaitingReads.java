@@ -13,11 +13,11 @@ import java.util.function.Predicate;
  * Reads that wait for something that other reads hold. They have not begun and hold nothing themselves, so they wait
  * until their client cancels them or disconnects.
  */
-final class WaitingReads {
+public final class WaitingReads {
     private static final int BYTES_MAX = 32 * 1024 * 1024;
 
     /** What a read waits for. Each has a queue. */
-    enum Need {
+    public enum Need {
         /** Heap for the state of a long reply. */
         HEAP,
         /** Memory for its rows, to sort them. */
@@ -44,7 +44,7 @@ final class WaitingReads {
         }
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return account.bytes() == 0;
     }
 
@@ -57,11 +57,11 @@ final class WaitingReads {
     }
 
     /** Whether the request would overtake reads that wait. */
-    boolean isAheadOf(Envelope request, Need need) {
+    public boolean isAheadOf(Envelope request, Need need) {
         return request != resumed && has(need);
     }
 
-    void add(Envelope request, Need need, long nowNs) {
+    public void add(Envelope request, Need need, long nowNs) {
         request.enter(Stage.QUEUE, nowNs);
         if (!queues.get(need).offer(request.retain())) {
             responder.refuse(request, Limit.DEFERRED_READS);
@@ -69,7 +69,7 @@ final class WaitingReads {
     }
 
     /** Hands over the oldest read of each need that is met. */
-    int resume(Predicate<Need> isMet, Consumer<Envelope> to) {
+    public int resume(Predicate<Need> isMet, Consumer<Envelope> to) {
         int workCount = 0;
         for (Need need : NEEDS) {
             if (has(need) && isMet.test(need)) {
@@ -86,7 +86,7 @@ final class WaitingReads {
     }
 
     /** Removes the matching reads. */
-    void removeIf(Predicate<Envelope> isRemoved, Consumer<Envelope> to) {
+    public void removeIf(Predicate<Envelope> isRemoved, Consumer<Envelope> to) {
         queues.values().forEach(queue -> queue.removeIf(isRemoved, to));
     }
 }
