@@ -121,7 +121,7 @@ class ArchitectureTest {
                 PageStore.class,
                 "(state|agent)\\..*|snapshot\\.Snapshot(Receiver|Entries)|snapshot\\..*(Restore|Source).*");
         onlyUsedBy(PeerLink.class, "member\\.PeerRegistry");
-        onlyUsedBy(ClientLink.class, "envelope\\..*|request\\.RequestPipeline.*");
+        onlyUsedBy(ClientLink.class, "queue\\.(PeerConnections|Replies|Responder).*|request\\.RequestPipeline.*");
     }
 
     /** Offline tools, such as the check and the migration, open a state of their own. */

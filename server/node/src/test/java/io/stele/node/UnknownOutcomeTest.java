@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.node.SimCluster.Member;
-import io.stele.node.envelope.Envelope;
+import io.stele.node.queue.Envelope;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.ErrorReplyDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;

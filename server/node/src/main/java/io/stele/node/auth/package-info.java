@@ -1,5 +1,6 @@
 /**
- * Authentication on the node: password checks, tokens and the audit log.
+ * Authentication on the node: password checks, tokens and the audit log. {@code AccessControl} is the step of the
+ * request pipeline that uses them.
  *
  * <h2>Passwords and tokens</h2>
  *

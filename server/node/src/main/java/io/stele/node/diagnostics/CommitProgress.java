@@ -1,7 +1,7 @@
 package io.stele.node.diagnostics;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.node.envelope.Envelope;
+import io.stele.node.queue.Envelope;
 import io.stele.node.settings.NodeConfig;
 import java.util.concurrent.TimeUnit;
 

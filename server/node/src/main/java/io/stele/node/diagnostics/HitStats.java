@@ -2,10 +2,10 @@ package io.stele.node.diagnostics;
 
 import io.stele.machine.request.RequestType;
 import io.stele.node.agent.Durations;
-import io.stele.node.envelope.Envelope;
-import io.stele.node.envelope.Origin;
-import io.stele.node.envelope.PeerConnections;
-import io.stele.node.envelope.Stage;
+import io.stele.node.queue.Envelope;
+import io.stele.node.queue.Origin;
+import io.stele.node.queue.PeerConnections;
+import io.stele.node.queue.Stage;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.codec.TxnRequestDecoder;
 import io.stele.transport.server.port.Caller;

@@ -1,8 +1,8 @@
 package io.stele.node.diagnostics;
 
 import io.stele.machine.request.RequestType;
-import io.stele.node.envelope.Envelope;
-import io.stele.node.envelope.Stage;
+import io.stele.node.queue.Envelope;
+import io.stele.node.queue.Stage;
 import io.stele.protocol.codec.CompareDecoder;
 import io.stele.protocol.codec.DeleteRangeRequestDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;

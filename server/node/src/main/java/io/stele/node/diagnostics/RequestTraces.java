@@ -1,9 +1,9 @@
 package io.stele.node.diagnostics;
 
 import io.stele.machine.request.RequestType;
-import io.stele.node.envelope.Envelope;
-import io.stele.node.envelope.Origin;
-import io.stele.node.envelope.Stage;
+import io.stele.node.queue.Envelope;
+import io.stele.node.queue.Origin;
+import io.stele.node.queue.Stage;
 import io.stele.protocol.TraceParent;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.settings.TracingConfig;

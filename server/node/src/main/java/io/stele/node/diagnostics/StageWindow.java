@@ -1,6 +1,6 @@
 package io.stele.node.diagnostics;
 
-import io.stele.node.envelope.Stage;
+import io.stele.node.queue.Stage;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.stele.node.diagnostics;
 
 import com.google.gson.stream.JsonWriter;
-import io.stele.node.usage.Accounts;
-import io.stele.node.usage.Usage;
+import io.stele.node.queue.Accounts;
+import io.stele.node.queue.Usage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.stele.node.leadership;
 
-import io.stele.node.envelope.Envelope;
+import io.stele.node.queue.Envelope;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,5 +1,5 @@
 /**
- * The leader's lease timers, which propose expiries and checkpoints.
+ * The leader's lease timers, which propose expiries and checkpoints, and the requests that only they can answer.
  *
  * <p>The TTL is replicated; the deadline lives only in the leader's off-heap timer wheels ({@code LeaseKeeper}). A
  * keep-alive waits for a read index and moves the deadline, and no lease expires while a keep-alive from before its

@@ -1,7 +1,7 @@
 package io.stele.node.maintenance;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.node.envelope.InternalRequests;
+import io.stele.node.queue.InternalRequests;
 import io.stele.node.state.StateView;
 import io.stele.protocol.codec.CompactRequestEncoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;

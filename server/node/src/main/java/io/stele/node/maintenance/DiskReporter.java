@@ -4,7 +4,7 @@ import io.stele.consensus.RaftStatus;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.MachineView;
 import io.stele.machine.cluster.MemberTable;
-import io.stele.node.envelope.InternalRequests;
+import io.stele.node.queue.InternalRequests;
 import io.stele.node.state.HistoryBudget;
 import io.stele.node.state.StateView;
 import io.stele.protocol.codec.DiskSizeRequestEncoder;

@@ -2,11 +2,11 @@ package io.stele.node.maintenance;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.FeatureLevel;
-import io.stele.node.envelope.InternalRequests;
 import io.stele.node.member.FirstLevel;
 import io.stele.node.member.PeerVersion;
 import io.stele.node.member.Peers;
 import io.stele.node.metadata.MemberLevel;
+import io.stele.node.queue.InternalRequests;
 import io.stele.node.state.StateView;
 import io.stele.protocol.codec.FeatureLevelRequestEncoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;

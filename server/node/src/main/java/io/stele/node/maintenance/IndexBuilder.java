@@ -4,7 +4,7 @@ import io.stele.consensus.RaftStatus;
 import io.stele.machine.index.Index;
 import io.stele.machine.index.IndexCatalog;
 import io.stele.machine.index.IndexesView;
-import io.stele.node.envelope.InternalRequests;
+import io.stele.node.queue.InternalRequests;
 import io.stele.node.state.StateView;
 import io.stele.protocol.codec.IndexBuildRequestEncoder;
 import io.stele.protocol.codec.IndexPurgeRequestEncoder;

@@ -2,7 +2,7 @@ package io.stele.node.maintenance;
 
 import io.stele.machine.cluster.StopQueue.Entry;
 import io.stele.machine.request.RequestType;
-import io.stele.node.envelope.InternalRequests;
+import io.stele.node.queue.InternalRequests;
 import io.stele.node.state.StateView;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.StopQueueRequestEncoder;

@@ -1,7 +1,7 @@
 package io.stele.node.read;
 
 import io.stele.node.diagnostics.HitStats;
-import io.stele.node.usage.PrefixTable;
+import io.stele.node.queue.PrefixTable;
 import io.stele.protocol.view.BytesView;
 import io.stele.protocol.view.RequestHead;
 import java.util.ArrayList;

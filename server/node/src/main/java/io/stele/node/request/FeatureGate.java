@@ -2,11 +2,13 @@ package io.stele.node.request;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.RequestLevel;
-import io.stele.node.envelope.Envelope;
-import io.stele.node.envelope.Responder;
 import io.stele.node.member.Peers;
 import io.stele.node.metadata.MemberLevel;
+import io.stele.node.queue.Envelope;
+import io.stele.node.queue.ReadBarrier;
+import io.stele.node.queue.Responder;
 import io.stele.node.state.StateView;
+import io.stele.node.write.HeldRequests;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.ErrorCode;
 import java.util.StringJoiner;

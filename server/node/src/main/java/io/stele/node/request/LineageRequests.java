@@ -1,11 +1,11 @@
 package io.stele.node.request;
 
-import io.stele.node.envelope.Envelope;
-import io.stele.node.envelope.Responder;
 import io.stele.node.lineage.LineageDescriptor;
 import io.stele.node.lineage.LineageRequestDescriptor;
 import io.stele.node.lineage.MemberTimeline;
 import io.stele.node.member.LineageCheck;
+import io.stele.node.queue.Envelope;
+import io.stele.node.queue.Responder;
 import io.stele.protocol.codec.LineageReplyEncoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import org.agrona.ExpandableArrayBuffer;
