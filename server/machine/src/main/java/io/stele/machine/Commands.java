@@ -264,30 +264,7 @@ final class Commands {
             }
             case ALARM -> systemOperations.alarm(sequence, space.revision(), reply);
             case DOWNGRADE -> systemOperations.downgrade(sequence, limits.clusterVersion(), space.revision(), reply);
-            case RANGE,
-                    SELECT,
-                    CANCEL,
-                    LEASE_KEEP_ALIVE,
-                    LEASE_TIME_TO_LIVE,
-                    LEASE_LEASES,
-                    WATCH_CREATE,
-                    SELECT_WATCH,
-                    WATCH_CANCEL,
-                    WATCH_PROGRESS,
-                    AUTH_READ,
-                    AUTHENTICATE,
-                    ACCESS_CHECK,
-                    MEMBER_LIST,
-                    MEMBER_CHANGE,
-                    MOVE_LEADER,
-                    STATUS,
-                    METRICS,
-                    DIAGNOSTICS,
-                    LINEAGE,
-                    SNAPSHOT,
-                    HASH_KV,
-                    DEFRAGMENT,
-                    INDEX_LIST -> throw new IllegalStateException(type + " is not a command of the log");
+            default -> throw new IllegalStateException(type + " is not a command of the log");
         }
     }
 

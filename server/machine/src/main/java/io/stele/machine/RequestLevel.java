@@ -2,6 +2,7 @@ package io.stele.machine;
 
 import io.stele.machine.request.Effect;
 import io.stele.machine.request.RequestType;
+import io.stele.machine.request.RouteRule;
 import io.stele.protocol.codec.AuthChange;
 import io.stele.protocol.codec.AuthChangeRequestDecoder;
 import io.stele.protocol.codec.MemberChangeRequestDecoder;
@@ -19,13 +20,14 @@ public final class RequestLevel {
     private RequestLevel() {}
 
     public static int of(RequestType type, DirectBuffer request, int offset, int length) {
-        int ofOperation = type == RequestType.MEMBER_CHANGE ? ofMemberOperation(request, offset) : FeatureLevel.BASE;
+        boolean changesMembers = type.routeRule() == RouteRule.RECONFIGURE;
+        int ofOperation = changesMembers ? ofMemberOperation(request, offset) : FeatureLevel.BASE;
         if (ofOperation > FeatureLevel.BASE) {
             return ofOperation;
         }
         boolean isNewer = (length > BASE_LENGTH_MAX && type.effect() != Effect.NONE)
-                || (type == RequestType.AUTH_CHANGE && enablesAuth(request, offset))
-                || (type == RequestType.MEMBER_CHANGE && setsNewerPeerUrl(request, offset));
+                || (type.effect() == Effect.CHANGES_AUTH && enablesAuth(request, offset))
+                || (changesMembers && setsNewerPeerUrl(request, offset));
         return Math.max(type.featureLevel(), isNewer ? FeatureLevel.AUTH : FeatureLevel.BASE);
     }
 

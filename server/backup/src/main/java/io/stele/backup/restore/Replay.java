@@ -13,6 +13,7 @@ import io.stele.machine.StateMachine;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.request.RequestType;
+import io.stele.machine.request.Trait;
 import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.protocol.snapshot.SnapshotReader;
 import io.stele.storage.page.PageStore;
@@ -176,11 +177,7 @@ public final class Replay implements RestoreSource {
             return false;
         }
         RequestType type = RequestType.of(entry.buffer(), entry.offset());
-        return type == null
-                || switch (type) {
-                    case PUT, DELETE_RANGE, TXN, LEASE_REVOKE, LEASE_EXPIRE, REVISION_JUMP, FOLLOW -> true;
-                    default -> false;
-                };
+        return type == null || type.has(Trait.TAKES_REVISION);
     }
 
     private void apply(SegmentReader entry) {

@@ -1,5 +1,6 @@
 package io.stele.machine.request;
 
+import io.stele.protocol.MessageTable;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.codec.AccessCheckRequestDecoder;
 import io.stele.protocol.codec.AlarmRequestDecoder;
@@ -52,456 +53,290 @@ import io.stele.protocol.codec.WatchProgressRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * The request table: one row for each request type, whichever protocol carried it. No row or column has a default. A
- * request in the schema without a row fails a test, and a row that {@code Handlers} or {@code StateMachine} does not
- * list fails the build.
+ * The request table: one row for each request type, whichever protocol carried it. A row has the message's template,
+ * its feature level, the checks that admit it, how it is executed, and its {@link Trait}s. Code asks these columns, and
+ * names a type only to decode or to execute that message. No column has a default.
  *
- * <p>A new request needs:
+ * <p>A new request that the Java client offers needs:
  *
  * <ol>
- *   <li>Its messages in {@code client-messages.xml}.
+ *   <li>Its request and its reply in {@code client-messages.xml}.
  *   <li>A row. A test fails without one, or if the quota cost contradicts the effect.
- *   <li>A case in both {@code Handlers.execute} and {@code Commands.execute}, or the build fails. A write runs in the
- *       state machine and anything else in {@code Handlers}; a read of replicated state also needs a case in {@code
- *       Reads.read}.
- *   <li>A call in each front end and client that offers it.
+ *   <li>A case that executes it and encodes the reply: in {@code Commands.execute} for a write, and otherwise in {@code
+ *       Handlers.execute}. A read of the replicated state also has a case in {@code Reads.read}. A test fails if a
+ *       client's request has no case.
+ *   <li>A method in each of {@code RequestEncoder}, {@code ReplyReader} and the client's API.
+ *   <li>A case in {@code PermissionMatrixTest}, which fails without one.
  * </ol>
  */
 public enum RequestType {
     PUT(
             PutRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.PROPOSE,
-            Availability.VOTERS,
-            Validator.OPERATION,
-            Permission.KEYS,
-            Effect.ADDS,
-            QuotaCost.KEY_VALUE),
+            new Checks(Availability.VOTERS, Validator.OPERATION, Permission.KEYS, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.ADDS, QuotaCost.KEY_VALUE),
+            Trait.TAKES_REVISION),
     RANGE(
             RangeRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.BY_RANGE_FLAGS,
-            Availability.STALE_READS,
-            Validator.OPERATION,
-            Permission.KEYS,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.STALE_READS, Validator.OPERATION, Permission.KEYS, AuditRule.DENIALS),
+            new Execution(RouteRule.BY_RANGE_FLAGS, WaitQueue.READS, Effect.NONE, QuotaCost.NONE),
+            Trait.RATED_AS_READ,
+            Trait.INDEXED,
+            Trait.SERVED_TO_MIRROR),
     DELETE_RANGE(
             DeleteRangeRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.PROPOSE,
-            Availability.VOTERS,
-            Validator.OPERATION,
-            Permission.KEYS,
-            Effect.DELETES_RANGE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.OPERATION, Permission.KEYS, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.DELETES_RANGE, QuotaCost.NONE),
+            Trait.TAKES_REVISION),
     TXN(
             TxnRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.BY_TXN_OPERATIONS,
-            Availability.VOTERS,
-            Validator.TXN,
-            Permission.KEYS,
-            Effect.BY_OPERATIONS,
-            QuotaCost.BY_OPERATIONS),
+            new Checks(Availability.VOTERS, Validator.TXN, Permission.KEYS, AuditRule.DENIALS),
+            new Execution(RouteRule.BY_TXN_OPERATIONS, WaitQueue.WRITES, Effect.BY_OPERATIONS, QuotaCost.BY_OPERATIONS),
+            Trait.RATED_AS_READ,
+            Trait.INDEXED,
+            Trait.TAKES_REVISION),
     COMPACT(
             CompactRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.PROPOSE,
-            Availability.VOTERS,
-            Validator.LENGTH_ONLY,
-            Permission.ROOT,
-            Effect.COMPACTS,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.LENGTH_ONLY, Permission.ROOT, AuditRule.ADMIN),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.COMPACTS, QuotaCost.NONE)),
     CANCEL(
             CancelRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.ALWAYS,
-            Validator.NONE,
-            Permission.PUBLIC,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.ALWAYS, Validator.NONE, Permission.PUBLIC, AuditRule.DENIALS),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     OPEN_SESSION(
             OpenSessionRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.PROPOSE,
-            Availability.VOTERS,
-            Validator.LENGTH_ONLY,
-            Permission.USER,
-            Effect.SMALL_RECORD,
-            QuotaCost.EXEMPT),
+            new Checks(Availability.VOTERS, Validator.LENGTH_ONLY, Permission.USER, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.SMALL_RECORD, QuotaCost.EXEMPT)),
     CLOSE_SESSION(
             CloseSessionRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.PROPOSE,
-            Availability.VOTERS,
-            Validator.LENGTH_ONLY,
-            Permission.USER,
-            Effect.BOOKKEEPING,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.LENGTH_ONLY, Permission.USER, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.BOOKKEEPING, QuotaCost.NONE)),
     LEASE_GRANT(
             LeaseGrantRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.PROPOSE,
-            Availability.VOTERS,
-            Validator.LEASE_GRANT,
-            Permission.USER,
-            Effect.ADDS,
-            QuotaCost.LEASE),
+            new Checks(Availability.VOTERS, Validator.LEASE_GRANT, Permission.USER, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.ADDS, QuotaCost.LEASE)),
     LEASE_REVOKE(
             LeaseRevokeRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.PROPOSE,
-            Availability.VOTERS,
-            Validator.LENGTH_ONLY,
-            Permission.LEASE_REVOKE,
-            Effect.REVOKES_LEASE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.LENGTH_ONLY, Permission.LEASE_REVOKE, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.REVOKES_LEASE, QuotaCost.NONE),
+            Trait.TAKES_REVISION),
     LEASE_KEEP_ALIVE(
             LeaseKeepAliveRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LEADER_READ_INDEX,
-            Availability.VOTERS,
-            Validator.NONE,
-            Permission.LEASE_KEEP_ALIVE,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.NONE, Permission.LEASE_KEEP_ALIVE, AuditRule.DENIALS),
+            new Execution(RouteRule.LEADER_READ_INDEX, WaitQueue.KEEP_ALIVES, Effect.NONE, QuotaCost.NONE)),
     LEASE_TIME_TO_LIVE(
             LeaseTimeToLiveRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LEADER_READ_INDEX,
-            Availability.VOTERS,
-            Validator.NONE,
-            Permission.LEASE_TIME_TO_LIVE,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.NONE, Permission.LEASE_TIME_TO_LIVE, AuditRule.DENIALS),
+            new Execution(RouteRule.LEADER_READ_INDEX, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     /** The scan itself requires read permission for the keys of each lease, slice by slice. */
     LEASE_LEASES(
             LeaseLeasesRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.VOTERS,
-            Validator.LENGTH_ONLY,
-            Permission.USER,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.LENGTH_ONLY, Permission.USER, AuditRule.DENIALS),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE),
+            Trait.RATED_AS_READ,
+            Trait.SERVED_TO_MIRROR),
     LEASE_EXPIRE(
             LeaseExpireRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.PROPOSE,
-            Availability.INTERNAL,
-            Validator.NONE,
-            Permission.INTERNAL,
-            Effect.EXPIRES_LEASE,
-            QuotaCost.NONE),
+            new Checks(Availability.INTERNAL, Validator.NONE, Permission.INTERNAL, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.EXPIRES_LEASE, QuotaCost.NONE),
+            Trait.TAKES_REVISION),
     LEASE_CHECKPOINT(
             LeaseCheckpointRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.PROPOSE,
-            Availability.INTERNAL,
-            Validator.NONE,
-            Permission.INTERNAL,
-            Effect.BOOKKEEPING,
-            QuotaCost.NONE),
+            new Checks(Availability.INTERNAL, Validator.NONE, Permission.INTERNAL, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.BOOKKEEPING, QuotaCost.NONE)),
     WATCH_CREATE(
             WatchCreateRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.VOTERS,
-            Validator.NONE,
-            Permission.WATCH,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.NONE, Permission.WATCH, AuditRule.DENIALS),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE),
+            Trait.SERVED_TO_MIRROR),
     WATCH_CANCEL(
             WatchCancelRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.VOTERS,
-            Validator.NONE,
-            Permission.PUBLIC,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.NONE, Permission.PUBLIC, AuditRule.DENIALS),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     WATCH_PROGRESS(
             WatchProgressRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.VOTERS,
-            Validator.NONE,
-            Permission.PUBLIC,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.NONE, Permission.PUBLIC, AuditRule.DENIALS),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     AUTH_CHANGE(
             AuthChangeRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.PROPOSE,
-            Availability.VOTERS,
-            Validator.AUTH_CHANGE,
-            Permission.ROOT,
-            Effect.CHANGES_AUTH,
-            QuotaCost.EXEMPT),
+            new Checks(Availability.VOTERS, Validator.AUTH_CHANGE, Permission.ROOT, AuditRule.ADMIN),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.CHANGES_AUTH, QuotaCost.EXEMPT)),
     AUTH_READ(
             AuthReadRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.READ_INDEX,
-            Availability.VOTERS,
-            Validator.LENGTH_ONLY,
-            Permission.AUTH_READ,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.LENGTH_ONLY, Permission.AUTH_READ, AuditRule.DENIALS),
+            new Execution(RouteRule.READ_INDEX, WaitQueue.READS, Effect.NONE, QuotaCost.NONE),
+            Trait.PROPOSED_IN_ETCD),
     MEMBER_LIST(
             MemberListRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.BY_MEMBER_LIST_FLAG,
-            Availability.DISCOVERY,
-            Validator.NONE,
-            Permission.USER_OR_MONITOR,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.DISCOVERY, Validator.NONE, Permission.USER_OR_MONITOR, AuditRule.DENIALS),
+            new Execution(RouteRule.BY_MEMBER_LIST_FLAG, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     MEMBER_CHANGE(
             MemberChangeRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.RECONFIGURE,
-            Availability.REPAIR,
-            Validator.NONE,
-            Permission.ROOT,
-            Effect.NONE,
-            QuotaCost.EXEMPT),
+            new Checks(Availability.REPAIR, Validator.NONE, Permission.ROOT, AuditRule.ADMIN),
+            new Execution(RouteRule.RECONFIGURE, WaitQueue.READS, Effect.NONE, QuotaCost.EXEMPT)),
     MOVE_LEADER(
             MoveLeaderRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.REPAIR,
-            Validator.NONE,
-            Permission.ROOT,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.REPAIR, Validator.NONE, Permission.ROOT, AuditRule.ADMIN),
+            new Execution(RouteRule.LOCAL, WaitQueue.LEADER_TRANSFERS, Effect.NONE, QuotaCost.NONE)),
     ALARM(
             AlarmRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.BY_ALARM_ACTION,
-            Availability.REPAIR,
-            Validator.ALARM,
-            Permission.ALARM,
-            Effect.SMALL_RECORD,
-            QuotaCost.EXEMPT),
+            new Checks(Availability.REPAIR, Validator.ALARM, Permission.ALARM, AuditRule.IF_PROPOSED),
+            new Execution(RouteRule.BY_ALARM_ACTION, WaitQueue.WRITES, Effect.SMALL_RECORD, QuotaCost.EXEMPT),
+            Trait.PROPOSED_IN_ETCD),
     STATUS(
             StatusRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.ALWAYS_ON_ANY_PORT,
-            Validator.NONE,
-            Permission.USER_OR_MONITOR,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.ALWAYS_ON_ANY_PORT, Validator.NONE, Permission.USER_OR_MONITOR, AuditRule.DENIALS),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     METRICS(
             MetricsRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.ALWAYS,
-            Validator.NONE,
-            Permission.PUBLIC,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.ALWAYS, Validator.NONE, Permission.PUBLIC, AuditRule.DENIALS),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE),
+            Trait.REPORTS_USAGE),
     SNAPSHOT(
             SnapshotRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.MEMBERS,
-            Validator.NONE,
-            Permission.ROOT,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.MEMBERS, Validator.NONE, Permission.ROOT, AuditRule.ADMIN),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     HASH_KV(
             HashKvRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.VOTERS,
-            Validator.NONE,
-            Permission.ROOT,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.NONE, Permission.ROOT, AuditRule.ADMIN),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     DEFRAGMENT(
             DefragmentRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.VOTERS,
-            Validator.NONE,
-            Permission.ROOT,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.NONE, Permission.ROOT, AuditRule.ADMIN),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     DOWNGRADE(
             DowngradeRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.BY_DOWNGRADE_ACTION,
-            Availability.VOTERS,
-            Validator.DOWNGRADE,
-            Permission.ROOT,
-            Effect.SMALL_RECORD,
-            QuotaCost.EXEMPT),
+            new Checks(Availability.VOTERS, Validator.DOWNGRADE, Permission.ROOT, AuditRule.ADMIN),
+            new Execution(RouteRule.BY_DOWNGRADE_ACTION, WaitQueue.WRITES, Effect.SMALL_RECORD, QuotaCost.EXEMPT)),
     AUTHENTICATE(
             AuthenticateRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.READ_INDEX,
-            Availability.REPAIR,
-            Validator.LOGIN,
-            Permission.PUBLIC,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.REPAIR, Validator.LOGIN, Permission.PUBLIC, AuditRule.LOGIN),
+            new Execution(RouteRule.READ_INDEX, WaitQueue.LOGINS, Effect.NONE, QuotaCost.NONE)),
     ACCESS_CHECK(
             AccessCheckRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.MEMBERS,
-            Validator.LENGTH_ONLY,
-            Permission.ACCESS_CHECK,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.MEMBERS, Validator.LENGTH_ONLY, Permission.ACCESS_CHECK, AuditRule.DENIALS),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     TOKEN(
             TokenRequestDecoder.TEMPLATE_ID,
             2,
-            RouteRule.PROPOSE,
-            Availability.INTERNAL_REPAIR,
-            Validator.NONE,
-            Permission.INTERNAL,
-            Effect.SMALL_RECORD,
-            QuotaCost.EXEMPT),
+            new Checks(Availability.INTERNAL_REPAIR, Validator.NONE, Permission.INTERNAL, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.SMALL_RECORD, QuotaCost.EXEMPT),
+            Trait.FROM_FOLLOWERS),
     FEATURE_LEVEL(
             FeatureLevelRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.PROPOSE,
-            Availability.INTERNAL,
-            Validator.NONE,
-            Permission.INTERNAL,
-            Effect.BOOKKEEPING,
-            QuotaCost.NONE),
+            new Checks(Availability.INTERNAL, Validator.NONE, Permission.INTERNAL, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.BOOKKEEPING, QuotaCost.NONE)),
     STOP_QUEUE(
             StopQueueRequestDecoder.TEMPLATE_ID,
             4,
-            RouteRule.PROPOSE,
-            Availability.INTERNAL_REPAIR,
-            Validator.NONE,
-            Permission.INTERNAL,
-            Effect.BOOKKEEPING,
-            QuotaCost.NONE),
+            new Checks(Availability.INTERNAL_REPAIR, Validator.NONE, Permission.INTERNAL, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.BOOKKEEPING, QuotaCost.NONE),
+            Trait.FROM_FOLLOWERS),
     DISK_SIZE(
             DiskSizeRequestDecoder.TEMPLATE_ID,
             8,
-            RouteRule.PROPOSE,
-            Availability.INTERNAL_REPAIR,
-            Validator.NONE,
-            Permission.INTERNAL,
-            Effect.BOOKKEEPING,
-            QuotaCost.NONE),
+            new Checks(Availability.INTERNAL_REPAIR, Validator.NONE, Permission.INTERNAL, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.BOOKKEEPING, QuotaCost.NONE),
+            Trait.FROM_FOLLOWERS),
     /** Counts as bookkeeping, so that no alarm refuses it. */
     REVISION_JUMP(
             RevisionJumpRequestDecoder.TEMPLATE_ID,
             5,
-            RouteRule.PROPOSE,
-            Availability.INTERNAL,
-            Validator.NONE,
-            Permission.INTERNAL,
-            Effect.BOOKKEEPING,
-            QuotaCost.NONE),
+            new Checks(Availability.INTERNAL, Validator.NONE, Permission.INTERNAL, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.BOOKKEEPING, QuotaCost.NONE),
+            Trait.TAKES_REVISION),
     SESSION_EXPIRE(
             SessionExpireRequestDecoder.TEMPLATE_ID,
             6,
-            RouteRule.PROPOSE,
-            Availability.INTERNAL,
-            Validator.NONE,
-            Permission.INTERNAL,
-            Effect.BOOKKEEPING,
-            QuotaCost.NONE),
+            new Checks(Availability.INTERNAL, Validator.NONE, Permission.INTERNAL, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.BOOKKEEPING, QuotaCost.NONE)),
     INDEX_CREATE(
             IndexCreateRequestDecoder.TEMPLATE_ID,
             2,
-            RouteRule.PROPOSE,
-            Availability.VOTERS,
-            Validator.INDEX_CREATE,
-            Permission.ROOT,
-            Effect.ADDS,
-            QuotaCost.INDEX),
+            new Checks(Availability.VOTERS, Validator.INDEX_CREATE, Permission.ROOT, AuditRule.ADMIN),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.ADDS, QuotaCost.INDEX)),
     INDEX_DROP(
             IndexDropRequestDecoder.TEMPLATE_ID,
             2,
-            RouteRule.PROPOSE,
-            Availability.VOTERS,
-            Validator.LENGTH_ONLY,
-            Permission.ROOT,
-            Effect.DROPS_INDEX,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.LENGTH_ONLY, Permission.ROOT, AuditRule.ADMIN),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.DROPS_INDEX, QuotaCost.NONE)),
+    /** Not audited, because clients poll for the progress of a build. */
     INDEX_LIST(
             IndexListRequestDecoder.TEMPLATE_ID,
             2,
-            RouteRule.READ_INDEX,
-            Availability.VOTERS,
-            Validator.LENGTH_ONLY,
-            Permission.ROOT,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.LENGTH_ONLY, Permission.ROOT, AuditRule.DENIALS),
+            new Execution(RouteRule.READ_INDEX, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     INDEX_BUILD(
             IndexBuildRequestDecoder.TEMPLATE_ID,
             2,
-            RouteRule.PROPOSE,
-            Availability.INTERNAL,
-            Validator.NONE,
-            Permission.INTERNAL,
-            Effect.ADDS,
-            QuotaCost.INDEX),
+            new Checks(Availability.INTERNAL, Validator.NONE, Permission.INTERNAL, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.ADDS, QuotaCost.INDEX)),
     INDEX_PURGE(
             IndexPurgeRequestDecoder.TEMPLATE_ID,
             2,
-            RouteRule.PROPOSE,
-            Availability.INTERNAL,
-            Validator.NONE,
-            Permission.INTERNAL,
-            Effect.PURGES_INDEX,
-            QuotaCost.NONE),
+            new Checks(Availability.INTERNAL, Validator.NONE, Permission.INTERNAL, AuditRule.DENIALS),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.PURGES_INDEX, QuotaCost.NONE)),
     SELECT(
             SelectRequestDecoder.TEMPLATE_ID,
             2,
-            RouteRule.BY_SELECT_FLAGS,
-            Availability.STALE_READS,
-            Validator.SELECT,
-            Permission.KEYS,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.STALE_READS, Validator.SELECT, Permission.KEYS, AuditRule.DENIALS),
+            new Execution(RouteRule.BY_SELECT_FLAGS, WaitQueue.READS, Effect.NONE, QuotaCost.NONE),
+            Trait.RATED_AS_READ),
     SELECT_WATCH(
             SelectWatchRequestDecoder.TEMPLATE_ID,
             2,
-            RouteRule.LOCAL,
-            Availability.VOTERS,
-            Validator.NONE,
-            Permission.WATCH,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.VOTERS, Validator.NONE, Permission.WATCH, AuditRule.DENIALS),
+            new Execution(RouteRule.BY_LABEL_INDEX, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     FOLLOW(
             FollowRequestDecoder.TEMPLATE_ID,
             7,
-            RouteRule.PROPOSE,
-            Availability.VOTERS,
-            Validator.FOLLOW,
-            Permission.ROOT,
-            Effect.ADDS,
-            QuotaCost.KEY_VALUE),
+            new Checks(Availability.VOTERS, Validator.FOLLOW, Permission.ROOT, AuditRule.BY_FOLLOW_ACTION),
+            new Execution(RouteRule.PROPOSE, WaitQueue.WRITES, Effect.ADDS, QuotaCost.KEY_VALUE),
+            Trait.TAKES_REVISION),
     LINEAGE(
             LineageRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.PEERS,
-            Validator.NONE,
-            Permission.USER_OR_MONITOR,
-            Effect.NONE,
-            QuotaCost.NONE),
+            new Checks(Availability.PEERS, Validator.NONE, Permission.USER_OR_MONITOR, AuditRule.DENIALS),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
+    /** Not audited, because the status page polls for it. */
     DIAGNOSTICS(
             DiagnosticsRequestDecoder.TEMPLATE_ID,
             1,
-            RouteRule.LOCAL,
-            Availability.ALWAYS,
-            Validator.NONE,
-            Permission.ROOT,
-            Effect.NONE,
-            QuotaCost.NONE);
+            new Checks(Availability.ALWAYS, Validator.NONE, Permission.ROOT, AuditRule.DENIALS),
+            new Execution(RouteRule.LOCAL, WaitQueue.READS, Effect.NONE, QuotaCost.NONE),
+            Trait.REPORTS_USAGE);
 
     /** Template IDs from 100 on are replies. */
     private static final RequestType[] BY_TEMPLATE = new RequestType[100];
@@ -512,32 +347,44 @@ public enum RequestType {
         }
     }
 
+    /** The columns that decide whether a request is accepted, and whether that is recorded. */
+    private record Checks(Availability availability, Validator validator, Permission permission, AuditRule auditRule) {}
+
+    /** The columns that decide where an accepted request waits and runs, and what it may change. */
+    private record Execution(RouteRule routeRule, WaitQueue queue, Effect effect, QuotaCost quotaCost) {}
+
     private final int templateId;
     private final int featureLevel;
-    private final RouteRule routeRule;
     private final Availability availability;
     private final Validator validator;
     private final Permission permission;
+    private final AuditRule auditRule;
+    private final RouteRule routeRule;
+    private final WaitQueue queue;
     private final Effect effect;
     private final QuotaCost quotaCost;
+    private final boolean isAnswered;
 
-    RequestType(
-            int templateId,
-            int featureLevel,
-            RouteRule routeRule,
-            Availability availability,
-            Validator validator,
-            Permission permission,
-            Effect effect,
-            QuotaCost quotaCost) {
+    /** A bit for each trait. */
+    private final int traits;
+
+    RequestType(int templateId, int featureLevel, Checks checks, Execution execution, Trait... traits) {
         this.templateId = templateId;
         this.featureLevel = featureLevel;
-        this.routeRule = routeRule;
-        this.availability = availability;
-        this.validator = validator;
-        this.permission = permission;
-        this.effect = effect;
-        this.quotaCost = quotaCost;
+        availability = checks.availability;
+        validator = checks.validator;
+        permission = checks.permission;
+        auditRule = checks.auditRule;
+        routeRule = execution.routeRule;
+        queue = execution.queue;
+        effect = execution.effect;
+        quotaCost = execution.quotaCost;
+        isAnswered = MessageTable.kind(templateId) != MessageTable.Kind.ONE_WAY;
+        int bits = 0;
+        for (Trait trait : traits) {
+            bits |= trait.bit();
+        }
+        this.traits = bits;
     }
 
     public int templateId() {
@@ -571,6 +418,23 @@ public enum RequestType {
 
     public QuotaCost quotaCost() {
         return quotaCost;
+    }
+
+    public AuditRule auditRule() {
+        return auditRule;
+    }
+
+    public WaitQueue queue() {
+        return queue;
+    }
+
+    /** False if the schema gives the request no reply of its own. */
+    public boolean isAnswered() {
+        return isAnswered;
+    }
+
+    public boolean has(Trait trait) {
+        return (traits & trait.bit()) != 0;
     }
 
     /** The row of a template, or null if it has none. */

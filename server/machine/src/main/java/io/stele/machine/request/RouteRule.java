@@ -13,6 +13,8 @@ public enum RouteRule {
     BY_SELECT_FLAGS,
     /** Read-only transactions are routed like their strictest range; all others are proposed. */
     BY_TXN_OPERATIONS,
+    /** Local, but after a read index if this member has no label index for it: one may have just been created. */
+    BY_LABEL_INDEX,
     /** After a read index if linearizable, otherwise local. */
     BY_MEMBER_LIST_FLAG,
     /** Listing alarms is a linearizable read; activating and disarming are proposed. */

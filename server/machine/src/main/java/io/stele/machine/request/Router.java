@@ -11,7 +11,7 @@ import io.stele.protocol.codec.SelectRequestDecoder;
 import io.stele.protocol.codec.TxnRequestDecoder;
 import org.agrona.DirectBuffer;
 
-/** Evaluates {@link RouteRule}s. Reusable on one thread; allocates nothing. */
+/** Evaluates {@link RouteRule}s as far as they need no state. Reusable on one thread; allocates nothing. */
 public final class Router {
     private final MessageSequence sequence = new MessageSequence();
     private final RangeRequestDecoder range = new RangeRequestDecoder();
@@ -23,7 +23,7 @@ public final class Router {
 
     public Route route(RequestType type, DirectBuffer request, int offset, int length) {
         return switch (type.routeRule()) {
-            case LOCAL -> Route.LOCAL;
+            case LOCAL, BY_LABEL_INDEX -> Route.LOCAL;
             case READ_INDEX -> Route.READ_INDEX;
             case LEADER_READ_INDEX -> Route.LEADER_READ_INDEX;
             case PROPOSE -> Route.PROPOSE;

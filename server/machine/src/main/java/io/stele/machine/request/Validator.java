@@ -7,6 +7,7 @@ public enum Validator {
     NONE,
     /** A put, range or delete. */
     OPERATION,
+    /** The only costly check. It reads no state, so a request that has waited need not repeat it. */
     TXN,
     LEASE_GRANT,
     AUTH_CHANGE,

@@ -3,7 +3,6 @@ package io.stele.node.auth;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.auth.Principal;
 import io.stele.machine.request.Permission;
-import io.stele.machine.request.RequestType;
 import io.stele.machine.request.Route;
 import io.stele.machine.request.Router;
 import io.stele.node.agent.CycleTime;
@@ -190,7 +189,7 @@ public final class AccessControl implements AutoCloseable {
 
     private boolean admitCaller(Envelope request, long nowNs) {
         Caller caller = request.caller();
-        if (parked.has(caller) && request.type() != RequestType.LEASE_KEEP_ALIVE) {
+        if (parked.has(caller) && request.type().queue().keepsOrder()) {
             return park(request, Wait.NOTHING);
         }
         if (request.type().permission() == Permission.PUBLIC) {

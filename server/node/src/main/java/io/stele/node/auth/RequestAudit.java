@@ -1,6 +1,6 @@
 package io.stele.node.auth;
 
-import io.stele.machine.request.Permission;
+import io.stele.machine.request.AuditRule;
 import io.stele.machine.request.RequestType;
 import io.stele.machine.request.Route;
 import io.stele.machine.request.Router;
@@ -32,7 +32,7 @@ final class RequestAudit implements AutoCloseable {
         if (request.type() == null || request.caller().isProbe()) {
             return;
         }
-        boolean isLogin = request.type() == RequestType.AUTHENTICATE;
+        boolean isLogin = request.type().auditRule() == AuditRule.LOGIN;
         if (!isLogin && !isAdministrative(request)) {
             request.listener(onlyDenial);
             return;
@@ -51,23 +51,23 @@ final class RequestAudit implements AutoCloseable {
         log.close();
     }
 
-    /** The status page polls for diagnostics and clients poll for index progress, which changes nothing. */
     boolean isAdministrative(Envelope request) {
         RequestType type = request.type();
         if (type == null) {
             return false;
         }
-        if (type == RequestType.FOLLOW) { // most of them copy writes of keys, which have no line either
-            FollowAction action = new FollowRequestDecoder()
-                    .wrapAndApplyHeader(request.buffer(), request.offset(), new MessageHeaderDecoder())
-                    .action();
-            return action == FollowAction.ACCESS || action == FollowAction.SERVE;
-        }
-        return type.permission() == Permission.ALARM
-                ? router.route(type, request.buffer(), request.offset(), request.length()) == Route.PROPOSE
-                : type.permission() == Permission.ROOT
-                        && type != RequestType.DIAGNOSTICS
-                        && type != RequestType.INDEX_LIST;
+        return switch (type.auditRule()) {
+            case DENIALS, LOGIN -> false;
+            case ADMIN -> true;
+            case IF_PROPOSED ->
+                router.route(type, request.buffer(), request.offset(), request.length()) == Route.PROPOSE;
+            case BY_FOLLOW_ACTION -> {
+                FollowAction action = new FollowRequestDecoder()
+                        .wrapAndApplyHeader(request.buffer(), request.offset(), new MessageHeaderDecoder())
+                        .action();
+                yield action == FollowAction.ACCESS || action == FollowAction.SERVE;
+            }
+        };
     }
 
     private void recordDenial(Envelope request, ErrorCode outcome, DirectBuffer reply, int offset) {

@@ -46,9 +46,7 @@ public final class RequestTraces {
     }
 
     void onArrival(Envelope request) {
-        if (request.origin() == Origin.PEER_PORT
-                || request.caller().isProbe()
-                || request.type() == RequestType.CANCEL) {
+        if (request.origin() == Origin.PEER_PORT || request.caller().isProbe() || request.isOneWay()) {
             return;
         }
         TraceParent parent = request.parentSpan();

@@ -1,6 +1,7 @@
 package io.stele.node.lease;
 
 import io.stele.consensus.log.Entry;
+import io.stele.machine.request.Effect;
 import io.stele.machine.request.RequestType;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.protocol.codec.LeaseRevokeRequestDecoder;
@@ -53,12 +54,13 @@ final class LeaseEndings {
             return;
         }
         RequestType type = RequestType.of(entry.buffer(), entry.offset());
-        if (type == RequestType.LEASE_REVOKE) {
+        Effect effect = type == null ? Effect.NONE : type.effect();
+        if (effect == Effect.REVOKES_LEASE) {
             revocations.put(
                     revoke.wrapAndApplyHeader(entry.buffer(), entry.offset(), header)
                             .leaseId(),
                     logIndex);
-        } else if (type == RequestType.AUTH_CHANGE) {
+        } else if (effect == Effect.CHANGES_AUTH) {
             authChangeIndex = logIndex;
         }
     }

@@ -3,6 +3,7 @@ package io.stele.node.log;
 import io.stele.machine.StateMachine;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.request.Effect;
 import io.stele.machine.request.RequestType;
 import io.stele.protocol.codec.FollowAction;
 import io.stele.protocol.codec.FollowRequestDecoder;
@@ -29,17 +30,22 @@ enum EntryEffect {
             return NONE;
         }
         RequestType type = RequestType.of(entry.buffer(), entry.offset());
-        if (type == RequestType.TOKEN) {
-            TokenRequestDecoder token = new TokenRequestDecoder()
-                    .wrapAndApplyHeader(entry.buffer(), entry.offset(), new MessageHeaderDecoder());
-            return token.action() == TokenAction.EXPIRE ? TOKEN_EXPIRY : NONE;
+        if (type == null) {
+            return NONE;
         }
-        if (type == RequestType.FOLLOW) {
-            FollowRequestDecoder follow = new FollowRequestDecoder()
-                    .wrapAndApplyHeader(entry.buffer(), entry.offset(), new MessageHeaderDecoder());
-            return follow.action() == FollowAction.ACCESS ? ACCESS : NONE;
-        }
-        return type == RequestType.AUTH_CHANGE ? ACCESS : NONE;
+        return switch (type) {
+            case TOKEN -> {
+                TokenRequestDecoder token = new TokenRequestDecoder()
+                        .wrapAndApplyHeader(entry.buffer(), entry.offset(), new MessageHeaderDecoder());
+                yield token.action() == TokenAction.EXPIRE ? TOKEN_EXPIRY : NONE;
+            }
+            case FOLLOW -> {
+                FollowRequestDecoder follow = new FollowRequestDecoder()
+                        .wrapAndApplyHeader(entry.buffer(), entry.offset(), new MessageHeaderDecoder());
+                yield follow.action() == FollowAction.ACCESS ? ACCESS : NONE;
+            }
+            default -> type.effect() == Effect.CHANGES_AUTH ? ACCESS : NONE;
+        };
     }
 
     boolean mayRestrictAccess() {

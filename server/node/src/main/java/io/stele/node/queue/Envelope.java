@@ -230,6 +230,11 @@ public final class Envelope {
         return type;
     }
 
+    /** Whether it gets no reply of its own, not even an error. */
+    public boolean isOneWay() {
+        return type != null && !type.isAnswered();
+    }
+
     public Origin origin() {
         return origin;
     }

@@ -1,7 +1,7 @@
 package io.stele.node.queue;
 
-import io.stele.machine.request.Route;
 import io.stele.machine.request.Router;
+import io.stele.machine.request.Trait;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.MemberChangeRequestDecoder;
 import io.stele.protocol.codec.MemberOperation;
@@ -19,16 +19,12 @@ public final class LeaderlessErrors {
     public ApiError errorFor(Envelope request) {
         // etcd's Go client sends a request again after this error. Native clients know only the timeout.
         ApiError notProposed = responder.isLocal(request.connectionId()) ? ApiError.NOT_PROPOSED : ApiError.TIMEOUT;
-        return switch (request.type()) {
-            case LEASE_KEEP_ALIVE, LEASE_TIME_TO_LIVE -> ApiError.NO_LEADER;
-            case MEMBER_CHANGE -> ofMemberChange(request);
-            case AUTH_READ, ALARM -> notProposed; // etcd reads these through its log
-            default -> isWrite(request) ? notProposed : ApiError.TIMEOUT;
+        return switch (router.route(request.type(), request.buffer(), request.offset(), request.length())) {
+            case LEADER_READ_INDEX -> ApiError.NO_LEADER;
+            case RECONFIGURE -> ofMemberChange(request);
+            case PROPOSE -> notProposed;
+            case LOCAL, READ_INDEX -> request.type().has(Trait.PROPOSED_IN_ETCD) ? notProposed : ApiError.TIMEOUT;
         };
-    }
-
-    private boolean isWrite(Envelope request) {
-        return router.route(request.type(), request.buffer(), request.offset(), request.length()) == Route.PROPOSE;
     }
 
     private static ApiError ofMemberChange(Envelope request) {

@@ -2,7 +2,6 @@ package io.stele.node.queue;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.kv.ReplyEncoder;
-import io.stele.machine.request.Effect;
 import io.stele.machine.request.RequestType;
 import io.stele.node.state.StateView;
 import io.stele.protocol.ApiError;
@@ -136,8 +135,10 @@ public final class Responder {
     }
 
     private void onRefusedByApply(RequestType type) {
-        if (type == RequestType.OPEN_SESSION || type == RequestType.TOKEN) {
-            limits.onReached(type == RequestType.TOKEN ? Limit.TOKENS : Limit.SESSIONS);
+        if (type == RequestType.OPEN_SESSION) {
+            limits.onReached(Limit.SESSIONS);
+        } else if (type == RequestType.TOKEN) {
+            limits.onReached(Limit.TOKENS);
         }
     }
 
@@ -161,19 +162,13 @@ public final class Responder {
     public void fail(Envelope request, ApiError error) {
         if (error != ApiError.TOO_MANY_REQUESTS) {
             sendFailure(request, error);
-        } else if (request.type() == RequestType.AUTHENTICATE) {
-            refuse(request, Limit.LOGINS);
-        } else if (request.type() == RequestType.MOVE_LEADER) {
-            refuse(request, Limit.LEADER_TRANSFERS);
-        } else if (request.type() == RequestType.LEASE_KEEP_ALIVE) {
-            refuse(request, Limit.KEEP_ALIVES);
         } else {
-            refuse(request, request.type().effect() == Effect.NONE ? Limit.PENDING_READS : Limit.PENDING_WRITES);
+            refuse(request, request.type().queue().limit());
         }
     }
 
     private void sendFailure(Envelope request, ApiError error) {
-        if (request.type() == RequestType.CANCEL) { // a reply would pass for that of its target
+        if (request.isOneWay()) { // a reply to a cancellation would pass for that of its target
             release(request, error.code());
             return;
         }

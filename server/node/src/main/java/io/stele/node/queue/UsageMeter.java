@@ -4,6 +4,7 @@ import io.stele.machine.auth.Principal;
 import io.stele.machine.request.Permission;
 import io.stele.machine.request.RequestType;
 import io.stele.machine.request.RouteRule;
+import io.stele.machine.request.Trait;
 import io.stele.protocol.Limit;
 import io.stele.settings.UserLimits;
 import io.stele.transport.server.port.Caller;
@@ -51,10 +52,7 @@ public final class UsageMeter implements ReplyMeter {
     }
 
     private static boolean isRead(RequestType type) {
-        return type == RequestType.RANGE
-                || type == RequestType.TXN
-                || type == RequestType.SELECT
-                || type == RequestType.LEASE_LEASES;
+        return type.has(Trait.RATED_AS_READ);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.stele.node.queue.Stage;
 import io.stele.protocol.Limit;
 import io.stele.transport.server.limit.MemoryAccount;
 import java.util.EnumMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -70,14 +71,14 @@ public final class WaitingReads {
     }
 
     /** Hands over the oldest read of each need that is met. */
-    public int resume(Predicate<Need> isMet, Consumer<Envelope> to) {
+    public int resume(Predicate<Need> isMet, BiConsumer<Envelope, Need> to) {
         int workCount = 0;
         for (Need need : NEEDS) {
             if (has(need) && isMet.test(need)) {
                 workCount++;
                 resumed = queues.get(need).poll();
                 try {
-                    to.accept(resumed);
+                    to.accept(resumed, need);
                 } finally {
                     resumed = null;
                 }

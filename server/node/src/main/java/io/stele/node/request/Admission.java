@@ -2,9 +2,13 @@ package io.stele.node.request;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.auth.Principal;
+import io.stele.machine.request.Permission;
 import io.stele.machine.request.RequestType;
 import io.stele.machine.request.Route;
+import io.stele.machine.request.RouteRule;
 import io.stele.machine.request.Router;
+import io.stele.machine.request.Trait;
+import io.stele.machine.request.Validator;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Origin;
 import io.stele.node.queue.Responder;
@@ -50,7 +54,7 @@ final class Admission {
             return error;
         }
         error = state.machine().checks().validate(request.buffer(), request.offset(), request.length());
-        if (error == null && request.type() == RequestType.TXN) { // the only costly check, and it reads no state
+        if (error == null && request.type().validator() == Validator.TXN) {
             request.markValidated();
         }
         return error;
@@ -113,9 +117,9 @@ final class Admission {
     }
 
     Route route(Envelope request) {
-        if (request.type() == RequestType.SELECT_WATCH
+        if (request.type().routeRule() == RouteRule.BY_LABEL_INDEX
                 && !state.machine().indexes().covers(request.buffer(), request.offset(), request.length())) {
-            return Route.READ_INDEX; // the index may have been created in an entry that this member has not applied
+            return Route.READ_INDEX;
         }
         return tableRoute(request);
     }
@@ -160,15 +164,13 @@ final class Admission {
 
     /** The reply to any other request would wait behind the missing entries, so its client should move at once. */
     private boolean isServedWhileBehind(Envelope request) {
-        return tableRoute(request) == Route.LOCAL
-                && request.type() != RequestType.WATCH_CREATE
-                && request.type() != RequestType.SELECT_WATCH;
+        return tableRoute(request) == Route.LOCAL && request.type().permission() != Permission.WATCH;
     }
 
     /** Operators and health checks are served, and nothing that concerns keys or leases. */
     private boolean isServedWhileFollowing(Envelope request) {
         RequestType type = request.type();
-        if (type == RequestType.RANGE || type == RequestType.LEASE_LEASES || type == RequestType.WATCH_CREATE) {
+        if (type.has(Trait.SERVED_TO_MIRROR)) {
             return request.caller().isProbe() || copyingConnections.contains(request.connectionId());
         }
         return switch (type.permission()) {

@@ -150,7 +150,7 @@ final class CatchUp {
             return false; // it would describe data that a later entry may protect
         }
         return type.availability().onCorruption() == Availability.OnCorruption.SERVE
-                || (type == RequestType.MEMBER_LIST && request.caller().isProbe());
+                || (type.availability() == Availability.DISCOVERY && request.caller().isProbe());
     }
 
     /** A health check never waits, and a request that needs no leader does not wait for an election. */

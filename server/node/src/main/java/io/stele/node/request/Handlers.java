@@ -1,6 +1,5 @@
 package io.stele.node.request;
 
-import io.stele.machine.request.RequestType;
 import io.stele.node.agent.CycleTime;
 import io.stele.node.auth.AccessControl;
 import io.stele.node.counters.NodeCounters;
@@ -70,7 +69,7 @@ final class Handlers {
         waiting = shared.longReplies.waiting();
     }
 
-    /** Returns the work done, in keys read. The build fails if a request type has no case here. */
+    /** Returns the work done, in keys read. */
     int execute(Envelope request, long nowNs) {
         long connectionId = request.connectionId();
         DirectBuffer buffer = request.buffer();
@@ -105,36 +104,14 @@ final class Handlers {
             case SNAPSHOT -> streamInTurn(request, Need.SNAPSHOT, () -> snapshotRequests.start(request, nowNs), nowNs);
             case HASH_KV -> streamInTurn(request, Need.HASH, () -> hashes.start(connectionId, buffer, offset), nowNs);
             case CANCEL -> stream(request, () -> cancel(connectionId, request.correlationId()));
-            case PUT,
-                    DELETE_RANGE,
-                    COMPACT,
-                    OPEN_SESSION,
-                    CLOSE_SESSION,
-                    SESSION_EXPIRE,
-                    LEASE_GRANT,
-                    LEASE_REVOKE,
-                    LEASE_EXPIRE,
-                    LEASE_CHECKPOINT,
-                    AUTH_CHANGE,
-                    TOKEN,
-                    FEATURE_LEVEL,
-                    STOP_QUEUE,
-                    DISK_SIZE,
-                    REVISION_JUMP,
-                    INDEX_CREATE,
-                    INDEX_DROP,
-                    INDEX_BUILD,
-                    INDEX_PURGE,
-                    FOLLOW,
-                    MEMBER_CHANGE ->
-                throw new IllegalStateException(request.type() + " must be routed through the log");
+            default -> throw new IllegalStateException(request.type() + " has no handler outside the log");
         }
         return 1;
     }
 
     /** Continues long reads by a bounded number of slices. */
     int doWork(long nowNs) {
-        int workCount = waiting.isEmpty() ? 0 : waiting.resume(this::isMet, request -> resume(request, nowNs));
+        int workCount = waiting.isEmpty() ? 0 : waiting.resume(this::isMet, (request, need) -> resume(request, need, nowNs));
         return workCount + hashes.doWork() + scans.doWork(nowNs) + shared.longReplies.doWork(nowNs);
     }
 
@@ -149,16 +126,15 @@ final class Handlers {
     }
 
     /** Its client may have lost its permission while it waited. */
-    private void resume(Envelope request, long nowNs) {
+    private void resume(Envelope request, Need need, long nowNs) {
         request.enter(Stage.APPLY, nowNs);
         try {
             if (!shared.access.confirm(request)) {
                 return;
             }
-            if (request.type() == RequestType.SNAPSHOT || request.type() == RequestType.HASH_KV) {
-                execute(request, nowNs);
-            } else {
-                scans.restart(request, nowNs);
+            switch (need) {
+                case SNAPSHOT, HASH -> execute(request, nowNs);
+                case HEAP, SORTED_ROWS, UNSENT_REPLIES -> scans.restart(request, nowNs);
             }
         } catch (StorageException e) { // a damaged page: no queue holds the request any more
             responder.fail(request, ApiError.UNHEALTHY);

@@ -4,6 +4,8 @@ import io.stele.consensus.Proposer;
 import io.stele.machine.request.Permission;
 import io.stele.machine.request.RequestType;
 import io.stele.machine.request.Route;
+import io.stele.machine.request.Trait;
+import io.stele.machine.request.WaitQueue;
 import io.stele.node.agent.CycleTime;
 import io.stele.node.agent.Wakeable;
 import io.stele.node.auth.AccessControl;
@@ -286,7 +288,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                         || request.wasAuthorized()
                 : "a client's " + request.type() + " was routed without authorization";
         Route route = admission.route(request);
-        if (route != Route.PROPOSE && (request.type() == RequestType.RANGE || request.type() == RequestType.TXN)) {
+        if (route != Route.PROPOSE && request.type().has(Trait.INDEXED)) {
             ioThreads.onAdmitted(request, nowNs);
         } else if (request.type() == RequestType.FOLLOW) {
             admission.onFollowRequest(request);
@@ -326,14 +328,14 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private int execute(Envelope request, long nowNs) {
         assert !state.isFenced() || admission.isServedDespiteCorruption(request)
                 : "a fenced member is about to serve " + request.type();
-        if (request.type() == RequestType.METRICS || request.type() == RequestType.DIAGNOSTICS) {
+        if (request.type().has(Trait.REPORTS_USAGE)) {
             ioThreads.beforeReport();
         }
         return handlers.execute(request, nowNs);
     }
 
     private void awaitReadIndex(Envelope request, long nowNs) {
-        if (request.type() == RequestType.LEASE_KEEP_ALIVE) {
+        if (request.type().queue() == WaitQueue.KEEP_ALIVES) {
             leases.onKeepAliveArrived(request, nowNs);
         } else if (!reads.add(request, nowNs)) {
             responder.fail(request, ApiError.TOO_MANY_REQUESTS);
@@ -355,7 +357,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             forwarded.sendBack(request);
             return;
         }
-        ApiError error = held.isAheadOf(request) && request.type() != RequestType.LEASE_KEEP_ALIVE
+        ApiError error = held.isAheadOf(request) && request.type().queue().keepsOrder()
                 ? ApiError.TOO_MANY_REQUESTS
                 : forwarded.forward(request, nowNs);
         if (error == ApiError.TOO_MANY_REQUESTS) {
@@ -628,7 +630,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             counters.onReadIndexFailed();
             if (LeaseRequests.isConfirmation(request)) {
                 leases.onConfirmationFailed(request);
-            } else if (request.type() == RequestType.LEASE_KEEP_ALIVE) {
+            } else if (request.type().queue() == WaitQueue.KEEP_ALIVES) {
                 leases.failKeepAlive(request, ApiError.TIMEOUT);
             } else {
                 responder.fail(request, ApiError.TIMEOUT);

@@ -3,7 +3,7 @@ package io.stele.node.write;
 import io.stele.machine.HistoryHold;
 import io.stele.machine.MachineView;
 import io.stele.machine.kv.ReplyEncoder;
-import io.stele.machine.request.RequestType;
+import io.stele.machine.request.Effect;
 import io.stele.node.auth.AccessControl;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Origin;
@@ -110,7 +110,7 @@ public final class DelayedReplies {
 
     /** A lease's keys come from this member's state, in which the lease may have keys that the client may not read. */
     private void expand(Envelope request, DirectBuffer outline, long nowNs) {
-        boolean isRead = request.type() == RequestType.LEASE_TIME_TO_LIVE;
+        boolean isRead = request.type().effect() == Effect.NONE;
         try {
             ApiError denial = isRead ? AccessControl.denial(state, request) : null;
             if (denial == null) {
@@ -131,9 +131,10 @@ public final class DelayedReplies {
         }
         Predicate<MachineView> isDue = null;
         int templateId = RequestFrame.templateId(reply, offset);
-        if (request.type() == RequestType.COMPACT && templateId == CompactReplyDecoder.TEMPLATE_ID) {
+        Effect effect = request.type().effect();
+        if (effect == Effect.COMPACTS && templateId == CompactReplyDecoder.TEMPLATE_ID) {
             isDue = compacted(request);
-        } else if (request.type() == RequestType.AUTH_CHANGE && templateId == AuthReplyDecoder.TEMPLATE_ID) {
+        } else if (effect == Effect.CHANGES_AUTH && templateId == AuthReplyDecoder.TEMPLATE_ID) {
             isDue = enforced(new AuthReplyDecoder().wrapAndApplyHeader(reply, offset, header));
         }
         if (isDue == null || isDue.test(state.machine())) {
@@ -142,7 +143,7 @@ public final class DelayedReplies {
         byte[] copy = new byte[length];
         reply.getBytes(offset, copy);
         request.enter(Stage.APPLY, nowNs);
-        RequestQueue<Held> queue = request.type() == RequestType.COMPACT ? compactions : authChanges;
+        RequestQueue<Held> queue = effect == Effect.COMPACTS ? compactions : authChanges;
         if (!queue.offer(new Held(request, isDue, new UnsafeBuffer(copy)))) {
             responder.fail(request, ApiError.TIMEOUT);
         }

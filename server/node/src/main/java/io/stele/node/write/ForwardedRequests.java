@@ -6,6 +6,8 @@ import io.stele.machine.RequestLevel;
 import io.stele.machine.auth.Principal;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.machine.request.RequestType;
+import io.stele.machine.request.RouteRule;
+import io.stele.machine.request.Trait;
 import io.stele.node.member.Peers;
 import io.stele.node.queue.Account;
 import io.stele.node.queue.Envelope;
@@ -172,11 +174,10 @@ public final class ForwardedRequests {
         if (!peers.hasAcknowledged(leaderId) || !peers.isHeard(leaderId)) {
             return ApiError.NO_LEADER; // it has not accepted this boot ID yet, or cannot reply
         }
-        boolean isKeepAlive = envelope.type() == RequestType.LEASE_KEEP_ALIVE; // it does not queue behind writes
         MemoryAccount account = envelope.isUrgent() ? urgentBytes : ordinaryBytes;
         if (account.isFull()
                 || (raft.term() == pausedTerm && nowNs - resumeNs < 0)
-                || (!isKeepAlive && waiting.containsKey(longRequestId))
+                || (envelope.type().queue().keepsOrder() && waiting.containsKey(longRequestId))
                 || (envelope.length() > LongBuffer.HEAP_LENGTH_MAX && peers.isBackPressured(leaderId))) {
             return ApiError.TOO_MANY_REQUESTS;
         }
@@ -292,7 +293,7 @@ public final class ForwardedRequests {
 
     /** These are the requests that need the leader but not the log. */
     private static boolean isRepeatable(Envelope request) {
-        return request.type() == RequestType.LEASE_KEEP_ALIVE || request.type() == RequestType.LEASE_TIME_TO_LIVE;
+        return request.type().routeRule() == RouteRule.LEADER_READ_INDEX;
     }
 
     private void repeatOrFail(Waiting request, ApiError error, long nowNs) {
@@ -391,11 +392,12 @@ public final class ForwardedRequests {
 
     /** A client's request, or an internal type that followers propose. */
     private static boolean isForwardable(DirectBuffer source, int offset, int length) {
-        return RequestFrame.isValid(source, offset, length)
-                || (MessageSequence.measure(source, offset, offset + length) == length
-                        && (RequestType.of(source, offset) == RequestType.TOKEN
-                                || RequestType.of(source, offset) == RequestType.DISK_SIZE
-                                || RequestType.of(source, offset) == RequestType.STOP_QUEUE));
+        if (RequestFrame.isValid(source, offset, length)) {
+            return true;
+        }
+        boolean isOneMessage = MessageSequence.measure(source, offset, offset + length) == length;
+        RequestType type = isOneMessage ? RequestType.of(source, offset) : null;
+        return type != null && type.has(Trait.FROM_FOLLOWERS);
     }
 
     /** Handles the leader's reply. */

@@ -8,6 +8,7 @@ import io.stele.machine.MachineView;
 import io.stele.machine.RequestLevel;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.machine.record.MachineLimits;
+import io.stele.machine.request.Effect;
 import io.stele.machine.request.Permission;
 import io.stele.machine.request.RequestType;
 import io.stele.node.log.ReplicatedLog;
@@ -118,7 +119,7 @@ public final class Proposals {
         }
         long result = append(request);
         if (result > 0) {
-            if (request.type() == RequestType.TXN) {
+            if (request.type().effect() == Effect.BY_OPERATIONS) {
                 request.txnCost(state.machine().checks().txnCost(request.buffer(), request.offset(), request.length()));
             }
             window.onProposed(request);
@@ -180,7 +181,7 @@ public final class Proposals {
         int offset = request.offset();
         int length = request.length();
         MachineView machine = state.machine();
-        if (request.type() == RequestType.TXN && machine.checks().isTooCostly(buffer, offset, length)) {
+        if (request.type().effect() == Effect.BY_OPERATIONS && machine.checks().isTooCostly(buffer, offset, length)) {
             responder.limits().onReached(Limit.TXN_KEYS);
             return ApiError.TOO_MANY_OPERATIONS;
         }
@@ -219,7 +220,8 @@ public final class Proposals {
     }
 
     private long append(Envelope request) {
-        if (request.type() == RequestType.LEASE_EXPIRE) { // the lease keeper decides how long it waits for a transfer
+        // The lease keeper decides how long an expiry waits for a transfer.
+        if (request.type().effect() == Effect.EXPIRES_LEASE) {
             return raft.proposeDespiteTransfer(Entry.COMMAND, request.buffer(), request.offset(), request.length());
         }
         boolean hasPrincipal = needsPrincipal(request);
