@@ -9,9 +9,9 @@ import io.stele.node.agent.CycleTime;
 import io.stele.node.agent.Wakeable;
 import io.stele.node.auth.ParkedRequests.Wait;
 import io.stele.node.log.AuthFloor;
-import io.stele.node.log.ReplicatedLog;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Origin;
+import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.Responder;
 import io.stele.node.queue.Stage;
 import io.stele.node.settings.NodeConfig;
@@ -57,25 +57,20 @@ public final class AccessControl implements AutoCloseable {
     /** Null without an audit log. */
     private final RequestAudit audit;
 
-    public AccessControl(
-            NodeConfig config,
-            Consumer<Caller> onAuthenticated,
-            ReplicatedLog log,
-            StateView state,
-            Responder responder,
-            CycleTime time,
-            Consumer<Envelope> submit) {
+    public AccessControl(PipelineContext context, Consumer<Caller> onAuthenticated) {
+        NodeConfig config = context.config();
+        CycleTime time = context.time();
         this.onAuthenticated = onAuthenticated;
-        raft = log.status();
-        floor = log.authFloor();
-        this.state = state;
-        this.responder = responder;
+        raft = context.log().status();
+        floor = context.log().authFloor();
+        state = context.state();
+        responder = context.responder();
         AuthConfig auth = config.server().auth();
         int bcryptCost = config.server().frontEnds().settings().bcryptCost();
         workers = new AuthWorkers(config.bootId());
-        calls = new AuthCalls(raft, state, responder, time, submit);
+        calls = new AuthCalls(raft, state, responder, time, context.submit());
         authenticator = new Authenticator(auth, bcryptCost, calls, workers, SystemEpochClock.INSTANCE, time.nanoTime());
-        parked = new ParkedRequests(authenticator, calls, responder, submit);
+        parked = new ParkedRequests(authenticator, calls, responder, context.submit());
         limits = new LimitsFile(auth.userLimits(), workers, time.nanoTime());
         audit = auth.auditLog() == null
                 ? null

@@ -5,6 +5,7 @@ import io.stele.node.counters.NodeCounters;
 import io.stele.node.lease.LeaseTimers.State;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Origin;
+import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.Responder;
 import io.stele.node.read.LongReplies;
 import io.stele.node.state.StateView;
@@ -45,19 +46,13 @@ public final class LeaseRequests {
     private long seenEndCount;
     private int retriedCount;
 
-    public LeaseRequests(
-            StateView state,
-            LeaseKeeper keeper,
-            KeepAliveQueue queue,
-            Responder responder,
-            NodeCounters counters,
-            Consumer<Envelope> resubmit) {
-        this.state = state;
+    public LeaseRequests(PipelineContext context, LeaseKeeper keeper, KeepAliveQueue queue, NodeCounters counters) {
+        state = context.state();
         this.keeper = keeper;
         this.queue = queue;
-        this.responder = responder;
+        responder = context.responder();
         this.counters = counters;
-        this.resubmit = resubmit;
+        resubmit = context.submit();
         waiting = new UndecidedKeepAlives(queue.account());
         onDecided = leaseId -> waiting.drain(leaseId, retry);
     }

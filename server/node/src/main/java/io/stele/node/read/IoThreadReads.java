@@ -8,6 +8,7 @@ import io.stele.node.diagnostics.HitStats;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Origin;
 import io.stele.node.queue.PeerConnections;
+import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.PrefixTable;
 import io.stele.node.queue.UsageMeter;
 import io.stele.node.state.StateView;
@@ -38,7 +39,7 @@ public final class IoThreadReads implements IoReader.Factory {
 
     private record IoThread(HitReader reader, HitCounter counter) {}
 
-    private final HitReader.Context context;
+    private final HitReader.Context readerContext;
     private final ViewPublisher views;
     private final StateView state;
     private final AccessControl access;
@@ -57,21 +58,19 @@ public final class IoThreadReads implements IoReader.Factory {
     private long readNs;
 
     public IoThreadReads(
-            HitReader.Context context,
-            StateView state,
+            PipelineContext context,
+            HitReader.Context readerContext,
             AccessControl access,
             UsageMeter usage,
-            PeerConnections connections,
-            Diagnostics diagnostics,
-            CycleTime time) {
-        this.context = context;
-        this.state = state;
+            Diagnostics diagnostics) {
+        this.readerContext = readerContext;
+        state = context.state();
         this.access = access;
         this.usage = usage;
-        this.connections = connections;
+        connections = context.connections();
         this.diagnostics = diagnostics;
-        this.time = time;
-        views = context.views();
+        time = context.time();
+        views = readerContext.views();
         limits = access.limits();
         takeStats = hits -> diagnostics.takeHits(hits, connections);
         takePrefixes = usage.accounts()::takePrefixes;
@@ -83,7 +82,7 @@ public final class IoThreadReads implements IoReader.Factory {
     @Override
     public IoReader open(Runnable wakeReader, Runnable wakeNode) {
         HitCounter counter = new HitCounter(diagnostics::newHitStats, connections::isLocal, wakeNode);
-        HitReader reader = new HitReader(context, counter, wakeReader, wakeNode);
+        HitReader reader = new HitReader(readerContext, counter, wakeReader, wakeNode);
         threads.add(new IoThread(reader, counter));
         return reader;
     }

@@ -10,6 +10,7 @@ import io.stele.node.agent.CycleTime;
 import io.stele.node.queue.Account;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.PeerConnections;
+import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.Responder;
 import io.stele.node.queue.Stage;
 import io.stele.node.read.LongReply.Kind;
@@ -51,8 +52,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Of a range's long values the node finds only the places. The connection's I/O thread copies and verifies them.
  *
- * <p>An open reply delays the removal of compacted versions or the reuse of pages. It gives way to a {@link SpaceDemand}
- * and to {@link WaitingReads}, after the {@link ReaderTimeouts}.
+ * <p>An open reply delays the removal of compacted versions or the reuse of pages. It gives way to a
+ * {@link SpaceDemand} and to {@link WaitingReads}, after the {@link ReaderTimeouts}.
  */
 public final class LongReplies {
     static final int SLICE_BYTES = MachineLimits.SLICE_LENGTH;
@@ -118,12 +119,12 @@ public final class LongReplies {
     private long checkedNs;
     private long checkedAwakeNs;
 
-    public LongReplies(StateView state, PeerConnections connections, Responder responder, CycleTime time, Rests rests) {
-        this.state = state;
-        this.connections = connections;
-        this.responder = responder;
+    public LongReplies(PipelineContext context, Rests rests) {
+        state = context.state();
+        connections = context.connections();
+        responder = context.responder();
         this.rests = rests;
-        this.time = time;
+        time = context.time();
         clock = time.source();
         quota = time.quota();
         sortedRows = connections.memory().account(MemoryBudget.Use.SORTED_ROWS);

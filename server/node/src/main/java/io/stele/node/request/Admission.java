@@ -11,6 +11,7 @@ import io.stele.machine.request.Trait;
 import io.stele.machine.request.Validator;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Origin;
+import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.Responder;
 import io.stele.node.read.ReplicaLag;
 import io.stele.node.state.StateView;
@@ -32,19 +33,13 @@ final class Admission {
     /** The connections that have sent a {@code FollowRequest}. They may read what they copy from etcd. */
     private final LongHashSet copyingConnections = new LongHashSet();
 
-    Admission(
-            RaftStatus raft,
-            StateView state,
-            int requestBytesMax,
-            Responder responder,
-            ReplicaLag replica,
-            CatchUp catchUp) {
+    Admission(PipelineContext context, ReplicaLag replica, CatchUp catchUp) {
         this.catchUp = catchUp;
         this.replica = replica;
-        this.requestBytesMax = requestBytesMax;
-        this.responder = responder;
-        this.raft = raft;
-        this.state = state;
+        requestBytesMax = context.config().server().maxRequestBytes();
+        responder = context.responder();
+        raft = context.log().status();
+        state = context.state();
     }
 
     /** Why the request is refused, in etcd's order; null if it is accepted. */

@@ -11,6 +11,7 @@ import io.stele.node.log.ReplicatedLog;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.LeaderlessErrors;
 import io.stele.node.queue.Origin;
+import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.ReadBarrier;
 import io.stele.node.queue.RequestQueue;
 import io.stele.node.queue.Responder;
@@ -64,27 +65,20 @@ final class CatchUp {
     private boolean hasTimedOut;
     private long nextReadNs;
 
-    CatchUp(
-            ReplicatedLog log,
-            StateView state,
-            Responder responder,
-            Consumer<Envelope> submit,
-            Runnable onDone,
-            long retryNs,
-            long nowNs) {
-        this.log = log;
+    CatchUp(PipelineContext context, Runnable onDone) {
+        log = context.log();
         raft = log.status();
         commit = log.durableCommit();
-        this.state = state;
-        this.responder = responder;
-        this.submit = submit;
+        state = context.state();
+        responder = context.responder();
+        submit = context.submit();
         this.onDone = onDone;
-        this.retryNs = retryNs;
+        retryNs = context.config().heartbeatNs();
         barrier = new ReadBarrier(responder, submit);
         leaderless = new LeaderlessErrors(responder);
         commitIndexAtStart = raft.commitIndex();
         lastIndexAtStart = log.appendedIndex();
-        nextReadNs = nowNs;
+        nextReadNs = context.time().nanoTime();
         checkState();
     }
 
@@ -150,7 +144,8 @@ final class CatchUp {
             return false; // it would describe data that a later entry may protect
         }
         return type.availability().onCorruption() == Availability.OnCorruption.SERVE
-                || (type.availability() == Availability.DISCOVERY && request.caller().isProbe());
+                || (type.availability() == Availability.DISCOVERY
+                        && request.caller().isProbe());
     }
 
     /** A health check never waits, and a request that needs no leader does not wait for an election. */

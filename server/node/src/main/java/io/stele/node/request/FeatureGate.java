@@ -5,6 +5,7 @@ import io.stele.machine.RequestLevel;
 import io.stele.node.member.Peers;
 import io.stele.node.metadata.MemberLevel;
 import io.stele.node.queue.Envelope;
+import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.ReadBarrier;
 import io.stele.node.queue.Responder;
 import io.stele.node.state.StateView;
@@ -12,7 +13,6 @@ import io.stele.node.write.HeldRequests;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.ErrorCode;
 import java.util.StringJoiner;
-import java.util.function.Consumer;
 
 /** Keeps requests that need a higher feature level than the cluster's out of the log. */
 final class FeatureGate {
@@ -29,21 +29,14 @@ final class FeatureGate {
     /** When the last successful barrier began. */
     private long passedBarrierNs;
 
-    FeatureGate(
-            RaftStatus raft,
-            MemberLevel level,
-            StateView state,
-            Peers peers,
-            HeldRequests held,
-            Responder responder,
-            Consumer<Envelope> submit) {
-        this.raft = raft;
-        this.level = level;
-        this.state = state;
-        this.peers = peers;
+    FeatureGate(PipelineContext context, HeldRequests held) {
+        raft = context.log().status();
+        level = context.log().level();
+        state = context.state();
+        peers = context.peers();
         this.held = held;
-        this.responder = responder;
-        barrier = new ReadBarrier(responder, submit);
+        responder = context.responder();
+        barrier = new ReadBarrier(responder, context.submit());
     }
 
     boolean allows(Envelope request) {

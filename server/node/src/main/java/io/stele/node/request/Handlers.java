@@ -1,11 +1,11 @@
 package io.stele.node.request;
 
-import io.stele.node.agent.CycleTime;
 import io.stele.node.auth.AccessControl;
 import io.stele.node.counters.NodeCounters;
 import io.stele.node.diagnostics.Reports;
 import io.stele.node.lease.LeaseRequests;
 import io.stele.node.queue.Envelope;
+import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.Responder;
 import io.stele.node.queue.Stage;
 import io.stele.node.queue.UsageMeter;
@@ -16,7 +16,6 @@ import io.stele.node.read.RangeScans;
 import io.stele.node.read.SnapshotRequests;
 import io.stele.node.read.WaitingReads;
 import io.stele.node.read.WaitingReads.Need;
-import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateView;
 import io.stele.node.write.HeldRequests;
 import io.stele.node.write.MemberRequests;
@@ -51,20 +50,14 @@ final class Handlers {
             LongReplies longReplies,
             LineageRequests lineage) {}
 
-    Handlers(
-            Shared shared,
-            Reports reports,
-            Responder responder,
-            NodeCounters counters,
-            NodeConfig config,
-            StateView state,
-            CycleTime time) {
+    Handlers(PipelineContext context, Shared shared, Reports reports, NodeCounters counters) {
+        StateView state = context.state();
         this.shared = shared;
         this.reports = reports;
-        this.responder = responder;
+        responder = context.responder();
         this.counters = counters;
-        scans = new RangeScans(state, responder, time, shared.longReplies);
-        snapshotRequests = new SnapshotRequests(config, shared.longReplies, state, responder);
+        scans = new RangeScans(state, responder, context.time(), shared.longReplies);
+        snapshotRequests = new SnapshotRequests(context.config(), shared.longReplies, state, responder);
         hashes = new HistoryHashes(state, responder);
         waiting = shared.longReplies.waiting();
     }
@@ -111,7 +104,8 @@ final class Handlers {
 
     /** Continues long reads by a bounded number of slices. */
     int doWork(long nowNs) {
-        int workCount = waiting.isEmpty() ? 0 : waiting.resume(this::isMet, (request, need) -> resume(request, need, nowNs));
+        int workCount =
+                waiting.isEmpty() ? 0 : waiting.resume(this::isMet, (request, need) -> resume(request, need, nowNs));
         return workCount + hashes.doWork() + scans.doWork(nowNs) + shared.longReplies.doWork(nowNs);
     }
 

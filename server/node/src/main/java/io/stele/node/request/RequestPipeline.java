@@ -11,10 +11,10 @@ import io.stele.node.agent.Wakeable;
 import io.stele.node.auth.AccessControl;
 import io.stele.node.counters.NodeCounters;
 import io.stele.node.diagnostics.Diagnostics;
+import io.stele.node.diagnostics.Reports;
 import io.stele.node.lease.KeepAliveQueue;
 import io.stele.node.lease.LeaseKeeper;
 import io.stele.node.lease.LeaseRequests;
-import io.stele.node.log.RaftSetup;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.member.LineageCheck;
 import io.stele.node.member.Peers;
@@ -22,7 +22,9 @@ import io.stele.node.queue.Envelope;
 import io.stele.node.queue.InternalRequests;
 import io.stele.node.queue.Origin;
 import io.stele.node.queue.PeerConnections;
+import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.ReadBarrier;
+import io.stele.node.queue.RequestObserver;
 import io.stele.node.queue.Responder;
 import io.stele.node.queue.Stage;
 import io.stele.node.queue.UsageMeter;
@@ -34,17 +36,13 @@ import io.stele.node.read.ReplicaLag;
 import io.stele.node.read.ViewPublisher;
 import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateView;
-import io.stele.node.write.Backlogs;
 import io.stele.node.write.Completions;
-import io.stele.node.write.DelayedReplies;
 import io.stele.node.write.ForwardedRequests;
 import io.stele.node.write.HeldRequests;
 import io.stele.node.write.MemberRequests;
-import io.stele.node.write.PendingProposals;
 import io.stele.node.write.Proposals;
 import io.stele.node.write.QuotaGuard;
-import io.stele.node.write.SpaceNeeds;
-import io.stele.node.write.WriteWindow;
+import io.stele.node.write.WritePath;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.protocol.codec.MemberOperation;
@@ -53,7 +51,6 @@ import io.stele.transport.server.ClientHandler;
 import io.stele.transport.server.ClientLink;
 import io.stele.transport.server.port.Caller;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -82,45 +79,43 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final NodeCounters counters;
 
     private final Responder responder;
+    private final ClientHandler ingress = new Ingress();
+    private long polledNs;
+
+    // Admission
     private final ReplicaLag replica;
     private final CatchUp catchUp;
     private final Admission admission;
-
     private final AccessControl access;
-    private final PendingProposals pending = new PendingProposals(RaftSetup.PENDING_MAX);
+    private final UsageMeter usage;
+
+    // Reads
     private final LinearizableReads reads;
 
     /** Reads whose client confirms the leadership itself. Their read index is this member's commit index. */
     private final LinearizableReads committedReads = new LinearizableReads(0);
 
+    private final LinearizableReads.Server readServer = new ReadServer();
+    private final LongReplies longReplies;
     private final ViewPublisher views;
     private final IoThreadReads ioThreads;
-    private final WriteWindow window;
-    private final Backlogs backlogs;
+
+    // Writes
+    private final WritePath writes;
     private final HeldRequests held;
-
-    /** Administrative changes can wait for seconds under a healthy leader, and must not delay other requests. */
-    private final HeldRequests heldChanges;
-
-    private final FeatureGate gate;
-    private final UsageMeter usage;
     private final Proposals proposals;
     private final ForwardedRequests forwarded;
-    private final Consumer<Envelope> sendBack;
-    private final LongReplies longReplies;
-    private final DelayedReplies delayed;
-    private final SpaceNeeds spaceNeeds;
-    private final Completions completions;
     private final MemberRequests members;
+    private final FeatureGate gate;
+
+    // Leases and watches
     private final LeaseKeeper leaseKeeper;
     private final KeepAliveQueue keepAlives;
     private final LongPredicate hasKeepAliveFromBefore;
     private final LeaseRequests leases;
     private final WatchRequests watches;
+
     private final Handlers handlers;
-    private final ClientHandler ingress = new Ingress();
-    private final LinearizableReads.Server readServer = new ReadServer();
-    private long polledNs;
 
     public RequestPipeline(
             ClientLink clients,
@@ -138,64 +133,63 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         raft = log.proposer();
         this.diagnostics = diagnostics;
         counters = diagnostics.counters();
-        PeerConnections connections = new PeerConnections(clients, peers, time);
-        responder = new Responder(
-                connections,
-                raft,
-                state,
-                config.frameLengthMax(),
-                time.source(),
-                diagnostics.requestObserver(connections));
-        replica = new ReplicaLag(config, raft, state, new ReadBarrier(responder, this::submit), time.source());
-        ServedTimeline timeline = new ServedTimeline(clients::reportTimeline, log, state);
-        catchUp = new CatchUp(
-                log, state, responder, this::submit, timeline::onCaughtUp, config.heartbeatNs(), time.nanoTime());
-        admission = new Admission(raft, state, config.server().maxRequestBytes(), responder, replica, catchUp);
 
-        access = new AccessControl(config, clients::onAuthenticated, log, state, responder, time, this::submit);
+        // 1. What every step is built from.
+        PeerConnections connections = new PeerConnections(clients, peers, time);
+        RequestObserver observer = diagnostics.requestObserver(connections);
+        responder = new Responder(connections, raft, state, config.frameLengthMax(), time.source(), observer);
+        var context = new PipelineContext(config, log, state, peers, time, connections, responder, this::submit);
+
+        // 2. Admission: whether this member serves the request, who has sent it, and who pays.
+        ServedTimeline timeline = new ServedTimeline(clients::reportTimeline, log, state);
+        replica = new ReplicaLag(config, raft, state, new ReadBarrier(responder, context.submit()), time.source());
+        catchUp = new CatchUp(context, timeline::onCaughtUp);
+        admission = new Admission(context, replica, catchUp);
+        access = new AccessControl(context, clients::onAuthenticated);
         usage = new UsageMeter(connections, responder, access::limits, time.nanoTime());
         responder.meter(usage);
+
+        // 3. Reads, on this thread and on the I/O threads.
         reads = new LinearizableReads(config.bootId());
-        window = new WriteWindow(raft, pending, config);
-        backlogs = new Backlogs(clients::holdBack);
-        held = new HeldRequests(raft, peers, window, backlogs, responder, this::submit);
-        heldChanges = new HeldRequests(raft, peers, window, backlogs, responder, this::submit);
-        gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder, this::submit);
-        proposals = new Proposals(state, pending, window, held, responder, config, log, peers);
-        longReplies = new LongReplies(state, connections, responder, time, usage::mustRest);
-        delayed = new DelayedReplies(state, responder, longReplies);
-        spaceNeeds = new SpaceNeeds(state, proposals.quota(), delayed);
-        forwarded = new ForwardedRequests(config, raft, peers, responder, this::onArrival, connections, delayed, held);
-        sendBack = forwarded::sendBack;
-        members = new MemberRequests(config, log, state, peers, pending, responder, replica, time.nanoTime());
-        completions = new Completions(raft, pending, window, held, members, delayed, responder, counters);
+        longReplies = new LongReplies(context, usage::mustRest);
+        views = new ViewPublisher(log, state, admission::servesAsFollower, timeline::update);
+        ioThreads = new IoThreadReads(context, readerContext(config), access, usage, diagnostics);
+
+        // 4. Writes.
+        writes = new WritePath(context, longReplies, replica, counters, clients::holdBack, this::onArrival);
+        held = writes.held();
+        proposals = writes.proposals();
+        forwarded = writes.forwarded();
+        members = writes.members();
+        gate = new FeatureGate(context, writes.heldChanges());
+
+        // 5. Leases and watches.
         leaseKeeper = new LeaseKeeper(config, raft, state, this, time);
         keepAlives = new KeepAliveQueue(log, state, config.bootId() ^ Long.MIN_VALUE, leaseKeeper::knows, readServer);
         hasKeepAliveFromBefore = keepAlives::hasOlderThan;
-        leases = new LeaseRequests(state, leaseKeeper, keepAlives, responder, counters, this::submit);
-        watches = new WatchRequests(config, raft, state, responder, replica, time.source());
-        handlers = new Handlers(
-                new Handlers.Shared(
-                        watches,
-                        leases,
-                        members,
-                        reads,
-                        committedReads,
-                        held,
-                        heldChanges,
-                        access,
-                        usage,
-                        longReplies,
-                        new LineageRequests(lineage, responder)),
-                diagnostics.reports(responder, watches.hub(), pending::count, replica::isBehind),
-                responder,
-                counters,
-                config,
-                state,
-                time);
-        views = new ViewPublisher(log, state, admission::servesAsFollower, timeline::update);
-        ioThreads = new IoThreadReads(readerContext(config), state, access, usage, connections, diagnostics, time);
+        leases = new LeaseRequests(context, leaseKeeper, keepAlives, counters);
+        watches = new WatchRequests(context, replica);
+
+        // 6. The handlers of all that does not go through the log. Only then may other threads see the pipeline.
+        handlers = handlers(context, new LineageRequests(lineage, responder));
         clients.readOnIoThreads(ioThreads);
+    }
+
+    private Handlers handlers(PipelineContext context, LineageRequests lineage) {
+        var shared = new Handlers.Shared(
+                watches,
+                leases,
+                members,
+                reads,
+                committedReads,
+                held,
+                writes.heldChanges(),
+                access,
+                usage,
+                longReplies,
+                lineage);
+        Reports reports = diagnostics.reports(responder, watches.hub(), writes::pendingCount, replica::isBehind);
+        return new Handlers(context, shared, reports, counters);
     }
 
     private HitReader.Context readerContext(NodeConfig config) {
@@ -347,7 +341,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         if (!raft.isLeader()) {
             forward(request, nowNs);
         } else if (!members.change(request, nowNs)) {
-            heldChanges.hold(request, ApiError.NO_LEADER, nowNs);
+            writes.heldChanges().hold(request, ApiError.NO_LEADER, nowNs);
         }
     }
 
@@ -380,7 +374,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Polls clients. The writes of those with too large a backlog wait there. */
     public int poll(long nowNs) {
         usage.accounts().onCycle(nowNs);
-        backlogs.holdBackWriters(held.isBackPressured() || heldChanges.isBackPressured());
+        writes.holdBackWriters();
         polledNs = nowNs;
         clients.requireAuthentication(state.machine().auth().isEnabled());
         return clients.poll(ingress, REQUESTS_PER_CYCLE);
@@ -388,16 +382,12 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Whether the disk, the quota or a physical compaction waits for the space of compacted versions. */
     public boolean needsSpace() {
-        return spaceNeeds.isAnyOpen();
+        return writes.spaceDemand().isAnyOpen();
     }
 
     /** Resubmits waiting requests, and requests one read index for this cycle's linearizable reads. */
     public int dispatch(long nowNs) {
-        int workCount = catchUp.doWork(nowNs);
-        if (!raft.isLeader() || raft.isTransferring()) {
-            workCount += held.removeForwarded(sendBack) + heldChanges.removeForwarded(sendBack);
-        }
-        workCount += held.doWork(REQUESTS_PER_CYCLE, nowNs) + heldChanges.doWork(REQUESTS_PER_CYCLE, nowNs);
+        int workCount = catchUp.doWork(nowNs) + writes.resubmit(REQUESTS_PER_CYCLE, nowNs);
         workCount += access.doWork(nowNs) + leases.doWork(nowNs);
         ioThreads.collectHalfFull();
         ioThreads.removeOldPermits(nowNs);
@@ -418,7 +408,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Acts on what was applied: lease timers, watch events, finished compactions and membership changes. */
     public int afterApply(boolean isNodeBusy, long nowNs) {
-        int workCount = delayed.doWork(nowNs)
+        int workCount = writes.afterApply(nowNs)
                 + leaseKeeper.doWork(polledNs, hasKeepAliveFromBefore)
                 + watches.deliver(isNodeBusy, nowNs);
         return workCount + (state.isFenced() ? 0 : members.doWork(this, nowNs));
@@ -449,10 +439,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     public int expire(long nowNs) {
         access.onTick(nowNs);
         ioThreads.onTick(nowNs);
-        longReplies.giveWay(spaceNeeds, nowNs);
-        return completions.expire(nowNs)
-                + held.expire(nowNs)
-                + heldChanges.expire(nowNs)
+        longReplies.giveWay(writes.spaceDemand(), nowNs);
+        return writes.expire(nowNs)
                 + reads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)
                 + committedReads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)
                 + ioThreads.wakeReaders(true)
@@ -470,7 +458,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     // Events from the log, the peers and the state store
 
     public Completions completions() {
-        return completions;
+        return writes.completions();
     }
 
     public void onReadIndex(long requestId, long readIndex, long nowNs) {
@@ -503,7 +491,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     public void afterSnapshotInstall() {
         views.publishState();
-        completions.onSnapshotInstalled(state.machine().appliedIndex());
+        writes.completions().onSnapshotInstalled(state.machine().appliedIndex());
         watches.onStateReplaced();
     }
 
@@ -525,7 +513,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
      * accepted.
      */
     public boolean hasRequestsOfEarlierTerm() {
-        return !raft.isLeader() && raft.leaderId() != 0 && (pending.count() > 0 || forwarded.isReturning());
+        return !raft.isLeader() && raft.leaderId() != 0 && (writes.pendingCount() > 0 || forwarded.isReturning());
     }
 
     /** Whether a client waits for an entry to be applied here, or has read lately and would notice a stale state. */

@@ -3,6 +3,7 @@ package io.stele.node.request;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.index.Selection;
 import io.stele.node.queue.Envelope;
+import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.Responder;
 import io.stele.node.read.ReplicaLag;
 import io.stele.node.settings.NodeConfig;
@@ -53,20 +54,14 @@ final class WatchRequests implements WatchOutput {
     private long ledNs;
     private long restingNs;
 
-    WatchRequests(
-            NodeConfig config,
-            RaftStatus raft,
-            StateView state,
-            Responder responder,
-            ReplicaLag replica,
-            NanoClock clock) {
+    WatchRequests(PipelineContext context, ReplicaLag replica) {
         this.replica = replica;
-        this.clock = clock;
+        clock = context.time().source();
         pace = new WatchPace(clock.nanoTime());
-        this.config = config;
-        this.raft = raft;
-        this.state = state;
-        this.responder = responder;
+        config = context.config();
+        raft = context.log().status();
+        state = context.state();
+        responder = context.responder();
         limits = config.watchLimits();
         hub = new WatchHub(state.machine(), limits, this, config.bootId());
     }

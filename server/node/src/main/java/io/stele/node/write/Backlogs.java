@@ -17,7 +17,7 @@ import org.agrona.collections.Object2IntHashMap;
  * {@code Budget} would give it, and the bound on the memory is twice what is shared. Only many accounts, or many tokens
  * of one user, reach that bound together. Then all writes wait.
  */
-public final class Backlogs {
+final class Backlogs {
     private static final long SHARED_BYTES = HeldRequests.BYTES_MAX;
     static final long BYTES_MAX = 2 * SHARED_BYTES;
 
@@ -43,7 +43,7 @@ public final class Backlogs {
 
     private HeldWriters published = HeldWriters.NONE;
 
-    public Backlogs(Consumer<HeldWriters> link) {
+    Backlogs(Consumer<HeldWriters> link) {
         this.link = link;
     }
 
@@ -71,7 +71,7 @@ public final class Backlogs {
     }
 
     /** Call it before each poll. Without {@code isBackPressured}, the requests that do not fit are refused instead. */
-    public void holdBackWriters(boolean isBackPressured) {
+    void holdBackWriters(boolean isBackPressured) {
         boolean holdsAll = isBackPressured && bytes >= BYTES_MAX;
         hasChanged |= holdsAll != areAllHeld;
         areAllHeld = holdsAll;

@@ -20,7 +20,7 @@ public final class Completions {
     private final Responder responder;
     private final NodeCounters counters;
 
-    public Completions(
+    Completions(
             RaftStatus raft,
             PendingProposals pending,
             WriteWindow window,
@@ -95,7 +95,7 @@ public final class Completions {
         }
     }
 
-    public int expire(long nowNs) {
+    int expire(long nowNs) {
         int workCount = 0;
         while (pending.stalledNs(nowNs) >= Envelope.TIMEOUT_NS) {
             responder.fail(pending.removeOldest(), raft.isLeader() ? ApiError.TIMEOUT : ApiError.TIMEOUT_LEADER_LOST);

@@ -31,7 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the space is free there, an auth change until that member enforces it, and the leader's outline of a long reply until
  * that member has the history to expand it.
  */
-public final class DelayedReplies {
+final class DelayedReplies {
     private static final int REVISION_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.revisionEncodingOffset();
 
@@ -56,7 +56,7 @@ public final class DelayedReplies {
     private final RequestQueue<Held> compactions = new RequestQueue<>(account, Held::request);
     private final RequestQueue<Held> authChanges = new RequestQueue<>(account, Held::request);
 
-    public DelayedReplies(StateView state, Responder responder, LongReplies longReplies) {
+    DelayedReplies(StateView state, Responder responder, LongReplies longReplies) {
         this.longReplies = longReplies;
         this.state = state;
         this.responder = responder;
@@ -169,7 +169,7 @@ public final class DelayedReplies {
         return !compactions.isEmpty();
     }
 
-    public int doWork(long nowNs) {
+    int doWork(long nowNs) {
         int workCount = sendDue(compactions) + sendDue(authChanges) + expandDue(nowNs);
         for (; authChanges.hasExpired(nowNs); workCount++) {
             responder.fail(authChanges.poll().request, ApiError.TIMEOUT);

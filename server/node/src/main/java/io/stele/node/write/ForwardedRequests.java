@@ -147,7 +147,7 @@ public final class ForwardedRequests {
     /** When the leader last answered one of the requests before the oldest. That one's timeout counts from then. */
     private long progressNs;
 
-    public ForwardedRequests(
+    ForwardedRequests(
             NodeConfig config,
             RaftStatus raft,
             Peers peers,

@@ -79,7 +79,7 @@ public final class HeldRequests {
     private long answeredCount;
     private long progressNs;
 
-    public HeldRequests(
+    HeldRequests(
             RaftStatus raft,
             Peers peers,
             WriteWindow window,
@@ -164,7 +164,7 @@ public final class HeldRequests {
     }
 
     /** Whether requests are held here even if their line is full, so that their clients have to be slowed. */
-    public boolean isBackPressured() {
+    boolean isBackPressured() {
         return ordinary.wait != Wait.LEADER || urgent.wait != Wait.LEADER || raft.isTransferring();
     }
 
@@ -179,7 +179,7 @@ public final class HeldRequests {
     }
 
     /** Removes the requests that other members have forwarded, and returns their number. */
-    public int removeForwarded(Consumer<Envelope> to) {
+    int removeForwarded(Consumer<Envelope> to) {
         return removeForwarded(urgent, to) + removeForwarded(ordinary, to);
     }
 
@@ -201,7 +201,7 @@ public final class HeldRequests {
     }
 
     /** Fails the requests that have timed out. */
-    public int expire(long nowNs) {
+    int expire(long nowNs) {
         return expire(urgent, nowNs) + expire(ordinary, nowNs);
     }
 
@@ -223,7 +223,7 @@ public final class HeldRequests {
     }
 
     /** Resubmits at most so many requests of each line once they can go on. */
-    public int doWork(int limit, long nowNs) {
+    int doWork(int limit, long nowNs) {
         return doWork(urgent, limit, nowNs) + doWork(ordinary, limit, nowNs);
     }
 

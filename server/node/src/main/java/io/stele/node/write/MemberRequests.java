@@ -72,7 +72,7 @@ public final class MemberRequests {
     private long transferTarget;
     private long transferDeadlineNs;
 
-    public MemberRequests(
+    MemberRequests(
             NodeConfig config,
             ReplicatedLog log,
             StateView state,

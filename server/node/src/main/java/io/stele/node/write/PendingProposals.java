@@ -5,7 +5,7 @@ import io.stele.node.queue.Stage;
 import org.agrona.BitUtil;
 
 /** The requests that wait for their log entries: a ring in log order, so the oldest is the next to be applied. */
-public final class PendingProposals {
+final class PendingProposals {
     private final int mask;
     private final long[] logIndices;
     private final long[] terms;
@@ -28,7 +28,7 @@ public final class PendingProposals {
     private long firstUncommitted;
 
     /** @param capacity most proposals in flight; rounded up to a power of two */
-    public PendingProposals(int capacity) {
+    PendingProposals(int capacity) {
         int length = BitUtil.findNextPositivePowerOfTwo(capacity);
         mask = length - 1;
         logIndices = new long[length];
@@ -38,7 +38,7 @@ public final class PendingProposals {
         diskWaitAtCommitNs = new long[length];
     }
 
-    public int count() {
+    int count() {
         return (int) (tail - head);
     }
 

@@ -52,7 +52,7 @@ public final class Proposals {
     private final PrincipalEntry principals = new PrincipalEntry();
     private final ExpandableArrayBuffer rewritten = new ExpandableArrayBuffer(128);
 
-    public Proposals(
+    Proposals(
             StateView state,
             PendingProposals pending,
             WriteWindow window,

@@ -5,7 +5,7 @@ import io.stele.node.read.SpaceDemand;
 import io.stele.node.state.StateView;
 
 /** Decides whether the disk, the quota or a physical compaction needs the space that a read holds. */
-public record SpaceNeeds(StateView state, QuotaGuard quota, DelayedReplies delayed) implements SpaceDemand {
+record SpaceNeeds(StateView state, QuotaGuard quota, DelayedReplies delayed) implements SpaceDemand {
     @Override
     public boolean isAnyOpen() {
         return state.isDiskLow() || quota.needsSweep() || delayed.awaitsSweep();

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * <p>If the node thread is the bottleneck, the time of recent applies sets the window. If a disk, a link or a follower
  * is, entries stay in the log longer than the round trips and syncs explain, and their rate then sets it.
  */
-public final class WriteWindow {
+final class WriteWindow {
     /** Places that only {@linkplain Envelope#isUrgent urgent} requests take. */
     private static final int RESERVED_COUNT = 512;
 
@@ -38,7 +38,7 @@ public final class WriteWindow {
     /** The entries that the log finishes within Raft's timeout for a reply; no limit unless the log has been slow. */
     private long countMax = Long.MAX_VALUE;
 
-    public WriteWindow(RaftStatus raft, PendingProposals pending, NodeConfig config) {
+    WriteWindow(RaftStatus raft, PendingProposals pending, NodeConfig config) {
         this.raft = raft;
         this.pending = pending;
         tickNs = config.tickNs();
