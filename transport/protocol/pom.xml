@@ -96,6 +96,21 @@
               <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>
             </configuration>
           </execution>
+          <execution>
+            <id>generate-message-rows</id>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>${project.basedir}/src/build/GenerateMessageRows.java</argument>
+                <argument>${project.basedir}/src/main/resources/client-messages.xml</argument>
+                <argument>${project.build.directory}/generated-sources/sbe/io/stele/protocol/MessageRows.java</argument>
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <!-- bcrypt has no module descriptor, so a module that required it could not be linked. -->

@@ -171,7 +171,7 @@
   not know at the end of a block. New messages are sent only to a peer whose hello has a high enough version.
   ServerHello.wireVersion is the lower of the two sides' versions, and both sides refuse one below 6. The WAL and the stored
   replies of sessions still hold messages of lower versions. A message's semanticType says where it may appear; see
-  io.stele.protocol.MessageTable, which reads this file.
+  io.stele.protocol.MessageTable, whose rows the build generates from this file.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.stele.protocol.codec"

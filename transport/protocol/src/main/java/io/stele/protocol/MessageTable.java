@@ -1,14 +1,10 @@
 package io.stele.protocol;
 
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Set;
 
 /**
  * The facts from the schema that measure and classify a message without decoding it: its kind, the block length of its
- * first version and its number of variable-length fields.
+ * first version and its number of variable-length fields. The build generates the rows from the schema.
  */
 public final class MessageTable {
     /** Where a message may appear: its {@code semanticType} in the schema. */
@@ -36,8 +32,8 @@ public final class MessageTable {
 
     public static final int TEMPLATE_ID_MAX = 255;
 
-    private static final Row UNKNOWN_ROW = new Row("unknown", Kind.UNKNOWN);
-    private static final Row[] ROWS = readSchema();
+    private static final Row UNKNOWN_ROW = new Row("unknown", Kind.UNKNOWN, 0, 0, -1, -1, -1);
+    private static final Row[] ROWS = rows();
 
     private MessageTable() {}
 
@@ -77,58 +73,19 @@ public final class MessageTable {
         return templateId <= TEMPLATE_ID_MAX ? ROWS[templateId] : UNKNOWN_ROW;
     }
 
-    private static Row[] readSchema() {
+    private static Row[] rows() {
         Row[] rows = new Row[TEMPLATE_ID_MAX + 1];
         Arrays.fill(rows, UNKNOWN_ROW);
-        Map<String, String> encodings = new HashMap<>();
-        Set<String> setsWithTimings = new HashSet<>();
-        String typeName = "";
-        Row row = null;
-        for (SchemaTag tag : SchemaTag.readAll()) {
-            String element = tag.element();
-            if (element.equals("enum") || element.equals("set")) {
-                typeName = tag.attribute("name");
-                encodings.put(typeName, tag.attribute("encodingType"));
-            } else if (element.equals("choice") && tag.attribute("name").equals("timings")) {
-                setsWithTimings.add(typeName);
-            } else if (element.equals("sbe:message")) {
-                row = new Row(tag.attribute("name"), Kind.valueOf(tag.attribute("semanticType")));
-                rows[Integer.parseInt(tag.attribute("id"))] = row;
-            } else if (element.equals("field") && tag.attribute("sinceVersion").isEmpty()) {
-                String type = tag.attribute("type");
-                if (setsWithTimings.contains(type)) {
-                    row.timingsOffset = row.blockLengthMin;
-                }
-                switch (tag.attribute("name")) {
-                    case "sessionId" -> row.sessionIdOffset = row.blockLengthMin;
-                    case "sequence" -> row.sequenceOffset = row.blockLengthMin;
-                    default -> {} // read by the generated decoders only
-                }
-                row.blockLengthMin += integerLength(encodings.getOrDefault(type, type));
-            } else if (element.equals("data")) {
-                row.variableCount++;
-            }
-        }
+        MessageRows.fill(rows);
         return rows;
     }
 
-    /** Bytes of an SBE integer type such as {@code uint16}. */
-    private static int integerLength(String type) {
-        return Integer.parseInt(type.substring(type.indexOf("int") + "int".length())) / Byte.SIZE;
-    }
-
-    private static final class Row {
-        private final String name;
-        private final Kind kind;
-        private int blockLengthMin;
-        private int variableCount;
-        private int timingsOffset = -1;
-        private int sessionIdOffset = -1;
-        private int sequenceOffset = -1;
-
-        Row(String name, Kind kind) {
-            this.name = name;
-            this.kind = kind;
-        }
-    }
+    record Row(
+            String name,
+            Kind kind,
+            int blockLengthMin,
+            int variableCount,
+            int timingsOffset,
+            int sessionIdOffset,
+            int sequenceOffset) {}
 }

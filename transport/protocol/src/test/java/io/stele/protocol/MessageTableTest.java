@@ -80,7 +80,7 @@ class MessageTableTest {
         return decoder.getField("BLOCK_LENGTH").getInt(null);
     }
 
-    private static List<Element> messages() throws Exception {
+    static List<Element> messages() throws Exception {
         try (InputStream schema = MessageTable.class.getResourceAsStream("/client-messages.xml")) {
             Element root = DocumentBuilderFactory.newInstance()
                     .newDocumentBuilder()
@@ -90,7 +90,7 @@ class MessageTableTest {
         }
     }
 
-    private static List<Element> children(Element parent, String name) {
+    static List<Element> children(Element parent, String name) {
         List<Element> found = new ArrayList<>();
         NodeList nodes = parent.getChildNodes();
         for (int i = 0; i < nodes.getLength(); i++) {

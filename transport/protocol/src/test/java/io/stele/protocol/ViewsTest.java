@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.w3c.dom.Element;
 
 /** Each view finds the bytes that were written, at any offset, and behind the longer block of a newer sender. */
 final class ViewsTest {
@@ -53,23 +54,19 @@ final class ViewsTest {
 
     /** Takes the messages from the schema, so that authorization cannot miss a new one. */
     @Test
-    void shouldLocateTheKeyRangeOfEveryRequestThatBeginsWithOne() {
+    void shouldLocateTheKeyRangeOfEveryRequestThatBeginsWithOne() throws Exception {
         KeyRangeView range = new KeyRangeView();
-        List<SchemaTag> tags = SchemaTag.readAll();
-        String name = "";
-        List<String> fields = new ArrayList<>();
         int count = 0;
-        for (SchemaTag tag : tags) {
-            if (tag.element().equals("sbe:message")) {
-                name = tag.attribute("name");
-                fields.clear();
-            } else if (tag.element().equals("data")) {
-                fields.add(tag.attribute("name"));
-                if (fields.equals(List.of("key", "rangeEnd"))
-                        && MessageTable.kind(templateId(name)) != MessageTable.Kind.REPLY_PART) {
-                    check(name, next -> List.of(range.wrap(next).key(), range.rangeEnd()));
-                    count++;
-                }
+        for (Element element : MessageTableTest.messages()) {
+            String name = element.getAttribute("name");
+            List<String> firstFields = MessageTableTest.children(element, "data").stream()
+                    .map(field -> field.getAttribute("name"))
+                    .limit(2)
+                    .toList();
+            if (firstFields.equals(List.of("key", "rangeEnd"))
+                    && MessageTable.kind(templateId(name)) != MessageTable.Kind.REPLY_PART) {
+                check(name, next -> List.of(range.wrap(next).key(), range.rangeEnd()));
+                count++;
             }
         }
         assertEquals(7, count);
