@@ -1,5 +1,8 @@
 package io.stele.server.cli;
 
+import io.stele.server.config.Flag;
+import io.stele.server.config.FlagClass;
+import io.stele.server.config.HelpTopic;
 import io.stele.settings.ConfigException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -7,6 +10,7 @@ import picocli.CommandLine.Option;
 
 /** The flags for the log's destination and format. */
 final class LogOptions {
+    @Flag(topic = HelpTopic.LOGS, scope = FlagClass.HOST)
     @Option(
             names = "--log-format",
             defaultValue = "console",
@@ -14,6 +18,7 @@ final class LogOptions {
             description = "console, or json for one object per line as etcd writes them (default: ${DEFAULT-VALUE}).")
     private String format;
 
+    @Flag(topic = HelpTopic.LOGS, scope = FlagClass.HOST)
     @Option(
             names = "--log-outputs",
             defaultValue = "default",
@@ -21,6 +26,7 @@ final class LogOptions {
             description = "Where to log: stderr, stdout or file paths (default: stderr).")
     private String outputs;
 
+    @Flag(topic = HelpTopic.LOGS, scope = FlagClass.HOST)
     @Option(
             names = "--enable-log-rotation",
             arity = "0..1",
@@ -30,6 +36,7 @@ final class LogOptions {
             description = "Rotate the files of --log-outputs (default: ${DEFAULT-VALUE}).")
     private boolean rotates;
 
+    @Flag(topic = HelpTopic.LOGS, scope = FlagClass.HOST)
     @Option(
             names = "--log-rotation-config-json",
             defaultValue = "{}",

@@ -11,8 +11,11 @@ import io.stele.server.Server;
 import io.stele.server.WalDamageException;
 import io.stele.server.config.DefaultDataDirectory;
 import io.stele.server.config.EtcdFlags;
+import io.stele.server.config.Flag;
+import io.stele.server.config.FlagClass;
 import io.stele.server.config.FlagDefaults;
 import io.stele.server.config.FlagValues;
+import io.stele.server.config.HelpTopic;
 import io.stele.server.config.LaunchSettings;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.host.FileAccess;
@@ -117,6 +120,7 @@ public final class Main implements Callable<Integer> {
     @Mixin
     private LogOptions logOptions;
 
+    @Flag(topic = HelpTopic.OTHER, scope = FlagClass.HOST)
     @CommandLine.Option(
             names = {"-h", "--help"},
             usageHelp = true,
@@ -124,6 +128,7 @@ public final class Main implements Callable<Integer> {
     @SuppressWarnings("UnusedVariable") // picocli acts on it
     private boolean help;
 
+    @Flag(topic = HelpTopic.OTHER, scope = FlagClass.HOST)
     @CommandLine.Option(names = "--version", versionHelp = true, description = "Show the version.")
     @SuppressWarnings("UnusedVariable") // picocli acts on it
     private boolean version;

@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
 final class AuthOptions {
     private static final List<String> JWT_OPTIONS = List.of("sign-method", "pub-key", "priv-key", "ttl");
 
+    @Flag(topic = HelpTopic.AUTHENTICATION, scope = FlagClass.CLUSTER)
     @Option(
             names = "--auth-token",
             defaultValue = "simple",
@@ -25,6 +26,7 @@ final class AuthOptions {
                     + " when they change (default: ${DEFAULT-VALUE}).")
     private String token;
 
+    @Flag(topic = HelpTopic.AUTHENTICATION, scope = FlagClass.CLUSTER)
     @Option(
             names = "--auth-token-ttl",
             defaultValue = "300",
@@ -32,12 +34,14 @@ final class AuthOptions {
             description = "Seconds after its last use until a simple token expires (default: ${DEFAULT-VALUE}).")
     private long tokenTtlSeconds;
 
+    @Flag(topic = HelpTopic.AUTHENTICATION, scope = FlagClass.CLUSTER)
     @Option(
             names = "--audit-log-file",
             paramLabel = "FILE",
             description = "Append logins, denials and administrative calls to this file as JSON lines.")
     private String auditLog;
 
+    @Flag(topic = HelpTopic.AUTHENTICATION, scope = FlagClass.CLUSTER)
     @Option(
             names = "--audit-log-max-bytes",
             defaultValue = "104857600",
@@ -46,6 +50,7 @@ final class AuthOptions {
                     "Size at which the audit log is rotated; five old files are kept" + " (default: ${DEFAULT-VALUE}).")
     private long auditLogBytesMax;
 
+    @Flag(topic = HelpTopic.AUTHENTICATION, scope = FlagClass.CLUSTER)
     @Option(
             names = "--user-limits-file",
             paramLabel = "FILE",

@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 
 /** The flags for continuous backup. */
 final class BackupOptions {
+    @Flag(topic = HelpTopic.BACKUP, scope = FlagClass.CLUSTER)
     @Option(
             names = "--backup-dir",
             paramLabel = "DIR",
@@ -17,12 +18,14 @@ final class BackupOptions {
                     + " Set it on every member; they may share one destination (default: no backup).")
     private String destination;
 
+    @Flag(topic = HelpTopic.BACKUP, scope = FlagClass.CLUSTER)
     @Option(
             names = "--backup-s3-endpoint",
             paramLabel = "URL",
             description = "The S3-compatible service that has the bucket (default: AWS).")
     private String s3Endpoint;
 
+    @Flag(topic = HelpTopic.BACKUP, scope = FlagClass.CLUSTER)
     @Option(
             names = "--backup-key-file",
             paramLabel = "FILE",
@@ -30,14 +33,17 @@ final class BackupOptions {
                     + " to the file need no restart (default: no encryption).")
     private String keyFile;
 
+    @Flag(topic = HelpTopic.BACKUP, scope = FlagClass.CLUSTER)
     @Option(
             names = "--backup-allow-unencrypted",
             description = "Back up without --backup-key-file even though the destination holds an encrypted backup.")
     private boolean allowsUnencrypted;
 
+    @Flag(topic = HelpTopic.BACKUP, scope = FlagClass.CLUSTER)
     @Option(names = "--backup-compress", description = "Compress the backup.")
     private boolean isCompressed;
 
+    @Flag(topic = HelpTopic.BACKUP, scope = FlagClass.CLUSTER)
     @Option(
             names = "--backup-interval",
             defaultValue = "1s",
@@ -45,6 +51,7 @@ final class BackupOptions {
             description = "How often new writes are added to the backup (default: ${DEFAULT-VALUE}).")
     private String interval;
 
+    @Flag(topic = HelpTopic.BACKUP, scope = FlagClass.CLUSTER)
     @Option(
             names = "--backup-snapshot-interval",
             defaultValue = "24h",
@@ -53,6 +60,7 @@ final class BackupOptions {
                     + " exceeds both its size and 1 GiB (default: ${DEFAULT-VALUE}).")
     private String snapshotInterval;
 
+    @Flag(topic = HelpTopic.BACKUP, scope = FlagClass.CLUSTER)
     @Option(
             names = "--backup-retention",
             defaultValue = "168h",
@@ -61,6 +69,7 @@ final class BackupOptions {
                     + " limit (default: ${DEFAULT-VALUE}).")
     private String retention;
 
+    @Flag(topic = HelpTopic.BACKUP, scope = FlagClass.CLUSTER)
     @Option(
             names = "--backup-retention-count",
             defaultValue = "0",
@@ -69,6 +78,7 @@ final class BackupOptions {
                     + " --backup-retention early; 0 for no limit (default: ${DEFAULT-VALUE}).")
     private int retentionCount;
 
+    @Flag(topic = HelpTopic.BACKUP, scope = FlagClass.CLUSTER)
     @Option(
             names = "--backup-wal-bytes",
             defaultValue = "1073741824",

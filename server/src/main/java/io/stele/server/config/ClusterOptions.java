@@ -18,6 +18,7 @@ final class ClusterOptions {
 
     private static final String LISTEN_PEER_URL_DEFAULT = "http://127.0.0.1:2380";
 
+    @Flag(topic = HelpTopic.CLUSTER, scope = FlagClass.HOST)
     @Option(
             names = "--listen-peer-urls",
             paramLabel = "URLS",
@@ -26,6 +27,7 @@ final class ClusterOptions {
                     + LISTEN_PEER_URL_DEFAULT + ").")
     private String listenPeerUrls;
 
+    @Flag(topic = HelpTopic.CLUSTER, scope = FlagClass.HOST)
     @Option(
             names = "--initial-advertise-peer-urls",
             paramLabel = "URLS",
@@ -33,6 +35,7 @@ final class ClusterOptions {
                     + " --listen-peer-urls).")
     private String advertisePeerUrls;
 
+    @Flag(topic = HelpTopic.CLUSTER, scope = FlagClass.HOST)
     @Option(
             names = "--initial-cluster",
             paramLabel = "MEMBERS",
@@ -40,6 +43,7 @@ final class ClusterOptions {
                     "Members to bootstrap or join, as comma-separated name=URL pairs (default: this member" + " only).")
     private String initialCluster;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-srv",
             paramLabel = "DOMAIN",
@@ -47,6 +51,7 @@ final class ClusterOptions {
                     + " initial members.")
     private String discoverySrv;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-srv-name",
             paramLabel = "NAME",
@@ -54,6 +59,7 @@ final class ClusterOptions {
             description = "Suffix of the SRV service name, for several clusters in one domain.")
     private String discoverySrvName;
 
+    @Flag(topic = HelpTopic.CLUSTER, scope = FlagClass.HOST)
     @Option(
             names = "--initial-cluster-state",
             paramLabel = "STATE",
@@ -61,6 +67,7 @@ final class ClusterOptions {
             description = "'new' to bootstrap a cluster, 'existing' to join one (default: ${DEFAULT-VALUE}).")
     private String initialClusterState;
 
+    @Flag(topic = HelpTopic.CLUSTER, scope = FlagClass.HOST)
     @Option(
             names = "--initial-cluster-token",
             paramLabel = "TOKEN",
@@ -69,6 +76,7 @@ final class ClusterOptions {
                     "Token that makes the cluster and member IDs unique at bootstrap (default:" + " ${DEFAULT-VALUE}).")
     private String clusterToken;
 
+    @Flag(topic = HelpTopic.CLUSTER, scope = FlagClass.CLUSTER)
     @Option(
             names = "--max-learners",
             paramLabel = "N",
@@ -76,6 +84,7 @@ final class ClusterOptions {
             description = "Maximum number of learners in the cluster (default: ${DEFAULT-VALUE}).")
     private int maxLearners;
 
+    @Flag(topic = HelpTopic.CLUSTER, scope = FlagClass.CLUSTER)
     @Option(
             names = "--strict-reconfig-check",
             arity = "0..1",
@@ -84,6 +93,7 @@ final class ClusterOptions {
             description = "Reject membership changes that could cause quorum loss (default: ${DEFAULT-VALUE}).")
     private boolean strictReconfigCheck;
 
+    @Flag(topic = HelpTopic.UPGRADE, scope = FlagClass.HOST)
     @Option(
             names = "--force-new-cluster",
             arity = "0..1",
@@ -94,6 +104,7 @@ final class ClusterOptions {
                     + " data away. The flag acts once, and again only after a start without it.")
     private boolean forceNewCluster;
 
+    @Flag(topic = HelpTopic.UPGRADE, scope = FlagClass.HOST)
     @Option(
             names = "--force-new-cluster-bump-revision",
             paramLabel = "COUNT",
@@ -103,6 +114,7 @@ final class ClusterOptions {
                     + " (default: ${DEFAULT-VALUE}).")
     private long revisionBump;
 
+    @Flag(topic = HelpTopic.UPGRADE, scope = FlagClass.HOST)
     @Option(
             names = "--moved-members",
             paramLabel = "MEMBERS",
@@ -112,6 +124,7 @@ final class ClusterOptions {
                     + " update'.")
     private String movedMembers;
 
+    @Flag(topic = HelpTopic.ELECTIONS, scope = FlagClass.HOST)
     @Option(
             names = "--peer-mtu",
             paramLabel = "BYTES",
@@ -120,6 +133,7 @@ final class ClusterOptions {
                     + " carries such packets (default: ${DEFAULT-VALUE}).")
     private int peerMtu;
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.HOST)
     @Option(
             names = "--feature-gates",
             paramLabel = "NAME=BOOL,...",

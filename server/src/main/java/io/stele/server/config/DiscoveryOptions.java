@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
 final class DiscoveryOptions {
     private static final long POLL_INTERVAL_MS = 500;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-endpoints",
             paramLabel = "URLS",
@@ -25,6 +26,7 @@ final class DiscoveryOptions {
                     + " find each other.")
     private String endpoints;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-token",
             paramLabel = "TOKEN",
@@ -33,6 +35,7 @@ final class DiscoveryOptions {
                     + " --initial-cluster-token.")
     private String token;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-dial-timeout",
             paramLabel = "DURATION",
@@ -40,6 +43,7 @@ final class DiscoveryOptions {
             description = "Time for connecting to the discovery service (default: ${DEFAULT-VALUE}).")
     private String dialTimeout;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-request-timeout",
             paramLabel = "DURATION",
@@ -48,6 +52,7 @@ final class DiscoveryOptions {
                     + " (default: ${DEFAULT-VALUE}).")
     private String requestTimeout;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-cacert",
             paramLabel = "FILE",
@@ -55,6 +60,7 @@ final class DiscoveryOptions {
             description = "CA bundle that verifies the discovery service.")
     private String caFile;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-cert",
             paramLabel = "FILE",
@@ -62,6 +68,7 @@ final class DiscoveryOptions {
             description = "Client certificate for the discovery service.")
     private String certFile;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-key",
             paramLabel = "FILE",
@@ -69,6 +76,7 @@ final class DiscoveryOptions {
             description = "Private key of --discovery-cert.")
     private String keyFile;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-insecure-transport",
             arity = "0..1",
@@ -78,6 +86,7 @@ final class DiscoveryOptions {
                     + " certificate flag (default: ${DEFAULT-VALUE}).")
     private boolean allowsPlaintext;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-insecure-skip-tls-verify",
             arity = "0..1",
@@ -86,6 +95,7 @@ final class DiscoveryOptions {
             description = "Accept any certificate of the discovery service. For tests only.")
     private boolean skipsVerification;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-user",
             paramLabel = "NAME[:PASSWORD]",
@@ -93,6 +103,7 @@ final class DiscoveryOptions {
             description = "User at the discovery service.")
     private String user;
 
+    @Flag(topic = HelpTopic.DISCOVERY, scope = FlagClass.HOST)
     @Option(
             names = "--discovery-password",
             paramLabel = "PASSWORD",

@@ -17,18 +17,21 @@ final class FrontEndOptions {
     /** The default of gRPC, which applies when etcd does not set one. */
     private static final long GRPC_KEEPALIVE_MIN_MS = TimeUnit.MINUTES.toMillis(5);
 
+    @Flag(topic = HelpTopic.CLIENT_LISTENERS, scope = FlagClass.HOST)
     @Option(
             names = "--listen-client-http-urls",
             paramLabel = "URLS",
             description = "URLs that serve only HTTP. If set, --listen-client-urls no longer serve HTTP.")
     private String listenHttpUrls;
 
+    @Flag(topic = HelpTopic.LOGS, scope = FlagClass.HOST)
     @Option(
             names = "--listen-metrics-urls",
             paramLabel = "URLS",
             description = "Additional URLs that serve only metrics and health checks.")
     private String listenMetricsUrls;
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--max-concurrent-streams",
             defaultValue = "10000",
@@ -36,6 +39,7 @@ final class FrontEndOptions {
             description = "Maximum number of open streams on one gRPC connection (default: ${DEFAULT-VALUE}).")
     private long maxConcurrentStreams;
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--max-connections-per-address",
             paramLabel = "N",
@@ -43,6 +47,7 @@ final class FrontEndOptions {
                     + " addresses do not need).")
     private Integer connectionsPerAddressMax;
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.HOST)
     @Option(
             names = "--max-client-bytes",
             defaultValue = "0",
@@ -51,6 +56,7 @@ final class FrontEndOptions {
                     + " eighths of the heap limit).")
     private long clientBytesMax;
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--grpc-keepalive-min-time",
             defaultValue = "5s",
@@ -58,6 +64,7 @@ final class FrontEndOptions {
             description = "Disconnect a gRPC client that pings more often than this (default: ${DEFAULT-VALUE}).")
     private String keepaliveMinTime;
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--grpc-keepalive-interval",
             defaultValue = "2h",
@@ -65,6 +72,7 @@ final class FrontEndOptions {
             description = "Ping a gRPC client after this long without traffic (default: ${DEFAULT-VALUE}).")
     private String keepaliveInterval;
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--grpc-keepalive-timeout",
             defaultValue = "20s",
@@ -73,6 +81,7 @@ final class FrontEndOptions {
                     + " ${DEFAULT-VALUE}).")
     private String keepaliveTimeout;
 
+    @Flag(topic = HelpTopic.AUTHENTICATION, scope = FlagClass.CLUSTER)
     @Option(
             names = "--bcrypt-cost",
             defaultValue = "10",
@@ -81,6 +90,7 @@ final class FrontEndOptions {
                     + " ${DEFAULT-VALUE}).")
     private int bcryptCost;
 
+    @Flag(topic = HelpTopic.CLIENT_LISTENERS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--enable-v2",
             arity = "0..1",
@@ -90,6 +100,7 @@ final class FrontEndOptions {
             description = "Serve etcd's v2 API at /v2/keys (default: ${DEFAULT-VALUE}).")
     private boolean enableV2;
 
+    @Flag(topic = HelpTopic.CLIENT_LISTENERS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--enable-grpc-gateway",
             arity = "0..1",
@@ -99,6 +110,7 @@ final class FrontEndOptions {
             description = "Serve etcd's v3 API as JSON over HTTP (default: ${DEFAULT-VALUE}).")
     private boolean enableGrpcGateway;
 
+    @Flag(topic = HelpTopic.CLIENT_LISTENERS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--cors",
             defaultValue = "",
@@ -106,6 +118,7 @@ final class FrontEndOptions {
             description = "Origins that browsers may send cross-origin requests from, or * (default: none).")
     private String cors;
 
+    @Flag(topic = HelpTopic.CLIENT_LISTENERS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--host-whitelist",
             defaultValue = "",
@@ -114,6 +127,7 @@ final class FrontEndOptions {
                     + " except a browser's requests under a name that is not advertised).")
     private String hostWhitelist;
 
+    @Flag(topic = HelpTopic.LOGS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--metrics",
             defaultValue = "basic",
@@ -121,6 +135,7 @@ final class FrontEndOptions {
             description = "basic, or extensive to add gRPC latency histograms (default: ${DEFAULT-VALUE}).")
     private String metrics;
 
+    @Flag(topic = HelpTopic.CLIENT_LISTENERS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--grpc-snapshot-format",
             defaultValue = "stele",

@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 public final class HostOptions {
     private static final Duration VALIDITY_MIN = Duration.ofSeconds(10);
 
+    @Flag(topic = HelpTopic.MEMBER, scope = FlagClass.HOST)
     @Option(
             names = "--host-dir",
             paramLabel = "DIR",
@@ -19,6 +20,7 @@ public final class HostOptions {
                             + " never bootstraps.")
     private Path directory;
 
+    @Flag(topic = HelpTopic.MEMBER, scope = FlagClass.CLUSTER)
     @Option(
             names = "--host-cert-validity",
             paramLabel = "DURATION",
@@ -27,6 +29,7 @@ public final class HostOptions {
                     + " (default: ${DEFAULT-VALUE}).")
     private String validity;
 
+    @Flag(topic = HelpTopic.MEMBER, scope = FlagClass.CLUSTER, needsTrial = false)
     @Option(
             names = "--host-san",
             paramLabel = "HOSTS",
@@ -36,6 +39,7 @@ public final class HostOptions {
     @SuppressWarnings("UnusedVariable") // read by its name
     private String moreNames;
 
+    @Flag(topic = HelpTopic.MEMBER, scope = FlagClass.HOST)
     @Option(
             names = "--host-detected-address",
             paramLabel = "IP",

@@ -27,6 +27,7 @@ public final class ServerOptions {
     private static final int ELECTION_TIMEOUT_MS_DEFAULT = 250;
     private static final int ELECTION_TIMEOUT_MS_OF_ETCD = 1000;
 
+    @Flag(topic = HelpTopic.MEMBER, scope = FlagClass.HOST)
     @Option(
             names = "--name",
             defaultValue = DefaultDataDirectory.NAME_DEFAULT,
@@ -34,6 +35,7 @@ public final class ServerOptions {
             description = "Name of this member, unique in its cluster (default: ${DEFAULT-VALUE}).")
     private String name;
 
+    @Flag(topic = HelpTopic.MEMBER, scope = FlagClass.HOST)
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
@@ -41,6 +43,7 @@ public final class ServerOptions {
                     + " default name, or if a restore or an earlier release has left that).")
     private Path givenDataDirectory;
 
+    @Flag(topic = HelpTopic.MEMBER, scope = FlagClass.HOST)
     @Option(
             names = "--wal-dir",
             paramLabel = "DIR",
@@ -48,6 +51,7 @@ public final class ServerOptions {
                     + " (default: --data-dir).")
     private Path walDirectory;
 
+    @Flag(topic = HelpTopic.CLIENT_LISTENERS, scope = FlagClass.HOST)
     @Option(
             names = "--listen-client-urls",
             defaultValue = "http://127.0.0.1:2379",
@@ -56,6 +60,7 @@ public final class ServerOptions {
                     + " native protocol, gRPC and HTTP (default: ${DEFAULT-VALUE}).")
     private String listenClientUrls;
 
+    @Flag(topic = HelpTopic.CLIENT_LISTENERS, scope = FlagClass.HOST)
     @Option(
             names = "--advertise-client-urls",
             paramLabel = "URLS",
@@ -65,6 +70,7 @@ public final class ServerOptions {
     @Mixin
     private final ClusterOptions cluster = new ClusterOptions();
 
+    @Flag(topic = HelpTopic.ELECTIONS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--heartbeat-interval",
             defaultValue = "50",
@@ -72,6 +78,7 @@ public final class ServerOptions {
             description = "Milliseconds between heartbeats from the leader (default: ${DEFAULT-VALUE}).")
     private int heartbeatIntervalMs;
 
+    @Flag(topic = HelpTopic.ELECTIONS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--election-timeout",
             paramLabel = "MS",
@@ -80,6 +87,7 @@ public final class ServerOptions {
                     + " is over 50; at least 1000 if --max-request-bytes is over 8 MiB).")
     private Integer electionTimeoutMs;
 
+    @Flag(topic = HelpTopic.ELECTIONS, scope = FlagClass.HOST)
     @Option(
             names = "--leader-priority",
             paramLabel = "NUMBER",
@@ -106,6 +114,7 @@ public final class ServerOptions {
     @Mixin
     private final HostOptions host = new HostOptions();
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.CLUSTER, needsTrial = false)
     @Option(
             names = "--max-request-bytes",
             defaultValue = "1572864",
@@ -113,6 +122,7 @@ public final class ServerOptions {
             description = "Maximum size of a request. Values over 32 MiB count as 32 MiB (default: ${DEFAULT-VALUE}).")
     private long maxRequestBytes;
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.CLUSTER, needsTrial = false)
     @Option(
             names = "--max-txn-ops",
             defaultValue = "128",
@@ -121,6 +131,7 @@ public final class ServerOptions {
                     + " 16384 (default: ${DEFAULT-VALUE}).")
     private long maxTxnOps;
 
+    @Flag(topic = HelpTopic.STORAGE, scope = FlagClass.CLUSTER, needsTrial = false)
     @Option(
             names = "--auto-compaction-mode",
             defaultValue = "periodic",
@@ -128,6 +139,7 @@ public final class ServerOptions {
             description = "Unit of --auto-compaction-retention: periodic or revision (default: ${DEFAULT-VALUE}).")
     private String autoCompactionMode;
 
+    @Flag(topic = HelpTopic.STORAGE, scope = FlagClass.CLUSTER, needsTrial = false)
     @Option(
             names = "--auto-compaction-retention",
             defaultValue = "",
@@ -137,6 +149,7 @@ public final class ServerOptions {
                     + " (default: auto in a new cluster, 0 in one that was upgraded or restored).")
     private String autoCompactionRetention;
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--watch-progress-notify-interval",
             defaultValue = "10m",
@@ -145,6 +158,7 @@ public final class ServerOptions {
                     + " (default: ${DEFAULT-VALUE}).")
     private String watchProgressNotifyInterval;
 
+    @Flag(topic = HelpTopic.STORAGE, scope = FlagClass.HOST)
     @Option(
             names = "--checkpoint-bytes",
             defaultValue = "67108864",
@@ -153,6 +167,7 @@ public final class ServerOptions {
                     + " writes more to disk (default: ${DEFAULT-VALUE}).")
     private long checkpointBytes;
 
+    @Flag(topic = HelpTopic.STORAGE, scope = FlagClass.HOST)
     @Option(
             names = "--wal-segment-bytes",
             defaultValue = "67108864",
@@ -160,6 +175,7 @@ public final class ServerOptions {
             description = "Size of one WAL file (default: ${DEFAULT-VALUE}).")
     private int walSegmentBytes;
 
+    @Flag(topic = HelpTopic.STORAGE, scope = FlagClass.HOST)
     @Option(
             names = "--key-index-bytes",
             paramLabel = "BYTES",
@@ -167,6 +183,7 @@ public final class ServerOptions {
                     + " (default: 268435456, or an eighth of the direct memory if that is less).")
     private Long keyIndexBytes;
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.HOST)
     @Option(
             names = "--warm-up-timeout",
             defaultValue = "10s",
@@ -175,6 +192,7 @@ public final class ServerOptions {
                     + " before it opens its client ports. 0 disables the warm-up (default: ${DEFAULT-VALUE}).")
     private String warmUpTimeout;
 
+    @Flag(topic = HelpTopic.STORAGE, scope = FlagClass.CLUSTER, needsTrial = false)
     @Option(
             names = "--quota-backend-bytes",
             defaultValue = "-1",
@@ -183,6 +201,7 @@ public final class ServerOptions {
                     + " means 2 GiB, as in etcd; a negative value means no quota (default: ${DEFAULT-VALUE}).")
     private long quotaBackendBytes;
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.HOST)
     @Option(
             names = "--io-threads",
             paramLabel = "N",
@@ -190,6 +209,7 @@ public final class ServerOptions {
                     + " (default: half of the cores, at most 8; 0 on fewer than 4 cores, and in DEDICATED mode).")
     private Integer ioThreads;
 
+    @Flag(topic = HelpTopic.LIMITS, scope = FlagClass.HOST)
     @Option(
             names = "--threading-mode",
             defaultValue = "SHARED",
@@ -198,6 +218,7 @@ public final class ServerOptions {
                     + HostDefaults.DEDICATED_CORES_MIN + " cores (default: ${DEFAULT-VALUE}).")
     private ThreadingMode threadingMode;
 
+    @Flag(topic = HelpTopic.LOGS, scope = FlagClass.HOST)
     @Option(
             names = "--log-level",
             defaultValue = "info",
@@ -205,6 +226,7 @@ public final class ServerOptions {
             description = "Lowest level to log: debug, info, warn or error (default: ${DEFAULT-VALUE}).")
     private String logLevel;
 
+    @Flag(topic = HelpTopic.UPGRADE, scope = FlagClass.CLUSTER)
     @Option(
             names = "--feature-level-max",
             paramLabel = "LEVEL",
@@ -212,6 +234,7 @@ public final class ServerOptions {
                     + " possible (default: the highest that this release supports).")
     private Integer featureLevelMax;
 
+    @Flag(topic = HelpTopic.LOGS, scope = FlagClass.HOST)
     @Option(
             names = "--warning-apply-duration",
             paramLabel = "DURATION",
@@ -219,6 +242,7 @@ public final class ServerOptions {
             description = "Log a warning when applying a request takes longer (default: ${DEFAULT-VALUE}).")
     private String warningApplyDuration;
 
+    @Flag(topic = HelpTopic.LOGS, scope = FlagClass.HOST)
     @Option(
             names = "--warning-unary-request-duration",
             paramLabel = "DURATION",
@@ -226,6 +250,7 @@ public final class ServerOptions {
             description = "Log a warning when a request takes longer in total (default: ${DEFAULT-VALUE}).")
     private String warningUnaryRequestDuration;
 
+    @Flag(topic = HelpTopic.MEMBER, scope = FlagClass.HOST)
     @Option(
             names = "--config-file",
             paramLabel = "FILE",

@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 final class TlsOptions {
     private static final int VALIDITY_YEARS_MAX = 1000;
 
+    @Flag(topic = HelpTopic.CLIENT_TLS, scope = FlagClass.HOST)
     @Option(
             names = "--cert-file",
             paramLabel = "FILE",
@@ -18,6 +19,7 @@ final class TlsOptions {
                     + " reloaded when they change.")
     private String certFile;
 
+    @Flag(topic = HelpTopic.CLIENT_TLS, scope = FlagClass.HOST)
     @Option(
             names = "--key-file",
             paramLabel = "FILE",
@@ -25,6 +27,7 @@ final class TlsOptions {
             description = "PEM private key of --cert-file.")
     private String keyFile;
 
+    @Flag(topic = HelpTopic.CLIENT_TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--trusted-ca-file",
             paramLabel = "FILE",
@@ -32,6 +35,7 @@ final class TlsOptions {
             description = "PEM bundle of CAs. Clients must present a certificate signed by one of them.")
     private String trustedCaFile;
 
+    @Flag(topic = HelpTopic.CLIENT_TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--client-cert-auth",
             arity = "0..1",
@@ -42,6 +46,7 @@ final class TlsOptions {
                     + " token.")
     private boolean clientCertAuth;
 
+    @Flag(topic = HelpTopic.CLIENT_TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--client-crl-file",
             paramLabel = "FILE",
@@ -49,6 +54,7 @@ final class TlsOptions {
             description = "Revocation list for client certificates, in PEM or DER format.")
     private String clientCrlFile;
 
+    @Flag(topic = HelpTopic.CLIENT_TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--client-cert-allowed-cn",
             paramLabel = "NAMES",
@@ -56,6 +62,7 @@ final class TlsOptions {
             description = "Accept only client certificates with one of these common names.")
     private String clientCertAllowedCn;
 
+    @Flag(topic = HelpTopic.CLIENT_TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--client-cert-allowed-hostname",
             paramLabel = "HOSTS",
@@ -63,6 +70,7 @@ final class TlsOptions {
             description = "Accept only client certificates that are valid for one of these hosts.")
     private String clientCertAllowedHostname;
 
+    @Flag(topic = HelpTopic.CLIENT_TLS, scope = FlagClass.HOST)
     @Option(
             names = "--auto-tls",
             arity = "0..1",
@@ -72,6 +80,7 @@ final class TlsOptions {
             description = "Generate a self-signed certificate for the client listeners if --cert-file is not set.")
     private boolean autoTls;
 
+    @Flag(topic = HelpTopic.CLIENT_TLS, scope = FlagClass.HOST)
     @Option(
             names = "--client-cert-file",
             paramLabel = "FILE",
@@ -80,6 +89,7 @@ final class TlsOptions {
                     + " such connection.")
     private String clientCertFile;
 
+    @Flag(topic = HelpTopic.CLIENT_TLS, scope = FlagClass.HOST)
     @Option(
             names = "--client-key-file",
             paramLabel = "FILE",
@@ -87,6 +97,7 @@ final class TlsOptions {
             description = "PEM private key of --client-cert-file.")
     private String clientKeyFile;
 
+    @Flag(topic = HelpTopic.PEER_TLS, scope = FlagClass.HOST)
     @Option(
             names = "--peer-cert-file",
             paramLabel = "FILE",
@@ -94,6 +105,7 @@ final class TlsOptions {
             description = "PEM certificate chain that this member presents to other members.")
     private String peerCertFile;
 
+    @Flag(topic = HelpTopic.PEER_TLS, scope = FlagClass.HOST)
     @Option(
             names = "--peer-key-file",
             paramLabel = "FILE",
@@ -101,6 +113,7 @@ final class TlsOptions {
             description = "PEM private key of --peer-cert-file.")
     private String peerKeyFile;
 
+    @Flag(topic = HelpTopic.PEER_TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--peer-trusted-ca-file",
             paramLabel = "FILE",
@@ -108,6 +121,7 @@ final class TlsOptions {
             description = "PEM bundle of CAs. Members must present a certificate signed by one of them.")
     private String peerTrustedCaFile;
 
+    @Flag(topic = HelpTopic.PEER_TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--peer-client-cert-auth",
             arity = "0..1",
@@ -117,6 +131,7 @@ final class TlsOptions {
             description = "Require a certificate from connecting members. Implied by --peer-trusted-ca-file.")
     private boolean peerClientCertAuth;
 
+    @Flag(topic = HelpTopic.PEER_TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--peer-crl-file",
             paramLabel = "FILE",
@@ -124,6 +139,7 @@ final class TlsOptions {
             description = "Revocation list for peer certificates, in PEM or DER format.")
     private String peerCrlFile;
 
+    @Flag(topic = HelpTopic.PEER_TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--peer-cert-allowed-cn",
             paramLabel = "NAMES",
@@ -131,6 +147,7 @@ final class TlsOptions {
             description = "Accept only peer certificates with one of these common names.")
     private String peerCertAllowedCn;
 
+    @Flag(topic = HelpTopic.PEER_TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--peer-cert-allowed-hostname",
             paramLabel = "HOSTS",
@@ -138,6 +155,7 @@ final class TlsOptions {
             description = "Accept only peer certificates that are valid for one of these hosts.")
     private String peerCertAllowedHostname;
 
+    @Flag(topic = HelpTopic.PEER_TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--peer-skip-client-san-verification",
             arity = "0..1",
@@ -148,6 +166,7 @@ final class TlsOptions {
                     + " behind NAT.")
     private boolean peerSkipClientSanVerification;
 
+    @Flag(topic = HelpTopic.PEER_TLS, scope = FlagClass.HOST)
     @Option(
             names = "--peer-auto-tls",
             arity = "0..1",
@@ -158,6 +177,7 @@ final class TlsOptions {
                     + " encrypted, but members are not authenticated.")
     private boolean peerAutoTls;
 
+    @Flag(topic = HelpTopic.PEER_TLS, scope = FlagClass.HOST)
     @Option(
             names = "--peer-client-cert-file",
             paramLabel = "FILE",
@@ -165,6 +185,7 @@ final class TlsOptions {
             description = "Certificate for outgoing peer connections (default: --peer-cert-file).")
     private String peerClientCertFile;
 
+    @Flag(topic = HelpTopic.PEER_TLS, scope = FlagClass.HOST)
     @Option(
             names = "--peer-client-key-file",
             paramLabel = "FILE",
@@ -172,6 +193,7 @@ final class TlsOptions {
             description = "PEM private key of --peer-client-cert-file.")
     private String peerClientKeyFile;
 
+    @Flag(topic = HelpTopic.TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--tls-min-version",
             paramLabel = "VERSION",
@@ -179,6 +201,7 @@ final class TlsOptions {
             description = "Oldest TLS version, for clients and peers: TLS1.2 or TLS1.3 (default: TLS1.2).")
     private String tlsMinVersion;
 
+    @Flag(topic = HelpTopic.TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--tls-max-version",
             paramLabel = "VERSION",
@@ -186,6 +209,7 @@ final class TlsOptions {
             description = "Newest TLS version, for clients and peers (default: TLS1.3).")
     private String tlsMaxVersion;
 
+    @Flag(topic = HelpTopic.TLS, scope = FlagClass.CLUSTER)
     @Option(
             names = "--cipher-suites",
             paramLabel = "NAMES",
@@ -193,6 +217,7 @@ final class TlsOptions {
             description = "TLS 1.2 cipher suites by IANA name (default: ECDHE with AES-GCM or ChaCha20-Poly1305).")
     private String cipherSuites;
 
+    @Flag(topic = HelpTopic.TLS, scope = FlagClass.HOST)
     @Option(
             names = "--self-signed-cert-validity",
             paramLabel = "YEARS",

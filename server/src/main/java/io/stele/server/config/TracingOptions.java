@@ -8,6 +8,7 @@ import picocli.CommandLine.Option;
 
 /** etcd's flags for distributed tracing. */
 final class TracingOptions {
+    @Flag(topic = HelpTopic.TRACING, scope = FlagClass.CLUSTER)
     @Option(
             names = "--enable-distributed-tracing",
             arity = "0..1",
@@ -17,6 +18,7 @@ final class TracingOptions {
             description = "Export the stages of sampled requests as OpenTelemetry spans (default: ${DEFAULT-VALUE}).")
     private boolean isEnabled;
 
+    @Flag(topic = HelpTopic.TRACING, scope = FlagClass.CLUSTER)
     @Option(
             names = "--distributed-tracing-address",
             defaultValue = "localhost:4317",
@@ -25,6 +27,7 @@ final class TracingOptions {
                     + " (default: ${DEFAULT-VALUE}).")
     private String address;
 
+    @Flag(topic = HelpTopic.TRACING, scope = FlagClass.CLUSTER)
     @Option(
             names = "--distributed-tracing-service-name",
             defaultValue = "etcd",
@@ -32,6 +35,7 @@ final class TracingOptions {
             description = "Service name of the spans, the same on all members (default: ${DEFAULT-VALUE}).")
     private String serviceName;
 
+    @Flag(topic = HelpTopic.TRACING, scope = FlagClass.HOST)
     @Option(
             names = "--distributed-tracing-instance-id",
             defaultValue = "",
@@ -39,6 +43,7 @@ final class TracingOptions {
             description = "Service instance ID of the spans, unique to this member (default: none).")
     private String instanceId;
 
+    @Flag(topic = HelpTopic.TRACING, scope = FlagClass.CLUSTER)
     @Option(
             names = "--distributed-tracing-sampling-rate",
             defaultValue = "0",

@@ -6,6 +6,7 @@ import io.stele.protocol.GoDuration;
 import io.stele.protocol.PrintableText;
 import io.stele.server.config.ConfigText;
 import io.stele.server.config.FlagClass;
+import io.stele.server.config.ServerFlags;
 import io.stele.settings.AutoCompaction;
 import io.stele.settings.ConfigException;
 import io.stele.settings.InitialMember;
@@ -82,7 +83,7 @@ public final class ClusterSettings {
         AutoCompaction compaction = config.autoCompaction();
         boolean isPeriodic = !compaction.hasRetention() || compaction.mode() == AutoCompaction.Mode.PERIODIC;
         Map<String, String> values = new TreeMap<>();
-        for (String flag : FlagClass.CLUSTER.flags()) {
+        for (String flag : ServerFlags.ofCluster().keySet()) {
             String value = host.flag(flag);
             if (value.equals(host.directory().caCertificate().toString())) {
                 values.put(flag, HOST_CA);
@@ -147,7 +148,7 @@ public final class ClusterSettings {
     static Fields addTo(Fields reply, Host host, JoinRole receiver) {
         Map<String, String> values = inEffect(host);
         values.replace(RETENTION, "", UNSET_RETENTION);
-        List<String> flags = FlagClass.CLUSTER.flags().stream()
+        List<String> flags = ServerFlags.ofCluster().keySet().stream()
                 .filter(flag -> mayKnow(receiver, flag, values.get(flag)))
                 .toList();
         flags.forEach(flag -> reply.with(PREFIX + flag, values.get(flag)));
@@ -207,7 +208,7 @@ public final class ClusterSettings {
 
     static List<String> differences(Fields own, Fields theirs, String member) {
         return reportedIn(theirs).stream()
-                .filter(FlagClass.CLUSTER.flags()::contains)
+                .filter(ServerFlags.ofCluster()::containsKey)
                 .filter(flag -> !meaning(own, flag).equals(meaning(theirs, flag)))
                 .map(flag -> flag + " differs between the members: it is '" + shown(own, flag) + "' here, and '"
                         + shown(theirs, flag) + "' on " + member + "; give all the same "

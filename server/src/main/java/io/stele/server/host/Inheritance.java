@@ -2,7 +2,8 @@ package io.stele.server.host;
 
 import io.stele.backup.destination.BackupStorage;
 import io.stele.protocol.PrintableText;
-import io.stele.server.config.FlagClass;
+import io.stele.server.config.Flag;
+import io.stele.server.config.ServerFlags;
 import io.stele.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,15 +26,6 @@ import java.util.stream.Collectors;
  * missing mount, and a certificate of the operator's own, cause only a warning.
  */
 public final class Inheritance {
-    /** No value of these keeps a member from starting or from joining. */
-    private static final List<String> HARMLESS = List.of(
-            ClusterSettings.NAMES,
-            ClusterSettings.MODE,
-            ClusterSettings.RETENTION,
-            "quota-backend-bytes",
-            "max-request-bytes",
-            "max-txn-ops");
-
     /** Each of these means nothing without the other, so a host that sets one inherits neither. */
     private static final List<List<String>> PAIRS = List.of(
             List.of(ClusterSettings.MODE, ClusterSettings.RETENTION),
@@ -78,7 +70,7 @@ public final class Inheritance {
             String value = ClusterSettings.valueIn(cluster, flag);
             if (flag.equals(ClusterSettings.NAMES)) {
                 settings.addNames(Host.items(value));
-            } else if (FlagClass.of(flag) != FlagClass.CLUSTER) {
+            } else if (!ServerFlags.ofCluster().containsKey(flag)) {
                 warnings.accept("this host lacks the cluster's setting " + PrintableText.of(flag)
                         + "; install the cluster's release");
             } else if (!value.equals(present.get(flag)) && isWanted(flag, own)) {
@@ -101,7 +93,7 @@ public final class Inheritance {
 
     /** Whether a setting was taken with which the member might not start, or its peers might refuse it. */
     public boolean needsTrial() {
-        return !HARMLESS.containsAll(taken);
+        return taken.stream().map(ServerFlags.ofCluster()::get).anyMatch(Flag::needsTrial);
     }
 
     /** Creates the files that the settings now name. The host directory must exist. */

@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.config.FlagClass;
+import io.stele.server.config.ServerFlags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ class FlagReferenceTest {
     @Test
     void shouldListEveryFlagAsTheHelpDoes() throws IOException {
         CommandLine command = Main.commandLine();
-        String tables = tables(command.getUsageMessage(CommandLine.Help.Ansi.OFF));
+        String tables = tables(command);
         for (var option : command.getCommandSpec().options()) {
             assertTrue(option.hidden() || tables.contains(option.longestName()), option.longestName());
         }
@@ -40,43 +41,40 @@ class FlagReferenceTest {
     }
 
     @Test
-    void shouldGiveEveryFlagExactlyOneClass() {
-        List<String> flags = new CommandLine(new Main())
-                .getCommandSpec().options().stream()
-                        .map(option -> option.longestName().substring(2))
-                        .toList();
-        List<String> classified = new ArrayList<>(FlagClass.HOST.flags());
-        classified.addAll(FlagClass.CLUSTER.flags());
-        for (String flag : flags) {
-            assertTrue(classified.remove(flag), "add --" + flag + " to FlagClass, as the host's or the cluster's");
+    void shouldDeclareEveryFlag() {
+        for (var option : new CommandLine(new Main()).getCommandSpec().options()) {
+            assertNotNull(ServerFlags.of(option), "add @Flag to " + option.longestName());
         }
-        assertEquals(List.of(), classified, "these are named twice, or are no flags");
     }
 
     /** A join sends single values, and knows a file by its flag's name. */
     @Test
     void shouldBeAbleToSendEachOfTheClustersFlags() {
-        for (var option : Main.commandLine().getCommandSpec().options()) {
+        Set<String> ofCluster = new HashSet<>();
+        for (var option : new CommandLine(new Main()).getCommandSpec().options()) {
             String flag = option.longestName().substring(2);
-            assertNotNull(FlagClass.of(flag), flag);
-            if (FlagClass.of(flag) == FlagClass.CLUSTER) {
+            if (ServerFlags.of(option).scope() == FlagClass.CLUSTER) {
+                ofCluster.add(flag);
                 assertFalse(option.isMultiValue(), flag);
                 assertEquals(flag.endsWith("-file"), option.paramLabel().equals("FILE"), flag);
             }
         }
+        assertEquals(ofCluster, ServerFlags.ofCluster().keySet(), "a cluster's flag must be among the ServerOptions");
     }
 
-    private static String tables(String help) {
+    private static String tables(CommandLine command) {
         StringBuilder tables = new StringBuilder();
-        Matcher match = GROUP_OR_FLAG.matcher(help);
+        Matcher match = GROUP_OR_FLAG.matcher(command.getUsageMessage(CommandLine.Help.Ansi.OFF));
         while (match.find()) {
             if (match.group(1) != null) {
                 tables.append("\n## " + match.group(1) + "\n\n| Flag | Class | Meaning |\n|---|---|---|\n");
             } else {
                 String flag = match.group(2).replaceFirst(".*?--([\\w-]+).*", "$1");
+                FlagClass scope = ServerFlags.of(command.getCommandSpec().findOption(flag))
+                        .scope();
                 String meaning = match.group(3).strip().replaceAll("\\s+", " ").replace("|", "\\|");
                 tables.append("| `" + match.group(2).replace("[=true|false]", "") + "` | "
-                        + String.valueOf(FlagClass.of(flag)).toLowerCase(Locale.ROOT) + " | " + meaning + " |\n");
+                        + scope.name().toLowerCase(Locale.ROOT) + " | " + meaning + " |\n");
             }
         }
         return tables.toString();

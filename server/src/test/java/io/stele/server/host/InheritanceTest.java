@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.config.FlagClass;
+import io.stele.server.cli.Main;
+import io.stele.server.config.ServerFlags;
 import io.stele.server.config.ServerOptions;
 import io.stele.settings.ConfigException;
 import java.io.IOException;
@@ -48,13 +49,14 @@ class InheritanceTest {
 
     @Test
     void shouldTakeEveryFlagOfTheClusterAndNoneOfTheHost() throws IOException {
-        List<String> flags = new ArrayList<>(FlagClass.CLUSTER.flags());
-        flags.addAll(FlagClass.HOST.flags());
+        List<String> flags = new CommandLine(new Main())
+                .getCommandSpec().options().stream()
+                        .map(option -> option.longestName().substring(2))
+                        .toList();
         flags.forEach(
                 flag -> report.with("setting." + flag, "theirs").with("digest." + flag, JoinToken.sha256(CONTENT)));
         inherit(report.with("settings", String.join(",", flags)), Owner.CALLER);
-        assertEquals(
-                Set.copyOf(FlagClass.CLUSTER.flags()), settings.text().values().keySet());
+        assertEquals(ServerFlags.ofCluster().keySet(), settings.text().values().keySet());
         assertEquals("content", Files.readString(Path.of(settings.value("peer-crl-file"))));
     }
 
