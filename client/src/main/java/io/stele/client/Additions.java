@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class Additions implements Function<@Nullable KeyValue, Update.Change<List<Runnable>>> {
     private record Addition(long delta, long deadlineNs, CompletableFuture<Long> result) {}
 
-    private final SteleClient client;
-    private final KvClient kv;
+    private final ClientCore client;
+    private final KvCalls kv;
     private final CallOptions options;
     private final Bytes key;
 
@@ -33,7 +33,7 @@ final class Additions implements Function<@Nullable KeyValue, Update.Change<List
 
     private boolean isClosed;
 
-    private Additions(SteleClient client, KvClient kv, CallOptions options, Bytes key, long deadlineNs) {
+    private Additions(ClientCore client, KvCalls kv, CallOptions options, Bytes key, long deadlineNs) {
         this.client = client;
         this.kv = kv;
         this.options = options;
@@ -44,15 +44,15 @@ final class Additions implements Function<@Nullable KeyValue, Update.Change<List
                 client, kv, new CallOptions(deadlineNs - client.scheduler().nanoTime(), options.tracer()), key, this);
     }
 
-    static CompletableFuture<Long> add(SteleClient client, KvClient kv, CallOptions options, Bytes key, long delta) {
+    static CompletableFuture<Long> add(ClientCore client, KvCalls kv, CallOptions options, Bytes key, long delta) {
         Addition addition =
                 new Addition(delta, client.scheduler().nanoTime() + options.timeoutNs(), client.newCompoundFuture());
         submit(client, kv, options, key, addition);
         return addition.result;
     }
 
-    private static void submit(SteleClient client, KvClient kv, CallOptions options, Bytes key, Addition addition) {
-        Update<?> last = client.updates.last(kv.storedKey(key));
+    private static void submit(ClientCore client, KvCalls kv, CallOptions options, Bytes key, Addition addition) {
+        Update<?> last = kv.updates.last(kv.storedKey(key));
         if (last != null && last.function() instanceof Additions open && open.join(addition)) {
 
             return;
@@ -152,8 +152,8 @@ final class Additions implements Function<@Nullable KeyValue, Update.Change<List
 
     @Override
     public Update.Change<List<Runnable>> apply(@Nullable KeyValue current) {
-        TypedKv<Long> numbers = kv.typed(Codec.LONG);
-        long number = current == null ? 0 : numbers.decode(current);
+
+        long number = current == null ? 0 : TypedValues.decode(Codec.LONG, current);
         List<Runnable> results = new ArrayList<>();
         for (Addition addition : close()) {
             try {
@@ -164,6 +164,6 @@ final class Additions implements Function<@Nullable KeyValue, Update.Change<List
                 results.add(() -> addition.result.completeExceptionally(e));
             }
         }
-        return new Update.Change<>(numbers.encode(key, number), results);
+        return new Update.Change<>(TypedValues.encode(Codec.LONG, key, number), results);
     }
 }

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.Request.Trait;
 import io.stele.protocol.PasswordHash;
 import io.stele.protocol.codec.AuthChange;
 import io.stele.protocol.codec.AuthQuestion;
@@ -16,14 +15,14 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class AuthClient {
 
-    private final SteleClient client;
+    private final ClientCore client;
     private final CallOptions callOptions;
 
-    AuthClient(SteleClient client) {
+    AuthClient(ClientCore client) {
         this(client, CallOptions.DEFAULT);
     }
 
-    private AuthClient(SteleClient client, CallOptions callOptions) {
+    private AuthClient(ClientCore client, CallOptions callOptions) {
         this.client = client;
         this.callOptions = callOptions;
     }
@@ -40,14 +39,7 @@ public final class AuthClient {
 
     /** Checks a password and returns a token for {@link ClientContext#token}. This client's user does not change. */
     public CompletableFuture<String> authenticate(String user, String password) {
-        return client.start(login(user, password), callOptions);
-    }
-
-    Call<String> login(String user, String password) {
-        Call<String> call = Call.of(client, client.writer().authenticate(user, password), false, ReplyReader::token);
-        call.request().mark(Trait.LOGIN);
-
-        return call;
+        return client.start(Logins.login(client, user, password), callOptions);
     }
 
     /** Enables authentication. The user {@code root} must exist and have the role {@code root}. */

@@ -134,7 +134,7 @@ public final class BlockingClient {
 
     /** Waits for {@link KvClient#getAll(Collection, GetOptions)}, which reads all the keys at one revision. */
     public GetAllResult getAll(Collection<Bytes> keys, GetOptions options) {
-        return await(kv().getAll(keys, options, true));
+        return await(kv().calls.getAll(keys, options, true));
     }
 
     /** Like {@link #pages(Bytes, GetOptions)}, for a UTF-8 key. */
@@ -225,7 +225,7 @@ public final class BlockingClient {
 
     private void beginCall() {
         if (client instanceof SteleClient || client instanceof NamespacedView) { // an application's view may be a mock
-            client.lease().owner().dispatcher.callers.onBlockingCall();
+            client.lease().core().dispatcher.callers.onBlockingCall();
         }
     }
 

@@ -17,13 +17,16 @@ final class Breakdown implements Consumer<Throwable> {
      */
     private static final int ATTEMPTS_MAX = 200;
 
-    private final SteleClient client;
+    private final ClientCore client;
+    private final Runnable closeClient;
     private final Runnable closing = this::close;
     private volatile @Nullable Throwable cause;
     private volatile boolean isUnderWay;
 
-    Breakdown(SteleClient client) {
+    /** The task closes the whole client without waiting. */
+    Breakdown(ClientCore client, Runnable closeClient) {
         this.client = client;
+        this.closeClient = closeClient;
     }
 
     /** The client says that it is closed before anything is allocated. */
@@ -56,8 +59,8 @@ final class Breakdown implements Consumer<Throwable> {
     private void close() {
         while (true) {
             try {
-                client.close(false);
-                System.getLogger(SteleClient.class.getName())
+                closeClient.run();
+                System.getLogger("io.stele.client.SteleClient")
                         .log(
                                 System.Logger.Level.ERROR,
                                 "the Stele client has closed itself, because an error interrupted the work of its"

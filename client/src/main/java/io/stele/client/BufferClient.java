@@ -40,8 +40,9 @@ public final class BufferClient {
         void onFailure(long token, SteleException failure);
     }
 
-    private final SteleClient client;
-    private final ClientContext context;
+    private final SteleClient owner;
+    private final ClientCore client;
+    private final ClientSettings settings;
     private final Namespace namespace;
     private final CapacityQueue queue;
     private final ClientMemory.Account replies;
@@ -74,10 +75,11 @@ public final class BufferClient {
     private int pendingCount;
     private boolean isPolling;
 
-    BufferClient(SteleClient client, ClientContext context, Namespace namespace) {
+    BufferClient(SteleClient owner, Namespace namespace) {
         this.namespace = namespace;
-        this.client = client;
-        this.context = context;
+        this.owner = owner;
+        client = owner.core;
+        settings = client.settings;
         queue = client.dispatcher.queue;
         replies = client.dispatcher.budget.newAccount(this);
         events = client.dispatcher.budget.newAccount(this);
@@ -104,7 +106,7 @@ public final class BufferClient {
         if (hasTurn) {
             hasTurn = false;
         }
-        if (pendingCount >= (long) context.inFlightMax * context.connectionCount) {
+        if (pendingCount >= (long) settings.inFlightMax * settings.connectionCount) {
             refusal = endedCount > 0 ? Reason.TOO_MANY_RESULTS : Reason.TOO_MANY_IN_FLIGHT;
             return null;
         }
@@ -184,16 +186,16 @@ public final class BufferClient {
 
     /** Starts a watch whose events this thread polls. See {@link WatchClient#watch}. */
     public BufferWatch watch(Bytes key, WatchOptions options) {
-        EventBuffer buffer =
-                new EventBuffer(this::onWatchReady, events, starvedWatches, client.requests, options.startRevision());
-        return BufferWatch.open(client, namespace, key, options, buffer);
+        EventBuffer buffer = new EventBuffer(
+                this::onWatchReady, events, starvedWatches, client.arrays, options.fields.startRevision);
+        return BufferWatch.open(owner, namespace, key, options, buffer);
     }
 
     void send(Request request, long token, long timeoutNs) {
         pendingCount++;
         Sent sent = unused.isEmpty() ? new Sent() : unused.pop();
         sent.token = token;
-        request.begin(sent, timeoutNs, context.requestTimeoutNs, context.tracer);
+        request.begin(sent, timeoutNs, settings.requestTimeoutNs, settings.tracer);
         if (hasPass) {
             hasPass = false;
         }

@@ -1,63 +1,35 @@
 package io.stele.client;
 
 import io.stele.client.KeyValueHandler.KeyValueView;
-import io.stele.protocol.MessageSequence;
-import io.stele.protocol.codec.WatchEventDecoder;
 import java.util.NoSuchElementException;
 
 /** A {@link WatchEvent} that is read in place. It and its pairs are valid only during the handler's call. */
 public final class BufferEvent {
-    final PairView pair;
-    final PairView previous;
+    final EventView view;
     boolean isLastOfRevision;
 
-    private final WatchEventDecoder event = new WatchEventDecoder();
-
     BufferEvent(int prefixLength) {
-        pair = new PairView(prefixLength);
-        previous = new PairView(prefixLength);
-    }
-
-    /** Moves past the next event and its previous pair. */
-    BufferEvent next(MessageSequence messages) {
-        messages.next(WatchEventDecoder.TEMPLATE_ID);
-        pair.wrap(messages.decode(event));
-        if (hasPrevious()) {
-            previous.nextPrevious(messages, pair);
-        }
-        return this;
-    }
-
-    /** With a selector, only an event that enters the selection has no previous pair. */
-    WatchEvent copy(boolean hasSelector) {
-        KeyValue current = pair.copy();
-        KeyValue before = hasPrevious() ? previous.copy(current.key()) : null;
-        if (hasSelector && hasEntered()) {
-            before = null;
-        } else if (hasSelector && before == null) {
-            before = new KeyValue(current.key(), Bytes.EMPTY, 0, 0, 0, 0);
-        }
-        return new WatchEvent(isDelete(), current, before);
+        view = new EventView(prefixLength);
     }
 
     /** Whether the key was deleted, or has stopped matching the selector. */
     public boolean isDelete() {
-        return event.flags().deleted() || event.flags().left();
+        return view.isDelete();
     }
 
     /** Whether the key has started to match the watch's selector. */
     public boolean hasEntered() {
-        return event.flags().entered();
+        return view.hasEntered();
     }
 
     /** The new pair. For a deleted key, only the key and the mod revision are set. */
     public KeyValueView pair() {
-        return pair;
+        return view.pair;
     }
 
     /** False if the previous pair was not requested, did not exist or was compacted. */
     public boolean hasPrevious() {
-        return event.flags().previous();
+        return view.hasPrevious();
     }
 
     /** The pair before this event. Throws {@link NoSuchElementException} unless {@link #hasPrevious} is true. */
@@ -65,7 +37,7 @@ public final class BufferEvent {
         if (!hasPrevious()) {
             throw new NoSuchElementException("the event has no previous pair");
         }
-        return previous;
+        return view.previous;
     }
 
     /** Whether the watch has no further event of this revision, so that a copy of its keys is consistent now. */

@@ -51,7 +51,7 @@ public final class BufferWatch implements AutoCloseable {
         Watch watch = prefixLength == 0
                 ? client.watch(key, options.withFragments(), buffer)
                 : client.watch(
-                        namespace.key(key, options.range()),
+                        namespace.key(key, options.fields.range),
                         namespace.options(options).withFragments(),
                         buffer);
         return new BufferWatch(watch, buffer, prefixLength);
@@ -85,7 +85,7 @@ public final class BufferWatch implements AutoCloseable {
             if (!hasEvent || isClosed) {
                 break;
             }
-            long revision = event.next(messages).pair.modRevision();
+            long revision = event.view.next(messages).pair.modRevision();
             event.isLastOfRevision = !hasNext() || followingRevision() != revision;
             count++;
             handler.accept(event);

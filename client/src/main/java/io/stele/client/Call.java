@@ -18,7 +18,7 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
     @Nullable
     Thread starter;
 
-    private final SteleClient client;
+    private final ClientCore client;
 
     Call(Request request) {
         super(request.client.networkThreadTest, request.client.callbacks(), request.client.isForStreams());
@@ -26,17 +26,17 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
         client = request.client;
     }
 
-    Call(SteleClient client, byte[] frame, boolean isWrite) {
+    Call(ClientCore client, byte[] frame, boolean isWrite) {
         this(client.requests.take());
         request().body.wrap(frame, isWrite);
     }
 
     /** A call whose reply is decoded in one step. */
     static <T> Call<T> of(
-            SteleClient client, byte[] frame, boolean isWrite, BiFunction<ReplyReader, MessageSequence, T> decoder) {
+            ClientCore client, byte[] frame, boolean isWrite, BiFunction<ReplyReader, MessageSequence, T> decoder) {
         return new Call<>(client, frame, isWrite) {
             @Override
-            T decode(ReplyReader reader, MessageSequence reply) {
+            protected T decode(ReplyReader reader, MessageSequence reply) {
                 return decoder.apply(reader, reply);
             }
         };
@@ -55,10 +55,10 @@ abstract class Call<T> extends ReplyFuture<T> implements Request.Receiver {
     }
 
     /** Decodes a complete reply. The sequence is positioned on its first message. */
-    abstract T decode(ReplyReader reader, MessageSequence reply);
+    protected abstract T decode(ReplyReader reader, MessageSequence reply);
 
     /** Handles a chunk of a range or snapshot other than the last. */
-    void chunk(ReplyReader reader, MessageSequence reply) {
+    protected void chunk(ReplyReader reader, MessageSequence reply) {
         throw new MalformedMessageException("chunked reply to a request that is not a range");
     }
 

@@ -44,18 +44,18 @@ final class Callbacks implements Executor {
     private ConnectionState state = ConnectionState.DISCONNECTED;
     private ClusterState clusterState = ClusterState.DISCONNECTED;
 
-    Callbacks(ClientContext context) {
-        scheduler = context.scheduler;
-        hasOwnThreads = context.threads == null;
-        threads = hasOwnThreads ? CallbackThreads.forNewClient() : Objects.requireNonNull(context.threads);
+    Callbacks(ClientSettings settings) {
+        scheduler = settings.scheduler;
+        hasOwnThreads = settings.threads == null;
+        threads = hasOwnThreads ? CallbackThreads.forNewClient() : Objects.requireNonNull(settings.threads);
         queue = new CallbackQueue(threads);
         stateChanges = new SerialExecutor(task -> threads.execute(() -> forward(task)));
-        executor = context.callbackExecutor;
-        isDirect = context.directCallbacks;
-        timeoutNs = context.requestTimeoutNs;
-        connectionListeners = List.copyOf(context.connectionListeners);
-        clusterListeners = List.copyOf(context.clusterListeners);
-        requestListeners = List.copyOf(context.requestListeners);
+        executor = settings.callbackExecutor;
+        isDirect = settings.directCallbacks;
+        timeoutNs = settings.requestTimeoutNs;
+        connectionListeners = List.copyOf(settings.connectionListeners);
+        clusterListeners = List.copyOf(settings.clusterListeners);
+        requestListeners = List.copyOf(settings.requestListeners);
     }
 
     /** Call before the first request. */

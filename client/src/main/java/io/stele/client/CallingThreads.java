@@ -11,15 +11,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  * SteleClient#awaitCapacity}. A thread has no memory of its own. The {@link ClientMemory}'s lock guards the state.
  */
 final class CallingThreads {
-    private final SteleClient client;
-    private final ClientContext context;
+    private final ClientCore client;
+    private final ClientSettings settings;
     private final ClientMemory budget;
     private final CapacityQueue queue;
     private final Map<Thread, Caller> threads = new WeakHashMap<>();
 
-    CallingThreads(SteleClient client, ClientContext context, ClientMemory budget, CapacityQueue queue) {
+    CallingThreads(ClientCore client, ClientSettings settings, ClientMemory budget, CapacityQueue queue) {
         this.client = client;
-        this.context = context;
+        this.settings = settings;
         this.budget = budget;
         this.queue = queue;
     }
@@ -50,7 +50,7 @@ final class CallingThreads {
         /** The results of its requests whose callbacks have not finished. */
         final AtomicInteger resultCount = new AtomicInteger();
 
-        private final Passes passes = new Passes(context.scheduler, context.requestTimeoutNs);
+        private final Passes passes = new Passes(settings.scheduler, settings.requestTimeoutNs);
         private final ArrayDeque<CompletableFuture<Void>> waits = new ArrayDeque<>(0);
 
         /** What the next request uses: while this thread runs the stages of another's wait, that one's passes. */

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class CapacityQueue {
     private final Dispatcher dispatcher;
     private final ClientMemory budget;
-    private final ClientContext context;
+    private final ClientSettings settings;
     private final Connector connector;
     private final ArrayDeque<Request> arrivals = new ArrayDeque<>();
 
@@ -76,12 +76,12 @@ final class CapacityQueue {
     /** The requests and the waiters. */
     private volatile int size;
 
-    CapacityQueue(Dispatcher dispatcher, ClientMemory budget, ClientContext context, Connector connector) {
+    CapacityQueue(Dispatcher dispatcher, ClientMemory budget, ClientSettings settings, Connector connector) {
         this.dispatcher = dispatcher;
         this.budget = budget;
-        this.context = context;
+        this.settings = settings;
         this.connector = connector;
-        progressNs = context.scheduler.nanoTime();
+        progressNs = settings.scheduler.nanoTime();
     }
 
     boolean isEmpty() {
@@ -157,7 +157,7 @@ final class CapacityQueue {
 
     /** Takes a read whose reply did not fit out of flight. It is sent again once its account is no longer full. */
     void repeat(Request read) {
-        read.deadline.onProgress(context.scheduler.nanoTime());
+        read.deadline.onProgress(settings.scheduler.nanoTime());
         synchronized (budget) {
             budget.withdraw(read);
             addArrival(read, null);
@@ -178,7 +178,7 @@ final class CapacityQueue {
     void whenFree(Runnable task) {
         synchronized (budget) {
             waiters.add(task);
-            waitersSinceNs.addLong(context.scheduler.nanoTime());
+            waitersSinceNs.addLong(settings.scheduler.nanoTime());
             resize(1);
         }
         onAdded();
@@ -186,7 +186,7 @@ final class CapacityQueue {
 
     /** Whether the thread adds to a backlog of callbacks. An executor's thread may be the one that has to run them. */
     private boolean isBehind(CallingThreads.Caller caller) {
-        return context.callbackExecutor == null
+        return settings.callbackExecutor == null
                 && caller.resultCount.get() > 0
                 && (budget.futures.isBacklogged(heldFutures().size()) || budget.futures.isAtLimit())
                 && dispatcher.mayBlock();
@@ -214,7 +214,7 @@ final class CapacityQueue {
 
     /** Within the limits, a request waits only for a connection, for earlier replies or for its consumer. */
     private void enqueue(Request request, Call<?> call, boolean hasPass) {
-        boolean mayBlock = !hasPass && !context.failFast && dispatcher.mayBlock();
+        boolean mayBlock = !hasPass && !settings.failFast && dispatcher.mayBlock();
         if (!mayBlock || budget.futures.isFull()) {
             request.body.shrink();
         }
@@ -224,7 +224,7 @@ final class CapacityQueue {
             Reason shortage = hasPass ? null : request.is(Trait.BEHIND) ? Reason.TOO_MANY_RESULTS : shortage();
             Reason full = request.is(Trait.PRIORITY) || budget.mayQueue() ? null : Reason.BACKLOG_FULL;
             left = mayBlock && (shortage != null || full != null) ? new CountDownLatch(1) : null;
-            refusal = context.failFast && shortage != null ? shortage : left == null ? full : null;
+            refusal = settings.failFast && shortage != null ? shortage : left == null ? full : null;
             if (refusal == null) {
                 addArrival(request, left);
             }
@@ -277,7 +277,7 @@ final class CapacityQueue {
     private void await(Call<?> call, CountDownLatch left) {
         boolean wasInterrupted = Thread.interrupted(); // an earlier interrupt must not switch back pressure off
         try {
-            if (!left.await(context.requestTimeoutNs, TimeUnit.NANOSECONDS)) {
+            if (!left.await(settings.requestTimeoutNs, TimeUnit.NANOSECONDS)) {
                 call.markAwaited();
                 left.await();
             }
@@ -297,7 +297,7 @@ final class CapacityQueue {
                 Map<Receiver, Request> requests = heldFutures();
                 if (requests.containsKey(call)) {
                     Request request = requests.remove(call);
-                    request.deadline.onProgress(context.scheduler.nanoTime());
+                    request.deadline.onProgress(settings.scheduler.nanoTime());
                     add(arrivals, request, false);
                     resize(-1);
                 }
@@ -338,7 +338,7 @@ final class CapacityQueue {
         }
         try {
             for (int asked = 1; asked != 0; asked = drainsAsked.addAndGet(-asked)) {
-                long nowNs = context.scheduler.nanoTime();
+                long nowNs = settings.scheduler.nanoTime();
                 while (serveNext(nowNs)) {
                     // each call serves one request or waiter
                 }

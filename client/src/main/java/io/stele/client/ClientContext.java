@@ -1,141 +1,21 @@
 package io.stele.client;
 
-import io.stele.client.internal.Network;
-import io.stele.client.internal.Scheduler;
-import io.stele.protocol.HostAndPort;
-import io.stele.protocol.Secrets;
-import io.stele.transport.dial.Dialer;
-import io.stele.transport.dial.DialerContext;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The settings of a {@link SteleClient}. Do not modify them after connecting. */
 public final class ClientContext {
-    private static final int PORT_DEFAULT = 2379;
     private static final long IN_FLIGHT_BYTES_MAX = 512 << 20;
-    private static final int PATIENCE_FACTOR_MAX = 20;
-    private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
-
-    /**
-     * Longer than a member lets a handshake wait for its turn. In cluster mode, other members are dialled meanwhile.
-     */
-    private static final long HANDSHAKE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
 
     private static final long MEMORY_MIN = 1 << 20;
-    private static final long MEMORY_MAX = 1L << 40;
 
-    private final List<String> urls = new ArrayList<>();
-    final List<Consumer<ConnectionState>> connectionListeners = new ArrayList<>();
-    final List<Consumer<ClusterState>> clusterListeners = new ArrayList<>();
-    final List<RequestListener> requestListeners = new ArrayList<>();
-    final List<RecipeListener> recipeListeners = new ArrayList<>();
-    final List<Consumer<Supplier<ClientStatistics>>> statisticsReaders = new ArrayList<>();
-    List<Endpoint> endpoints = List.of();
-    long connectTimeoutNs = CONNECT_TIMEOUT_NS;
-    long requestTimeoutNs = Duration.ofSeconds(10).toNanos();
-    int connectionCount = 1;
-    int inFlightMax = 1024;
-    long inFlightBytesMax = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
-    long memoryMax = Math.min(MEMORY_MAX, Runtime.getRuntime().maxMemory() / 3);
-    int threadCount = 1;
-    long spinLimitNs = Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(100) : 0;
-    boolean useEpoll = true;
-    boolean failFast;
-
-    long answerTimeoutNs = Duration.ofMillis(500).toNanos();
-    boolean hasAnswerTimeout;
-    boolean connectLazily;
-
-    @Nullable
-    Supplier<Credentials> credentials;
-
-    @Nullable
-    Supplier<String> tokenSupplier;
-
-    @Nullable
-    Executor callbackExecutor;
-
-    boolean directCallbacks;
-
-    @Nullable
-    RequestTracer tracer;
-
-    @Nullable
-    ClientResources resources;
-
-    Scheduler scheduler = new SystemScheduler();
-
-    /** Creates what replaces the sockets, once for requests and once for each watch thread; null for sockets. */
-    @Nullable
-    Supplier<Network> networks;
-
-    /** Replaces the client's own threads for listeners and for closing; null outside a simulation. */
-    @Nullable
-    Executor threads;
-
-    private @Nullable ClientTls tls;
-    private @Nullable Boolean isCluster;
-    private @Nullable Boolean followLeader;
-    private @Nullable Boolean spreadReads;
-    private boolean isExactlyOnce = true;
-
-    /** A server address. For a Unix domain socket, the host is the path and the port is -1. */
-    record Endpoint(String host, int port, boolean isTls) {
-        boolean isUnix() {
-            return port < 0;
-        }
-
-        /** Java 17 keeps the class of the last generated {@code equals} that has run, and with it the class loader. */
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Endpoint that && host.equals(that.host) && port == that.port && isTls == that.isTls;
-        }
-
-        @Override
-        public int hashCode() {
-            return Objects.hash(host, port, isTls);
-        }
-
-        @Override
-        public String toString() {
-            return isUnix() ? host : (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
-        }
-
-        static Endpoint parse(String text, boolean isTlsDefault) {
-            if (text.startsWith("unix://") || text.startsWith("unixs://")) {
-                String path = text.substring(text.indexOf("//") + 2);
-                if (path.isEmpty() || path.indexOf(0) >= 0) {
-                    throw new IllegalArgumentException("endpoint \"" + text + "\" has no valid socket path");
-                }
-                return new Endpoint(path, -1, text.startsWith("unixs"));
-            }
-            URI uri;
-            try {
-                uri = URI.create(text.contains("://") ? text : (isTlsDefault ? "https://" : "http://") + text);
-            } catch (IllegalArgumentException e) {
-                throw notHostAndPort(text); // without the cause, whose message repeats the text
-            }
-            HostAndPort named = HostAndPort.of(uri);
-            boolean isTls = "https".equals(uri.getScheme());
-            if (named == null || !(isTls || "http".equals(uri.getScheme()))) {
-                throw notHostAndPort(text);
-            }
-            return new Endpoint(named.host(), named.port() < 0 ? PORT_DEFAULT : named.port(), isTls);
-        }
-
-        private static IllegalArgumentException notHostAndPort(String text) {
-            return new IllegalArgumentException(
-                    "endpoint \"" + Secrets.ofProcess().redact(text) + "\" is not host:port");
-        }
-    }
+    final ClientSettings settings = new ClientSettings();
 
     /**
      * Adds comma-separated endpoints: {@code host:port}, or URLs with the scheme {@code http}, {@code https}, {@code
@@ -147,8 +27,7 @@ public final class ClientContext {
      */
     public ClientContext endpoints(String list) {
         for (String text : list.split(",", -1)) {
-            Endpoint.parse(GrpcTargets.name(text.trim()), false);
-            urls.add(text.trim());
+            settings.addEndpoint(text.trim());
         }
         return this;
     }
@@ -175,7 +54,7 @@ public final class ClientContext {
      * that members advertise. Without this call, {@code https://} endpoints use {@link ClientTls#DEFAULT}.
      */
     public ClientContext tls(ClientTls value) {
-        tls = Objects.requireNonNull(value);
+        settings.tls = value.setup;
         return this;
     }
 
@@ -194,8 +73,8 @@ public final class ClientContext {
      * It may block for up to the request timeout.
      */
     public ClientContext credentials(Supplier<Credentials> supplier) {
-        credentials = Objects.requireNonNull(supplier);
-        tokenSupplier = null;
+        settings.credentials = Objects.requireNonNull(supplier);
+        settings.tokenSupplier = null;
         return this;
     }
 
@@ -204,8 +83,8 @@ public final class ClientContext {
      * its last token is rejected; it may block for up to the request timeout. Replaces {@link #credentials}.
      */
     public ClientContext token(Supplier<String> supplier) {
-        tokenSupplier = Objects.requireNonNull(supplier);
-        credentials = null;
+        settings.tokenSupplier = Objects.requireNonNull(supplier);
+        settings.credentials = null;
         return this;
     }
 
@@ -215,7 +94,7 @@ public final class ClientContext {
      * any order. By default the client runs them one at a time, in the order of the replies.
      */
     public ClientContext callbackExecutor(Executor value) {
-        callbackExecutor = Objects.requireNonNull(value);
+        settings.callbackExecutor = Objects.requireNonNull(value);
         return this;
     }
 
@@ -224,19 +103,19 @@ public final class ClientContext {
      * must then never block: they would stall all requests and keep-alives. Default: false.
      */
     public ClientContext directCallbacks(boolean value) {
-        directCallbacks = value;
+        settings.directCallbacks = value;
         return this;
     }
 
     /** Adds a listener that receives every change of the connection state, in order. */
     public ClientContext connectionListener(Consumer<ConnectionState> listener) {
-        connectionListeners.add(Objects.requireNonNull(listener));
+        settings.connectionListeners.add(Objects.requireNonNull(listener));
         return this;
     }
 
     /** Adds a listener that receives every change of {@link SteleClient#clusterState}, in order. */
     public ClientContext clusterListener(Consumer<ClusterState> listener) {
-        clusterListeners.add(Objects.requireNonNull(listener));
+        settings.clusterListeners.add(Objects.requireNonNull(listener));
         return this;
     }
 
@@ -245,46 +124,32 @@ public final class ClientContext {
      * connection until their timeout, and then report why there is none. Default: false.
      */
     public ClientContext connectLazily(boolean value) {
-        connectLazily = value;
+        settings.connectLazily = value;
         return this;
     }
 
     /** Adds a listener that receives the outcome and duration of every request. */
     public ClientContext requestListener(RequestListener listener) {
-        requestListeners.add(Objects.requireNonNull(listener));
+        settings.requestListeners.add(Objects.requireNonNull(listener));
         return this;
     }
 
     /** Adds a listener, such as a metrics library, that learns of the client's latches and caches. */
     public ClientContext recipeListener(RecipeListener listener) {
-        recipeListeners.add(Objects.requireNonNull(listener));
+        settings.recipeListeners.add(Objects.requireNonNull(listener));
         return this;
     }
 
     /** Adds a reader, such as a metrics library, that is given {@link SteleClient#statistics} on connecting. */
     public ClientContext statisticsReader(Consumer<Supplier<ClientStatistics>> reader) {
-        statisticsReaders.add(Objects.requireNonNull(reader));
+        settings.statisticsReaders.add(Objects.requireNonNull(reader));
         return this;
     }
 
     /** Reports each request as a span, and passes its context on to the server. Default: none. */
     public ClientContext tracer(RequestTracer value) {
-        tracer = Objects.requireNonNull(value);
+        settings.tracer = Objects.requireNonNull(value);
         return this;
-    }
-
-    /** Null if no endpoint uses TLS. */
-    Dialer.@Nullable Security loadTls() {
-        for (Endpoint endpoint : endpoints) {
-            if (endpoint.isTls()) {
-                return (tls == null ? ClientTls.DEFAULT : tls).load();
-            }
-        }
-        if (tls != null) {
-            throw new IllegalArgumentException(
-                    "TLS is configured, but all endpoints are plaintext: " + urls + "; use https://");
-        }
-        return null;
     }
 
     /**
@@ -292,19 +157,19 @@ public final class ClientContext {
      * member that has accepted the connection has 15.
      */
     public ClientContext connectTimeout(Duration value) {
-        connectTimeoutNs = value.toNanos();
+        settings.connectTimeoutNs = value.toNanos();
         return this;
     }
 
     /** The timeout of a request, including retries. For a stream it applies to each chunk. Default: 10 seconds. */
     public ClientContext requestTimeout(Duration value) {
-        requestTimeoutNs = value.toNanos();
+        settings.requestTimeoutNs = value.toNanos();
         return this;
     }
 
     /** The number of connections for requests. Default: 1, which suits most applications. */
     public ClientContext connectionCount(int value) {
-        connectionCount = value;
+        settings.connectionCount = value;
         return this;
     }
 
@@ -313,7 +178,7 @@ public final class ClientContext {
      * {@link #failFast}. Default: 1024.
      */
     public ClientContext inFlightMax(int value) {
-        inFlightMax = value;
+        settings.inFlightMax = value;
         return this;
     }
 
@@ -328,7 +193,7 @@ public final class ClientContext {
         if (value < 1 || value > IN_FLIGHT_BYTES_MAX) {
             throw new IllegalArgumentException("inFlightBytesMax must be between 1 and " + IN_FLIGHT_BYTES_MAX);
         }
-        inFlightBytesMax = value;
+        settings.inFlightBytesMax = value;
         return this;
     }
 
@@ -341,10 +206,11 @@ public final class ClientContext {
      * @throws IllegalArgumentException unless it is between 1 MiB and 1 TiB
      */
     public ClientContext memoryMax(long value) {
-        if (value < MEMORY_MIN || value > MEMORY_MAX) {
-            throw new IllegalArgumentException("memoryMax must be between " + MEMORY_MIN + " and " + MEMORY_MAX);
+        if (value < MEMORY_MIN || value > ClientSettings.MEMORY_MAX) {
+            throw new IllegalArgumentException(
+                    "memoryMax must be between " + MEMORY_MIN + " and " + ClientSettings.MEMORY_MAX);
         }
-        memoryMax = value;
+        settings.memoryMax = value;
         return this;
     }
 
@@ -358,7 +224,7 @@ public final class ClientContext {
      * RESOURCE_EXHAUSTED}. Keep-alives never wait.
      */
     public ClientContext failFast(boolean value) {
-        failFast = value;
+        settings.failFast = value;
         return this;
     }
 
@@ -368,7 +234,7 @@ public final class ClientContext {
      * endpoints.
      */
     public ClientContext cluster(boolean value) {
-        isCluster = value;
+        settings.isCluster = value;
         return this;
     }
 
@@ -379,7 +245,7 @@ public final class ClientContext {
      * has slowed down.
      */
     public ClientContext followLeader(boolean value) {
-        followLeader = value;
+        settings.followLeader = value;
         return this;
     }
 
@@ -393,7 +259,7 @@ public final class ClientContext {
      * keeps up and has the client's revision.
      */
     public ClientContext spreadReads(boolean value) {
-        spreadReads = value;
+        settings.spreadReads = value;
         return this;
     }
 
@@ -403,7 +269,7 @@ public final class ClientContext {
      * write that the client starts later. Recipes do not depend on this. Default: true.
      */
     public ClientContext exactlyOnce(boolean value) {
-        isExactlyOnce = value;
+        settings.isExactlyOnce = value;
         return this;
     }
 
@@ -415,53 +281,9 @@ public final class ClientContext {
      * <p>A client that has left its home member returns within about a minute after that member works again.
      */
     public ClientContext answerTimeout(Duration value) {
-        answerTimeoutNs = value.toNanos();
-        hasAnswerTimeout = true;
+        settings.answerTimeoutNs = value.toNanos();
+        settings.hasAnswerTimeout = true;
         return this;
-    }
-
-    /** The threads are shared with those of other clients for the same purpose, unless that is null. */
-    Connector newConnector(DialerContext sockets, @Nullable String purpose, Consumer<Throwable> onFailure) {
-        if (networks != null) {
-            return new NetworkConnector(networks.get(), scheduler);
-        }
-        sockets.useEpoll(useEpoll)
-                .loadsNativeCode(tls != null && tls.isNative())
-                .replyWaitNs(spinLimitNs)
-                .connectTimeoutNs(connectTimeoutNs)
-                .handshakeTimeoutNs(
-                        connectTimeoutNs == CONNECT_TIMEOUT_NS && isCluster() ? HANDSHAKE_TIMEOUT_NS : connectTimeoutNs)
-                .onFailure(onFailure);
-        Dialer dialer = resources == null || purpose == null
-                ? new Dialer(sockets)
-                : resources.newDialer(purpose, useEpoll, sockets);
-        return new SocketConnector(dialer, this, tls, onFailure);
-    }
-
-    boolean isCluster() {
-        return isCluster != null && isCluster;
-    }
-
-    boolean spreadsReads() {
-        return spreadReads == null || spreadReads;
-    }
-
-    boolean alwaysFollowsLeader() {
-        return followLeader == null ? spreadReads != null && spreadReads : followLeader;
-    }
-
-    boolean followsLeaderWhileBusy() {
-        return followLeader == null && !alwaysFollowsLeader();
-    }
-
-    /** How long a request with this timeout waits for a light client's member, before another one is tried. */
-    long patienceNs(long timeoutNs) {
-        long thirdNs = timeoutNs / 3;
-        return thirdNs / PATIENCE_FACTOR_MAX > answerTimeoutNs ? PATIENCE_FACTOR_MAX * answerTimeoutNs : thirdNs;
-    }
-
-    boolean isExactlyOnce() {
-        return isExactlyOnce;
     }
 
     /**
@@ -469,7 +291,7 @@ public final class ClientContext {
      * such replies come within this time. With zero it always sleeps. Default: 100 µs, and zero on one core.
      */
     public ClientContext spinLimit(Duration value) {
-        spinLimitNs = value.isZero() ? 0 : CallOptions.checkedNanos(value);
+        settings.spinLimitNs = value.isZero() ? 0 : CallOptions.checkedNanos(value);
         return this;
     }
 
@@ -478,13 +300,13 @@ public final class ClientContext {
      * never spin. Closing the client leaves them to the others. Default: threads of its own.
      */
     public ClientContext resources(ClientResources value) {
-        resources = Objects.requireNonNull(value);
+        settings.sharedThreads = value.threads;
         return this;
     }
 
     /** The number of network threads. Default: 1. */
     public ClientContext threadCount(int value) {
-        threadCount = value;
+        settings.threadCount = value;
         return this;
     }
 
@@ -493,32 +315,7 @@ public final class ClientContext {
      * ClientTls#withNativeProvider}. Default: true.
      */
     public ClientContext useEpoll(boolean value) {
-        useEpoll = value;
+        settings.useEpoll = value;
         return this;
-    }
-
-    void conclude() {
-        if (resources != null) {
-            resources.requireOpen();
-        }
-        if (urls.isEmpty()) {
-            endpoints("127.0.0.1:" + PORT_DEFAULT);
-        }
-        boolean isTlsDefault = tls != null || urls.stream().anyMatch(url -> url.startsWith("https://"));
-        endpoints = urls.stream()
-                .flatMap(url -> GrpcTargets.endpoints(url).stream())
-                .map(url -> Endpoint.parse(url, isTlsDefault))
-                .toList();
-
-        if (isCluster == null) {
-            isCluster = endpoints.size() > 1;
-        }
-        if (connectionCount < 1 || inFlightMax < 1 || inFlightMax > 32 * 1024 || threadCount < 1) {
-            throw new IllegalArgumentException(
-                    "connectionCount and threadCount must be at least 1, and inFlightMax between 1 and 32768");
-        }
-        if (connectTimeoutNs <= 0 || requestTimeoutNs <= 0 || answerTimeoutNs <= 0) {
-            throw new IllegalArgumentException("timeouts must be positive");
-        }
     }
 }

@@ -32,6 +32,12 @@ import org.jspecify.annotations.Nullable;
  * request could wait for replies that only its own thread can take.
  */
 final class ClientMemory {
+    /**
+     * Further requests in flight, for lease renewals. Requests chained in callbacks retake each freed slot at once, and
+     * would otherwise let a lease expire.
+     */
+    static final int RENEWALS_MAX = 64;
+
     /** More results would delay the callbacks behind them for too long. */
     private static final int RESULTS_MAX = 16 * 1024;
 
@@ -169,11 +175,11 @@ final class ClientMemory {
     /** The moving average of the length of replies with pairs; 0 before the first. */
     private long meanReplyLength;
 
-    ClientMemory(ClientContext context, Runnable onConsumed) {
-        memoryMax = context.memoryMax;
-        countMax = (long) context.inFlightMax * context.connectionCount;
-        inFlightBytesMax = Math.min(context.inFlightBytesMax, memoryMax / 2);
-        futures = new Account(context.callbackExecutor == null);
+    ClientMemory(ClientSettings settings, Runnable onConsumed) {
+        memoryMax = settings.memoryMax;
+        countMax = (long) settings.inFlightMax * settings.connectionCount;
+        inFlightBytesMax = Math.min(settings.inFlightBytesMax, memoryMax / 2);
+        futures = new Account(settings.callbackExecutor == null);
         this.onConsumed = onConsumed;
     }
 
@@ -226,7 +232,7 @@ final class ClientMemory {
         long knownLength = request.charge.droppedBytes;
         boolean expectsPairs = knownLength > 0 || (request.body.returnsPairs() && !request.is(Trait.STREAMED));
         boolean fits = request.is(Trait.PRIORITY)
-                ? inFlightCount < countMax + PendingRequests.RENEWALS_MAX
+                ? inFlightCount < countMax + RENEWALS_MAX
                 : shortage(0, 0) == null && (!expectsPairs || expectedBytes == 0 || expectedBytes < free() / 2);
         if (fits) {
             long length = knownLength > 0

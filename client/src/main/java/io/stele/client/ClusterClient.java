@@ -9,14 +9,14 @@ import java.util.concurrent.CompletableFuture;
 /** Lists and changes the members of the cluster. */
 public final class ClusterClient {
 
-    private final SteleClient client;
+    private final ClientCore client;
     private final CallOptions callOptions;
 
-    ClusterClient(SteleClient client) {
+    ClusterClient(ClientCore client) {
         this(client, CallOptions.DEFAULT);
     }
 
-    private ClusterClient(SteleClient client, CallOptions callOptions) {
+    private ClusterClient(ClientCore client, CallOptions callOptions) {
         this.client = client;
         this.callOptions = callOptions;
     }

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.ConnectionRoles.Role;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -27,8 +26,9 @@ final class ConnectionSlot implements ConnectionOwner {
     private static final RandomBackoff REFRESH =
             new RandomBackoff(TimeUnit.SECONDS.toNanos(45), TimeUnit.SECONDS.toNanos(45));
 
-    private final SteleClient client;
-    private final ClientContext context;
+    private final Connections connections;
+    private final ClientCore client;
+    private final ClientSettings settings;
     private final Endpoints endpoints;
     private final ConnectionRoles roles = new ConnectionRoles();
     private final Dials dials;
@@ -52,17 +52,18 @@ final class ConnectionSlot implements ConnectionOwner {
     /** The healthy connection that the current one has replaced, whose writes must not be overtaken; or null. */
     private volatile @Nullable MemberConnection previous;
 
-    ConnectionSlot(SteleClient client, Connector connector, int index) {
-        this.client = client;
-        context = client.context;
-        endpoints = client.endpoints;
-        dials = new Dials(client, this, roles, index);
-        lookups = new LeaderLookups(client, this);
+    ConnectionSlot(Connections connections, Connector connector, int index) {
+        this.connections = connections;
+        client = connections.client;
+        settings = client.settings;
+        endpoints = connections.endpoints;
+        dials = new Dials(connections, this, roles, index);
+        lookups = new LeaderLookups(connections, this);
         activity = new Activity(nanoTime());
         lateness = new Lateness(nanoTime());
-        isDirect = context.isCluster() && context.alwaysFollowsLeader();
-        reads = context.isCluster() && context.spreadsReads() && !client.isForStreams()
-                ? new ReadRouter(this, connector, context.scheduler)
+        isDirect = settings.isCluster() && settings.alwaysFollowsLeader();
+        reads = settings.isCluster() && settings.spreadsReads() && !client.isForStreams()
+                ? new ReadRouter(this, connector, settings.scheduler)
                 : null;
     }
 
@@ -84,7 +85,7 @@ final class ConnectionSlot implements ConnectionOwner {
     }
 
     MemberConnection newConnection(ConnectionOwner owner, Endpoint endpoint) {
-        return new MemberConnection(client, owner, endpoint);
+        return new MemberConnection(connections, owner, endpoint);
     }
 
     /** The connection for new requests; null while there is none. */
@@ -114,15 +115,15 @@ final class ConnectionSlot implements ConnectionOwner {
     }
 
     private long nanoTime() {
-        return context.scheduler.nanoTime();
+        return settings.scheduler.nanoTime();
     }
 
     // ---- opening and closing
 
     void start() {
         dial();
-        if (context.isCluster()) {
-            client.schedule(this::keepAlive, REFRESH.delayNs(0, context.scheduler));
+        if (settings.isCluster()) {
+            client.schedule(this::keepAlive, REFRESH.delayNs(0, settings.scheduler));
         }
     }
 
@@ -133,9 +134,9 @@ final class ConnectionSlot implements ConnectionOwner {
         refresh();
         MemberConnection unused = roles.spare();
         if (unused != null) {
-            unused.sendReserved(RequestTimeouts.PING, SteleClient.IGNORE_REPLY);
+            unused.sendReserved(RequestTimeouts.PING, ClientCore.IGNORE_REPLY);
         }
-        client.schedule(this::keepAlive, REFRESH.delayNs(0, context.scheduler));
+        client.schedule(this::keepAlive, REFRESH.delayNs(0, settings.scheduler));
     }
 
     private synchronized void dial() {
@@ -221,7 +222,7 @@ final class ConnectionSlot implements ConnectionOwner {
     private void moveTo(MemberConnection next) {
         MemberConnection before = connection();
         boolean isSound = hasLastingConnection() && !lateness.isStuck(nanoTime());
-        boolean keepsSpare = isSound && isDirect && roles.spare() == null && !context.alwaysFollowsLeader();
+        boolean keepsSpare = isSound && isDirect && roles.spare() == null && !settings.alwaysFollowsLeader();
         use(next, isSound && roles.of(before) != Role.AT_LEADER);
         if (before != null && keepsSpare && timeline().isCurrent(before.identity())) {
             roles.assign(before, Role.SPARE);
@@ -274,7 +275,7 @@ final class ConnectionSlot implements ConnectionOwner {
         if (reads != null) {
             reads.onMemberList();
         }
-        client.slotOpened(current.handshakeNs());
+        connections.slotOpened(current.handshakeNs());
         if (!client.authenticator().isLoginPending()) {
             lookups.start(current);
         }
@@ -308,13 +309,13 @@ final class ConnectionSlot implements ConnectionOwner {
             }
             if (isFailure && !hasLastingConnection()) {
                 failureCount = dials.countFailure();
-                client.schedule(this::dialAgain, Dials.delayNs(failureCount, endpoints.count(), context.scheduler));
+                client.schedule(this::dialAgain, Dials.delayNs(failureCount, endpoints.count(), settings.scheduler));
             }
             isLastDial = roles.with(Role.DIALLING).isEmpty();
         }
         announce(substitute);
         if (failureCount > 0) {
-            client.slotFailed(text, isLastDial ? failureCount : 0, closed.isTlsFailure());
+            connections.slotFailed(text, isLastDial ? failureCount : 0, closed.isTlsFailure());
         }
     }
 
@@ -376,13 +377,13 @@ final class ConnectionSlot implements ConnectionOwner {
 
     @Override
     public boolean watchesSilence() {
-        return context.isCluster() && endpoints.count() > 1;
+        return settings.isCluster() && endpoints.count() > 1;
     }
 
     /** A member that is slow for a moment would only get slower if all its light clients dialled the others. */
     @Override
     public synchronized boolean isPatientWith(MemberConnection silent) {
-        return silent == connection() && !isDirect && !context.hasAnswerTimeout && !lateness.isStuck(nanoTime());
+        return silent == connection() && !isDirect && !settings.hasAnswerTimeout && !lateness.isStuck(nanoTime());
     }
 
     @Override
@@ -410,7 +411,7 @@ final class ConnectionSlot implements ConnectionOwner {
 
     @Override
     public void onLate(MemberConnection slow, long startNs, long patienceNs) {
-        long limitNs = client.silenceLimitNs();
+        long limitNs = connections.silenceLimitNs();
         synchronized (this) {
             if (slow != connection() || isDirect) {
                 return;
@@ -424,7 +425,7 @@ final class ConnectionSlot implements ConnectionOwner {
     public void onWrongMember(MemberConnection wrong) {
         synchronized (this) {
             if (wrong == connection()) {
-                lateness.onWrongMember(client.silenceLimitNs(), nanoTime());
+                lateness.onWrongMember(connections.silenceLimitNs(), nanoTime());
             }
         }
         lookups.start(wrong);
@@ -432,7 +433,7 @@ final class ConnectionSlot implements ConnectionOwner {
 
     /** The member of a light client has no leader. That may be an election, which every other member shares. */
     void onNoLeader(MemberConnection queried) {
-        long limitNs = client.silenceLimitNs();
+        long limitNs = connections.silenceLimitNs();
         synchronized (this) {
             if (queried != connection() || !lateness.leavesLeaderless(limitNs, nanoTime()) || !watchesSilence()) {
                 return;
@@ -445,7 +446,7 @@ final class ConnectionSlot implements ConnectionOwner {
     /** Also with a single endpoint, which may be a load balancer. */
     @Override
     public void onBehind(MemberConnection behind) {
-        long limitNs = client.silenceLimitNs();
+        long limitNs = connections.silenceLimitNs();
         synchronized (this) {
             if (behind != connection() || !lateness.leavesBehind(limitNs, nanoTime())) {
                 return;
@@ -488,7 +489,7 @@ final class ConnectionSlot implements ConnectionOwner {
         if (reads != null) {
             reads.onMemberList();
         }
-        client.homing.check();
+        connections.homing.check();
     }
 
     /** Goes to the leader if there is a reason to. Returns the spare if that is the leader's, or null. */
@@ -517,7 +518,7 @@ final class ConnectionSlot implements ConnectionOwner {
         }
         if (!isFollowing) {
             isFollowing = true;
-            client.schedule(this::followAgain, UNREACHABLE.delayNs(followCount++, context.scheduler));
+            client.schedule(this::followAgain, UNREACHABLE.delayNs(followCount++, settings.scheduler));
         }
         return null;
     }
@@ -533,9 +534,9 @@ final class ConnectionSlot implements ConnectionOwner {
 
     @Override
     public void onRequests(int count, long nowNs) {
-        if (context.isCluster()
+        if (settings.isCluster()
                 && count > 0
-                && context.followsLeaderWhileBusy()
+                && settings.followsLeaderWhileBusy()
                 && !endpoints.prefersReplicas()
                 && activity.add(count, nowNs)
                 && becomeDirect()) {
@@ -568,7 +569,7 @@ final class ConnectionSlot implements ConnectionOwner {
             reads.stop();
         }
         announce(home);
-        client.homing.check();
+        connections.homing.check();
     }
 
     private void returnTo(MemberConnection home) {
@@ -582,7 +583,7 @@ final class ConnectionSlot implements ConnectionOwner {
         MemberConnection current = connection();
         MemberConnection other = roles.spare();
         return current != null
-                && !context.alwaysFollowsLeader()
+                && !settings.alwaysFollowsLeader()
                 && !endpoints.isHome(current.endpoint())
                 && (other == null || !endpoints.isHome(other.endpoint()));
     }
@@ -606,7 +607,7 @@ final class ConnectionSlot implements ConnectionOwner {
         if (isUsed) {
             announce(home);
         } else {
-            client.watch().onRequestsConnected(home.handshakeNs());
+            connections.watches().onRequestsConnected(home.handshakeNs());
         }
         return true;
     }

@@ -28,6 +28,6 @@ public final class Counter {
 
     /** Returns the new value. Fails with {@link ArithmeticException}, and changes nothing, if it would overflow. */
     public CompletableFuture<Long> add(long delta) {
-        return kv.add(key, delta);
+        return kv.calls.add(key, delta);
     }
 }

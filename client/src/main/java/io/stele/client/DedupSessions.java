@@ -75,7 +75,7 @@ final class DedupSessions {
 
     private record Slot(DedupSession session, int index) {}
 
-    private final SteleClient client;
+    private final ClientCore client;
     private final boolean isExactlyOnce;
     private final int sessionsMax;
     private final List<DedupSession> sessions = new ArrayList<>();
@@ -93,10 +93,10 @@ final class DedupSessions {
     /** Whether the server does not support sessions. */
     private boolean isUnsupported;
 
-    DedupSessions(SteleClient client, ClientContext context) {
+    DedupSessions(ClientCore client, ClientSettings settings) {
         this.client = client;
-        isExactlyOnce = context.isExactlyOnce();
-        sessionsMax = 1 + context.inFlightMax * context.connectionCount / 64;
+        isExactlyOnce = settings.isExactlyOnce();
+        sessionsMax = 1 + settings.inFlightMax * settings.connectionCount / 64;
     }
 
     /**
@@ -287,7 +287,7 @@ final class DedupSessions {
         Call<OpenedSession> opening = new Call<>(client, request, false) {
             // Not a write, so it is retried: a duplicate session is harmless.
             @Override
-            OpenedSession decode(ReplyReader reader, MessageSequence reply) {
+            protected OpenedSession decode(ReplyReader reader, MessageSequence reply) {
                 return reader.openSession(reply);
             }
         };

@@ -4,24 +4,20 @@ package io.stele.client;
 public final class DeleteOptions {
     public static final DeleteOptions DEFAULT = new DeleteOptions(KeyRange.ONE, Bytes.EMPTY, false);
 
-    private final KeyRange range;
-    private final Bytes end;
-    private final boolean previous;
+    final DeleteFields fields;
 
     private DeleteOptions(KeyRange range, Bytes end, boolean previous) {
-        this.range = range;
-        this.end = end;
-        this.previous = previous;
+        fields = new DeleteFields(range, end, previous);
     }
 
     /** Selects all keys that start with the given key. */
     public DeleteOptions withPrefix() {
-        return new DeleteOptions(KeyRange.PREFIX, Bytes.EMPTY, previous);
+        return new DeleteOptions(KeyRange.PREFIX, Bytes.EMPTY, fields.previous());
     }
 
     /** Selects the given key and all greater keys. */
     public DeleteOptions withFromKey() {
-        return new DeleteOptions(KeyRange.FROM, Bytes.EMPTY, previous);
+        return new DeleteOptions(KeyRange.FROM, Bytes.EMPTY, fields.previous());
     }
 
     /** Like {@link #withRange(Bytes)}, for a UTF-8 key. */
@@ -31,23 +27,11 @@ public final class DeleteOptions {
 
     /** Selects the keys from the given key up to, but excluding, {@code rangeEnd}. */
     public DeleteOptions withRange(Bytes rangeEnd) {
-        return new DeleteOptions(KeyRange.UNTIL, rangeEnd, previous);
+        return new DeleteOptions(KeyRange.UNTIL, rangeEnd, fields.previous());
     }
 
     /** Returns the deleted pairs in the result. */
     public DeleteOptions withPrevious() {
-        return new DeleteOptions(range, end, true);
-    }
-
-    KeyRange range() {
-        return range;
-    }
-
-    Bytes end(Bytes key) {
-        return range.end(key, end);
-    }
-
-    boolean previous() {
-        return previous;
+        return new DeleteOptions(fields.range(), fields.end(), true);
     }
 }

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.ConnectionRoles.Role;
 import io.stele.client.internal.Scheduler;
 import java.util.List;
@@ -15,18 +14,20 @@ final class Dials {
     private static final RandomBackoff BACKOFF =
             new RandomBackoff(TimeUnit.MILLISECONDS.toNanos(20), TimeUnit.SECONDS.toNanos(1));
 
-    private final SteleClient client;
+    private final Connections connections;
+    private final ClientCore client;
     private final ConnectionSlot slot;
     private final Scheduler scheduler;
     private final ConnectionRoles roles;
     private int turn;
     private int failureCount;
 
-    Dials(SteleClient client, ConnectionSlot slot, ConnectionRoles roles, int index) {
-        this.client = client;
+    Dials(Connections connections, ConnectionSlot slot, ConnectionRoles roles, int index) {
+        this.connections = connections;
+        client = connections.client;
         this.slot = slot;
         this.roles = roles;
-        scheduler = client.context.scheduler;
+        scheduler = client.settings.scheduler;
         turn = index;
     }
 
@@ -41,7 +42,7 @@ final class Dials {
         List<Endpoint> dialled = roles.with(Role.DIALLING).stream()
                 .map(MemberConnection::endpoint)
                 .toList();
-        Endpoint next = client.endpoints.next(turn++, slot.isDirect(), dialled, scheduler.nanoTime());
+        Endpoint next = connections.endpoints.next(turn++, slot.isDirect(), dialled, scheduler.nanoTime());
         if (next != null) {
             start(next);
         }
@@ -60,18 +61,18 @@ final class Dials {
     }
 
     private void start(Endpoint endpoint) {
-        MemberConnection connection = new MemberConnection(client, slot, endpoint);
+        MemberConnection connection = new MemberConnection(connections, slot, endpoint);
         roles.assign(connection, Role.DIALLING);
-        client.dial(connection);
-        if (client.context.isCluster()) {
+        connections.dial(connection);
+        if (client.settings.isCluster()) {
             client.schedule(() -> check(connection), limitNs());
         }
     }
 
     /** How long a dial stays the only one. A request with a short timeout needs the rest of it for another member. */
     private long limitNs() {
-        long patienceNs = client.context.patienceNs(client.context.requestTimeoutNs);
-        return Math.min(client.silenceLimitNs(), Math.max(patienceNs, RequestTimeouts.SWEEP_INTERVAL_NS));
+        long patienceNs = client.settings.patienceNs(client.settings.requestTimeoutNs);
+        return Math.min(connections.silenceLimitNs(), Math.max(patienceNs, RequestTimeouts.SWEEP_INTERVAL_NS));
     }
 
     /** A paused server accepts connections but never responds. So does, for a while, one with many handshakes to do. */
@@ -87,12 +88,12 @@ final class Dials {
             // once it has answered, no request is reason enough for a second dial. Keep-alives are none either while
             // their leases have more time left than has passed, since a whole fleet would dial again for them.
             long stalledNs = slow.isAnswering() ? 0 : (nowNs - slow.progressNs()) / (slow.isAccepted() ? 2 : 1);
-            boolean countsRenewals = client.lease().anyEndsWithin(nowNs - slow.progressNs());
+            boolean countsRenewals = connections.anyLeaseEndsWithin(nowNs - slow.progressNs());
             if (leftNs > 0 || !slot.needsConnectionSoon(stalledNs, countsRenewals, nowNs)) {
                 client.schedule(() -> check(slow), leftNs > 0 ? leftNs : limitNs);
                 return;
             }
-            client.endpoints.failed(slow.endpoint(), slow.address(), nowNs);
+            connections.endpoints.failed(slow.endpoint(), slow.address(), nowNs);
             dialNext();
         }
     }

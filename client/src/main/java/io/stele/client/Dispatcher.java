@@ -5,8 +5,6 @@ import io.stele.client.SteleException.Reason;
 import io.stele.client.internal.Unblocked;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
-import io.stele.protocol.HeapBuffer;
-import io.stele.protocol.SendResult;
 import io.stele.protocol.codec.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,10 +30,10 @@ final class Dispatcher {
     /** The same while all requests wait for a connection, and none of them is due sooner. */
     private static final long DISCONNECTED_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final SteleClient client;
-    private final ClientContext context;
+    private final ClientCore client;
+    private final ClientSettings settings;
     private final Connector connector;
-    private final ConnectionSlot[] connectionSlots;
+    private final Router router;
     final DedupSessions dedupSessions;
     final ClientMemory budget;
     final CapacityQueue queue;
@@ -52,15 +50,15 @@ final class Dispatcher {
 
     volatile boolean isClosed;
 
-    Dispatcher(SteleClient client, ClientContext context, Connector connector, ConnectionSlot[] connectionSlots) {
+    Dispatcher(ClientCore client, ClientSettings settings, Connector connector, Router router) {
         this.client = client;
-        this.context = context;
+        this.settings = settings;
         this.connector = connector;
-        this.connectionSlots = connectionSlots;
-        budget = new ClientMemory(context, this::onConsumed);
-        queue = new CapacityQueue(this, budget, context, connector);
-        callers = new CallingThreads(client, context, budget, queue);
-        dedupSessions = new DedupSessions(client, context);
+        this.router = router;
+        budget = new ClientMemory(settings, this::onConsumed);
+        queue = new CapacityQueue(this, budget, settings, connector);
+        callers = new CallingThreads(client, settings, budget, queue);
+        dedupSessions = new DedupSessions(client, settings);
     }
 
     private void onConsumed() {
@@ -113,9 +111,9 @@ final class Dispatcher {
             return true;
         }
         int use = request.use();
-        boolean isSent = trySend(request);
+        boolean isSent = router.trySend(request);
         if (isSent && isClosed) { // the network thread may have ended
-            request.fail(use, ErrorCode.CANCELLED, Outcome.UNKNOWN, SteleClient.CLOSED);
+            request.fail(use, ErrorCode.CANCELLED, Outcome.UNKNOWN, ClientCore.CLOSED);
         }
         return isSent;
     }
@@ -136,45 +134,16 @@ final class Dispatcher {
     /** Fails a request that is on no connection. */
     void giveUp(Request request) {
         if (isClosed) {
-            request.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, SteleClient.CLOSED);
+            request.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, ClientCore.CLOSED);
         } else if (isConnected()) {
             request.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, NO_LEADER);
         } else {
-            request.refuse(ErrorCode.UNAVAILABLE, Reason.CANNOT_CONNECT, client.cannotConnect());
+            request.refuse(ErrorCode.UNAVAILABLE, Reason.CANNOT_CONNECT, router.cannotConnect());
         }
-    }
-
-    private boolean trySend(Request request) {
-        int first = connectionSlots.length == 1 ? 0 : Math.floorMod(request.threadId(), connectionSlots.length);
-        for (int i = 0; i < connectionSlots.length; i++) {
-            ConnectionSlot slot = connectionSlots[(first + i) % connectionSlots.length];
-            MemberConnection connection = slot.connection();
-            if (connection == null) {
-                continue;
-            }
-
-            if (!connection.fits(request)) {
-                ApiError error = ApiError.REQUEST_TOO_LARGE;
-                request.fail(error.code(), Outcome.NOT_APPLIED, error.text());
-                return true;
-            }
-            if (request.body.isWrite() && !request.is(Trait.PRIORITY) && slot.awaitsEarlierWrites()) {
-                return false;
-            }
-            if (slot.send(request, connection) == SendResult.QUEUED) {
-                return true;
-            }
-        }
-        return false;
     }
 
     boolean isConnected() {
-        for (ConnectionSlot connectionSlot : connectionSlots) {
-            if (connectionSlot.connection() != null) {
-                return true;
-            }
-        }
-        return false;
+        return router.isConnected();
     }
 
     /** Whether a request waits for a connection, and its patience is over, counting at most this much of its wait. */
@@ -182,7 +151,7 @@ final class Dispatcher {
         return queue.anyRequest(request -> {
             Deadline deadline = request.deadline;
             long waitedNs = Math.min(waitedNsMax, deadline.timeoutNs() - deadline.remainingNs(nowNs));
-            return waitedNs > context.patienceNs(deadline.timeoutNs())
+            return waitedNs > settings.patienceNs(deadline.timeoutNs())
                     && (countsRenewals || !request.is(Trait.RENEWAL));
         });
     }
@@ -195,9 +164,9 @@ final class Dispatcher {
     /** Retries a refused request with exponential backoff and jitter. */
     private void retryLater(Request request) {
         waiting.add(request);
-        long delayNs = RETRY.delayNs(request.attempts.countBackoff(), context.scheduler);
+        long delayNs = RETRY.delayNs(request.attempts.countBackoff(), settings.scheduler);
         if (request.deadline.isOwn()) {
-            delayNs = Math.max(0, Math.min(delayNs, request.deadline.remainingNs(context.scheduler.nanoTime())));
+            delayNs = Math.max(0, Math.min(delayNs, request.deadline.remainingNs(settings.scheduler.nanoTime())));
         }
         connector.schedule(() -> submit(request), delayNs);
         if (isClosed) { // the network thread may have ended
@@ -236,7 +205,7 @@ final class Dispatcher {
             failWaiting(); // closing waits for listeners, which may wait for these requests
             return;
         }
-        long nowNs = context.scheduler.nanoTime();
+        long nowNs = settings.scheduler.nanoTime();
         List<Request> late = new ArrayList<>();
         boolean mustWatch = dedupSessions.expire(nowNs, late);
         for (Request request : late) {
@@ -261,7 +230,7 @@ final class Dispatcher {
     boolean retry(Request request, ErrorCode code, Outcome outcome, String text) {
         boolean isNew = !request.attempts.isUncertain();
         request.attempts.onFailed(outcome == Outcome.UNKNOWN && request.body.isWrite());
-        if (isClosed || request.deadline.remainingNs(context.scheduler.nanoTime()) <= 0) {
+        if (isClosed || request.deadline.remainingNs(settings.scheduler.nanoTime()) <= 0) {
             return false;
         }
         if (!request.is(Trait.LOGIN)
@@ -285,7 +254,7 @@ final class Dispatcher {
         }
         ApiError error = ErrorTexts.etcdError(text);
         boolean needsOtherMember =
-                context.isCluster() && (error == ApiError.NOT_FOR_LEARNER || error == ApiError.NOT_LEADER);
+                settings.isCluster() && (error == ApiError.NOT_FOR_LEARNER || error == ApiError.NOT_LEADER);
         boolean isTransient = code == ErrorCode.UNAVAILABLE || needsOtherMember || error == ApiError.TOO_MANY_REQUESTS;
         if (!isTransient || !(outcome == Outcome.NOT_APPLIED || request.isRepeatable())) {
             return false;
@@ -307,9 +276,9 @@ final class Dispatcher {
                 .refresh(request.attempts.authToken())
                 .handle((done, failure) ->
                         failure == null ? refreshed.complete(null) : refreshed.completeExceptionally(failure));
-        context.scheduler.unlessDone(
+        settings.scheduler.unlessDone(
                 refreshed,
-                request.deadline.remainingNs(context.scheduler.nanoTime()),
+                request.deadline.remainingNs(settings.scheduler.nanoTime()),
                 () -> refreshed.completeExceptionally(Logins.timedOut()));
         var unused = refreshed.whenComplete((done, failure) -> {
             if (failure == null) {
@@ -357,21 +326,9 @@ final class Dispatcher {
         requests.sort(Comparator.comparingLong(request -> request.deadline.startNs()));
         for (Request request : requests) {
             if (waiting.remove(request)) {
-                request.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, SteleClient.CLOSED);
+                request.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, ClientCore.CLOSED);
             }
         }
         queue.drain();
-    }
-
-    /** Closes the deduplication sessions, as a best effort: the cluster evicts unused ones anyway. */
-    void closeSessions() {
-        MemberConnection connection = connectionSlots[0].connection();
-        if (connection == null || isClosed) {
-            return;
-        }
-        for (long id : dedupSessions.ids()) {
-            HeapBuffer request = new HeapBuffer(client.writer().closeSession(id));
-            connection.send(request, 0, request.capacity(), true, SteleClient.IGNORE_REPLY, 0);
-        }
     }
 }

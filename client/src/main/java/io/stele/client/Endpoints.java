@@ -1,8 +1,6 @@
 package io.stele.client;
 
-import io.stele.client.ClientContext.Endpoint;
 import io.stele.transport.dial.Dialer;
-import io.stele.transport.dial.ServerHandler;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -85,12 +83,12 @@ final class Endpoints {
 
     private final long seed;
 
-    Endpoints(ClientContext context, Dialer.@Nullable Security tls) {
+    Endpoints(ClientSettings settings, Dialer.@Nullable Security tls) {
         this.tls = tls;
 
-        ranksForRequests = context.isCluster() && !context.alwaysFollowsLeader();
-        seed = context.scheduler.random(0, Long.MAX_VALUE);
-        for (Endpoint endpoint : context.endpoints) {
+        ranksForRequests = settings.isCluster() && !settings.alwaysFollowsLeader();
+        seed = settings.scheduler.random(0, Long.MAX_VALUE);
+        for (Endpoint endpoint : settings.endpoints) {
             all.add(new Known(endpoint, true, 0));
         }
     }
@@ -123,7 +121,7 @@ final class Endpoints {
                 || (known != null && known.memberId != 0 && known.memberId == home.memberId);
     }
 
-    void dial(Connector connector, Endpoint endpoint, ServerHandler handler) {
+    void dial(Connector connector, Endpoint endpoint, ConnectionHandler handler) {
         connector.open(endpoint, endpoint.isTls() ? tls : null, handler);
     }
 

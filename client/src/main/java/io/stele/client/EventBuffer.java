@@ -41,7 +41,7 @@ final class EventBuffer implements WatchListener {
     /** The disconnections and reconnections that have not been polled. They alternate. */
     private volatile int connectionChangeCount;
 
-    private @Nullable Watch paused;
+    private @Nullable OpenWatch paused;
 
     /** Whether no poll has followed the pause yet. */
     private boolean isPauseNew;
@@ -54,7 +54,7 @@ final class EventBuffer implements WatchListener {
             IntConsumer readiness,
             ClientMemory.Account account,
             Queue<EventBuffer> starved,
-            RequestPool pool,
+            ArrayPool pool,
             long startRevision) {
         awaitedRevision = startRevision;
         this.readiness = readiness;
@@ -65,7 +65,7 @@ final class EventBuffer implements WatchListener {
     }
 
     /** Call before each frame. Returns whether the frame must be dropped. */
-    synchronized boolean pauseIfFull(Watch watch) {
+    synchronized boolean pauseIfFull(OpenWatch watch) {
         if (!isClosed && paused == null && !hasSpace()) {
             paused = watch;
             isPauseNew = true;

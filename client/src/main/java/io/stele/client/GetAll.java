@@ -22,8 +22,8 @@ final class GetAll {
     /** The default of {@code --max-txn-ops}. */
     static final int KEYS_MAX = 128;
 
-    private final SteleClient client;
-    private final KvClient kv;
+    private final ClientCore client;
+    private final KvCalls kv;
     private final CallOptions callOptions;
     private final List<Bytes> keys;
     private final GetOptions options;
@@ -34,13 +34,14 @@ final class GetAll {
     private final @Nullable Thread waiter;
 
     GetAll(
-            SteleClient client,
-            KvClient kv,
+            ClientCore client,
+            KvCalls kv,
             CallOptions callOptions,
             List<Bytes> keys,
             GetOptions options,
             boolean isBlocking) {
-        if (options.range() != KeyRange.ONE || options.selector() != null || options.countOnly()) {
+        GetFields fields = Values.fields(options);
+        if (fields.range != KeyRange.ONE || fields.selector != null || fields.countOnly) {
             throw new IllegalArgumentException("getAll reads single keys, and takes no range, selector or count");
         }
         this.client = client;
@@ -54,7 +55,7 @@ final class GetAll {
     }
 
     CompletableFuture<GetAllResult> start() {
-        return attempt(Math.min(keys.size(), client.txnOpsMax.get()));
+        return attempt(Math.min(keys.size(), kv.txnOpsMax.get()));
     }
 
     private CompletableFuture<GetAllResult> attempt(int count) {
@@ -65,8 +66,9 @@ final class GetAll {
     }
 
     private CompletableFuture<GetAllResult> readRest(TxnResult first, int count) {
-        long revision =
-                options.revision() > 0 ? options.revision() : first.header().revision();
+        long revision = Values.fields(options).revision > 0
+                ? Values.fields(options).revision
+                : first.header().revision();
         List<CompletableFuture<TxnResult>> parts = new ArrayList<>();
         for (int from = count; from < keys.size(); from += count) {
             parts.add(read(from, count, options.withRevision(revision)));
@@ -120,11 +122,11 @@ final class GetAll {
         boolean isTooMany = reason == Reason.TOO_MANY_OPERATIONS;
         if (count > 1 && (isTooMany || reason == Reason.REQUEST_TOO_LARGE)) {
             if (isTooMany) {
-                client.txnOpsMax.accumulateAndGet(count / 2, Math::min);
+                kv.txnOpsMax.accumulateAndGet(count / 2, Math::min);
             }
             return Unblocked.call(() -> attempt(count / 2)).isDone();
         }
-        if (options.revision() <= 0 && reason == Reason.COMPACTED) {
+        if (Values.fields(options).revision <= 0 && reason == Reason.COMPACTED) {
             return Unblocked.call(() -> attempt(count)).isDone();
         }
         return result.completeExceptionally(cause);

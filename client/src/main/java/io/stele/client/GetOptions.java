@@ -2,55 +2,22 @@ package io.stele.client;
 
 import io.stele.protocol.codec.SortOrder;
 import io.stele.protocol.codec.SortTarget;
-import org.jspecify.annotations.Nullable;
 
 /** Options of a get. Immutable: each {@code with} method returns a modified copy. */
 public final class GetOptions {
-    public static final GetOptions DEFAULT = new GetOptions();
+    public static final GetOptions DEFAULT = new GetOptions(new GetFields());
 
-    private KeyRange range = KeyRange.ONE;
-    private Bytes end = Bytes.EMPTY;
-    private long revision;
-    private long limit;
-    private SortOrder sortOrder = SortOrder.NONE;
-    private SortTarget sortTarget = SortTarget.KEY;
-    private long minModRevision;
-    private long maxModRevision;
-    private long minCreateRevision;
-    private long maxCreateRevision;
-    private boolean keysOnly;
-    private boolean countOnly;
-    private boolean serializable;
-    private @Nullable Bytes selector;
-    private boolean skipsCount;
+    final GetFields fields;
 
-    private GetOptions() {}
-
-    private GetOptions copy() {
-        GetOptions copy = new GetOptions();
-        copy.range = range;
-        copy.end = end;
-        copy.revision = revision;
-        copy.limit = limit;
-        copy.sortOrder = sortOrder;
-        copy.sortTarget = sortTarget;
-        copy.minModRevision = minModRevision;
-        copy.maxModRevision = maxModRevision;
-        copy.minCreateRevision = minCreateRevision;
-        copy.maxCreateRevision = maxCreateRevision;
-        copy.keysOnly = keysOnly;
-        copy.countOnly = countOnly;
-        copy.serializable = serializable;
-        copy.selector = selector;
-        copy.skipsCount = skipsCount;
-        return copy;
+    private GetOptions(GetFields fields) {
+        this.fields = fields;
     }
 
     private GetOptions withRange(KeyRange value, Bytes rangeEnd) {
-        GetOptions copy = copy();
+        GetFields copy = fields.copy();
         copy.range = value;
         copy.end = rangeEnd;
-        return copy;
+        return new GetOptions(copy);
     }
 
     /** Selects all keys that start with the given key. */
@@ -75,16 +42,16 @@ public final class GetOptions {
 
     /** Reads at this revision; 0 means the current one. */
     public GetOptions withRevision(long value) {
-        GetOptions copy = copy();
+        GetFields copy = fields.copy();
         copy.revision = value;
-        return copy;
+        return new GetOptions(copy);
     }
 
     /** Limits the number of pairs returned; 0 means no limit. */
     public GetOptions withLimit(long value) {
-        GetOptions copy = copy();
+        GetFields copy = fields.copy();
         copy.limit = value;
-        return copy;
+        return new GetOptions(copy);
     }
 
     /** What the pairs of a range can be sorted by. */
@@ -114,40 +81,40 @@ public final class GetOptions {
 
     /** Like {@link #withAscending} and {@link #withDescending}, in the protocol's types. */
     public GetOptions withSort(SortTarget target, SortOrder order) {
-        GetOptions copy = copy();
+        GetFields copy = fields.copy();
         copy.sortTarget = target;
         copy.sortOrder = order;
-        return copy;
+        return new GetOptions(copy);
     }
 
     /** Keeps only pairs whose mod revision is within these inclusive bounds; 0 means no bound. */
     public GetOptions withModRevisions(long min, long max) {
-        GetOptions copy = copy();
+        GetFields copy = fields.copy();
         copy.minModRevision = min;
         copy.maxModRevision = max;
-        return copy;
+        return new GetOptions(copy);
     }
 
     /** Keeps only pairs whose create revision is within these inclusive bounds; 0 means no bound. */
     public GetOptions withCreateRevisions(long min, long max) {
-        GetOptions copy = copy();
+        GetFields copy = fields.copy();
         copy.minCreateRevision = min;
         copy.maxCreateRevision = max;
-        return copy;
+        return new GetOptions(copy);
     }
 
     /** Returns the pairs with empty values, which saves their transfer. */
     public GetOptions withKeysOnly() {
-        GetOptions copy = copy();
+        GetFields copy = fields.copy();
         copy.keysOnly = true;
-        return copy;
+        return new GetOptions(copy);
     }
 
     /** Returns no pairs, only their number in {@link GetResult#count}. */
     public GetOptions withCountOnly() {
-        GetOptions copy = copy();
+        GetFields copy = fields.copy();
         copy.countOnly = true;
-        return copy;
+        return new GetOptions(copy);
     }
 
     /**
@@ -158,9 +125,9 @@ public final class GetOptions {
      * can still read the older state.
      */
     public GetOptions withSerializable() {
-        GetOptions copy = copy();
+        GetFields copy = fields.copy();
         copy.serializable = true;
-        return copy;
+        return new GetOptions(copy);
     }
 
     /**
@@ -169,85 +136,15 @@ public final class GetOptions {
      * be used in a transaction, with revision bounds or with another order than ascending keys.
      */
     public GetOptions withSelector(String value) {
-        GetOptions copy = copy();
+        GetFields copy = fields.copy();
         copy.selector = Bytes.of(value);
-        return copy;
+        return new GetOptions(copy);
     }
 
     /** Lets a selector query stop at its limit instead of counting the remaining matches. */
     GetOptions withoutCount() {
-        GetOptions copy = copy();
+        GetFields copy = fields.copy();
         copy.skipsCount = true;
-        return copy;
-    }
-
-    /** Null without a selector. */
-    @Nullable
-    Bytes selector() {
-        return selector;
-    }
-
-    boolean skipsCount() {
-        return skipsCount;
-    }
-
-    boolean isInKeyOrder() {
-        return sortTarget == SortTarget.KEY && (sortOrder == SortOrder.NONE || sortOrder == SortOrder.ASCEND);
-    }
-
-    boolean hasRevisionBounds() {
-        return (minModRevision | maxModRevision | minCreateRevision | maxCreateRevision) != 0;
-    }
-
-    KeyRange range() {
-        return range;
-    }
-
-    Bytes end(Bytes key) {
-        return range.end(key, end);
-    }
-
-    long revision() {
-        return revision;
-    }
-
-    long limit() {
-        return limit;
-    }
-
-    SortOrder sortOrder() {
-        return sortOrder;
-    }
-
-    SortTarget sortTarget() {
-        return sortTarget;
-    }
-
-    long minModRevision() {
-        return minModRevision;
-    }
-
-    long maxModRevision() {
-        return maxModRevision;
-    }
-
-    long minCreateRevision() {
-        return minCreateRevision;
-    }
-
-    long maxCreateRevision() {
-        return maxCreateRevision;
-    }
-
-    boolean keysOnly() {
-        return keysOnly;
-    }
-
-    boolean countOnly() {
-        return countOnly;
-    }
-
-    boolean serializable() {
-        return serializable;
+        return new GetOptions(copy);
     }
 }

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.internal.Scheduler;
 import java.util.concurrent.TimeUnit;
 
@@ -14,17 +13,19 @@ final class Homing implements ConnectionOwner {
     private static final RandomBackoff INTERVAL =
             new RandomBackoff(TimeUnit.MINUTES.toNanos(1), TimeUnit.MINUTES.toNanos(1));
 
-    private final SteleClient client;
+    private final Connections connections;
+    private final ClientCore client;
     private final ConnectionSlot[] slots;
     private final Scheduler scheduler;
 
     /** Whether an attempt is scheduled or under way. */
     private boolean isActive;
 
-    Homing(SteleClient client, ConnectionSlot[] slots) {
-        this.client = client;
+    Homing(Connections connections, ConnectionSlot[] slots) {
+        this.connections = connections;
+        client = connections.client;
         this.slots = slots;
-        scheduler = client.context.scheduler;
+        scheduler = client.settings.scheduler;
     }
 
     /** Call when a connection or the members may have changed. */
@@ -41,7 +42,7 @@ final class Homing implements ConnectionOwner {
     }
 
     private boolean isAway() {
-        if (!client.context.isCluster() || client.isForStreams() || client.dispatcher.isClosed) {
+        if (!client.settings.isCluster() || client.isForStreams() || client.dispatcher.isClosed) {
             return false;
         }
         for (ConnectionSlot slot : slots) {
@@ -49,17 +50,17 @@ final class Homing implements ConnectionOwner {
                 return true;
             }
         }
-        return client.watch().isAway();
+        return connections.watches().isAway();
     }
 
     private void dial() {
-        Endpoint home = client.endpoints.home();
+        Endpoint home = connections.endpoints.home();
         boolean isAway = isAway();
         synchronized (this) {
             isActive = isAway;
         }
         if (isAway) {
-            client.dial(new MemberConnection(client, this, home));
+            connections.dial(new MemberConnection(connections, this, home));
         }
     }
 
@@ -74,9 +75,9 @@ final class Homing implements ConnectionOwner {
 
     private void moveTo(MemberConnection home) {
         if (client.timeline().isCurrent(home.identity())) { // it may have named its timeline only now
-            client.endpoints.connected(
+            connections.endpoints.connected(
                     home.endpoint(), home.address(), home.identity().memberId());
-            client.watch().moveTo(home.endpoint());
+            connections.watches().moveTo(home.endpoint());
             for (ConnectionSlot slot : slots) {
                 if (slot.adopt(home)) {
                     endAttempt();

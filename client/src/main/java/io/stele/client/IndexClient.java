@@ -16,11 +16,11 @@ import java.util.concurrent.TimeUnit;
 public final class IndexClient {
     private static final long POLL_MS = 100;
 
-    private final SteleClient client;
+    private final ClientCore client;
     private final CallOptions callOptions;
     private final Bytes namespace;
 
-    IndexClient(SteleClient client, Bytes namespace, CallOptions callOptions) {
+    IndexClient(ClientCore client, Bytes namespace, CallOptions callOptions) {
         this.client = client;
         this.namespace = namespace;
         this.callOptions = callOptions;
@@ -29,10 +29,6 @@ public final class IndexClient {
     /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
     public IndexClient withTimeout(Duration timeout) {
         return new IndexClient(client, namespace, callOptions.withTimeout(timeout));
-    }
-
-    IndexClient inside(Bytes prefix) {
-        return new IndexClient(client, namespace.plus(prefix), callOptions);
     }
 
     /** Creates an index. It can be queried at once, and adds the existing keys in the background. */

@@ -24,7 +24,7 @@ final class IndexFrames {
             String name = item.name();
             byte[] bytes = new byte[item.prefixLength()];
             item.getPrefix(bytes, 0, bytes.length);
-            Bytes prefix = Bytes.wrap(bytes);
+            Bytes prefix = Values.wrap(bytes);
             if (prefix.startsWith(namespace)) {
                 indexes.add(new IndexStatus(
                         new IndexDefinition(name, prefix.from(namespace.length()), item.format(), item.labelsPointer()),

@@ -19,7 +19,8 @@ final class LeaderLookups {
     /** A login may take this many answer timeouts, because the server hashes the password. */
     private static final int LOGIN_TIMEOUT_FACTOR = 4;
 
-    private final SteleClient client;
+    private final Connections connections;
+    private final ClientCore client;
     private final ConnectionSlot slot;
     private final Scheduler scheduler;
     private final HeapBuffer request = new HeapBuffer(new RequestWriter().memberList(false));
@@ -32,17 +33,18 @@ final class LeaderLookups {
     /** The lookups in a row that have found no leader. */
     private int failureCount;
 
-    LeaderLookups(SteleClient client, ConnectionSlot slot) {
-        this.client = client;
+    LeaderLookups(Connections connections, ConnectionSlot slot) {
+        this.connections = connections;
+        client = connections.client;
         this.slot = slot;
-        scheduler = client.context.scheduler;
+        scheduler = client.settings.scheduler;
         startedNs = scheduler.nanoTime();
     }
 
     /** Starts a lookup if this is the slot's connection, and none is in progress. */
     void start(@Nullable MemberConnection connection) {
         synchronized (this) {
-            if (!client.context.isCluster()
+            if (!client.settings.isCluster()
                     || connection == null
                     || asked == connection
                     || slot.connection() != connection) {
@@ -63,7 +65,7 @@ final class LeaderLookups {
 
     /** A few lookups fit into the silence limit, so that a member that answers them is not taken for hung. */
     private synchronized long nextDelayNs() {
-        return new RandomBackoff(REPEAT_MIN_NS, Math.max(REPEAT_MIN_NS, client.silenceLimitNs() / 4))
+        return new RandomBackoff(REPEAT_MIN_NS, Math.max(REPEAT_MIN_NS, connections.silenceLimitNs() / 4))
                 .delayNs(failureCount++, scheduler);
     }
 
@@ -90,7 +92,7 @@ final class LeaderLookups {
             long leaderId = reader.leaderId(reply);
             Set<Long> replicaIds = new HashSet<>();
             MemberListResult result = reader.members(reply, replicaIds);
-            client.endpoints.learn(result.members(), replicaIds, leaderId, result.header());
+            connections.endpoints.learn(result.members(), replicaIds, leaderId, result.header());
 
             if (leaderId != 0) {
                 queried.heard();
@@ -122,7 +124,7 @@ final class LeaderLookups {
 
         /** A partitioned member never names a leader, and one without state refuses the request. */
         private void retry() {
-            boolean hasTimedOut = scheduler.nanoTime() - firstNs > client.silenceLimitNs();
+            boolean hasTimedOut = scheduler.nanoTime() - firstNs > connections.silenceLimitNs();
             if (hasTimedOut && mayLeave()) {
                 done();
                 slot.leave(queried);
@@ -142,11 +144,11 @@ final class LeaderLookups {
                             slot.leave(queried);
                         }
                     },
-                    LOGIN_TIMEOUT_FACTOR * client.silenceLimitNs());
+                    LOGIN_TIMEOUT_FACTOR * connections.silenceLimitNs());
         }
 
         private boolean mayLeave() {
-            return slot.connection() == queried && client.endpoints.count() > 1;
+            return slot.connection() == queried && connections.endpoints.count() > 1;
         }
 
         private void done() {

@@ -10,15 +10,15 @@ final class LeaderMonitor {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long TIMEOUT_MIN_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private final SteleClient client;
+    private final ClientCore client;
     private final long timeoutNs;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final CountDownLatch firstResult = new CountDownLatch(1);
     private volatile boolean hasLeader;
 
-    LeaderMonitor(SteleClient client, ClientContext context) {
+    LeaderMonitor(ClientCore client, ClientSettings settings) {
         this.client = client;
-        timeoutNs = Math.max(TIMEOUT_MIN_NS, 4 * context.answerTimeoutNs);
+        timeoutNs = Math.max(TIMEOUT_MIN_NS, 4 * settings.answerTimeoutNs);
     }
 
     void start() {

@@ -1,40 +1,38 @@
 package io.stele.client;
 
-import io.stele.client.Request.Trait;
 import io.stele.protocol.MessageSequence;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.UnaryOperator;
 
 /** Grants, renews and revokes leases. Keys attached to a lease are deleted when it expires or is revoked. */
-public sealed class LeaseClient permits NamespacedLease {
-    private final SteleClient client;
+public final class LeaseClient {
+    private final SteleClient owner;
+    private final ClientCore client;
     private final CallOptions callOptions;
     private final LeaseRenewals renewals;
 
-    LeaseClient(SteleClient client) {
-        this.client = client;
-        callOptions = CallOptions.DEFAULT;
-        renewals = new LeaseRenewals(this);
-    }
+    /** The prefixes of all enclosing namespaces. */
+    private final Bytes namespace;
 
-    /** Creates a view that shares the other's connections. */
-    LeaseClient(LeaseClient other) {
-        this(other, other.callOptions);
-    }
-
-    private LeaseClient(LeaseClient other, CallOptions callOptions) {
+    LeaseClient(SteleClient owner, LeaseRenewals renewals, Bytes namespace, CallOptions callOptions) {
+        this.owner = owner;
+        this.renewals = renewals;
+        this.namespace = namespace;
         this.callOptions = callOptions;
-        client = other.client;
-        renewals = other.renewals;
+        client = owner.core;
     }
 
     /** Returns a client whose calls, but not background renewals, have this timeout. */
     public LeaseClient withTimeout(Duration timeout) {
-        return new LeaseClient(this, callOptions.withTimeout(timeout));
+        return new LeaseClient(owner, renewals, namespace, callOptions.withTimeout(timeout));
+    }
+
+    LeaseClient inside(Bytes prefix) {
+        return new LeaseClient(owner, renewals, namespace.plus(prefix), callOptions);
     }
 
     /** Grants a lease with a TTL in seconds. The server chooses the ID. */
@@ -56,36 +54,14 @@ public sealed class LeaseClient permits NamespacedLease {
 
     /** Renews a lease once. */
     public CompletableFuture<LeaseKeepAliveResult> keepAliveOnce(long leaseId) {
-        return client.start(keepAliveCall(leaseId), callOptions);
-    }
-
-    private Call<LeaseKeepAliveResult> keepAliveCall(long leaseId) {
-        byte[] request = client.writer().leaseKeepAlive(leaseId);
-        Call<LeaseKeepAliveResult> call = Call.of(client, request, false, ReplyReader::leaseKeepAlive);
-        call.request().mark(Trait.PRIORITY);
-        return call;
-    }
-
-    /** Renews a lease without blocking the timer thread. A reply that takes longer than the TTL would prove nothing. */
-    CompletableFuture<LeaseKeepAliveResult> renew(long leaseId, long ttlNs) {
-        Call<LeaseKeepAliveResult> call = keepAliveCall(leaseId);
-        call.request().mark(Trait.RENEWAL);
-        return client.startInternal(call, Math.min(ttlNs, client.context.requestTimeoutNs));
-    }
-
-    /** Whether a lease that is kept alive would be lost within this time without a renewal. */
-    boolean anyEndsWithin(long durationNs) {
-        return renewals.anyEndsWithin(durationNs);
-    }
-
-    Callbacks callbacks() {
-        return client.callbacks();
+        return client.start(renewals.keepAliveCall(leaseId), callOptions);
     }
 
     /** Renews a lease every third of its TTL until the result is closed. The listener is told if the lease is lost. */
     public LeaseKeeping keepAlive(long leaseId, LeaseListener listener) {
         renewals.requireOpen();
-        return renewals.keep(leaseId, client.scheduler().nanoTime() + LeaseKeeping.FIRST_REPLY_NS, listener);
+        return new LeaseKeeping(
+                renewals.keep(leaseId, client.scheduler().nanoTime() + KeptLease.FIRST_REPLY_NS, listener));
     }
 
     /**
@@ -100,11 +76,12 @@ public sealed class LeaseClient permits NamespacedLease {
         Call<LeaseKeeping> call = new Call<>(client, request, true) {
             /** The renewals begin here, and not in a stage, which would wait for the application's callbacks. */
             @Override
-            LeaseKeeping decode(ReplyReader reader, MessageSequence reply) {
-                LeaseKeeping keeping = keep(reader.leaseGrant(reply), sentNs, listener);
+            protected LeaseKeeping decode(ReplyReader reader, MessageSequence reply) {
+                KeptLease kept = keep(reader.leaseGrant(reply), sentNs, listener);
                 if (restoreCount != client.restoreCount() && !client.timeline().isCurrent(reader.server())) {
-                    keeping.lose(Timeline.RESTORED);
+                    kept.lose(Timeline.RESTORED);
                 }
+                LeaseKeeping keeping = new LeaseKeeping(kept);
                 var unused = whenComplete((result, failure) -> {
                     if (!keeping.equals(result)) { // the call was cancelled meanwhile
                         keeping.close();
@@ -130,35 +107,36 @@ public sealed class LeaseClient permits NamespacedLease {
         return client.start(call, callOptions);
     }
 
-    private LeaseKeeping keep(LeaseGrantResult granted, long sentNs, LeaseListener listener) {
+    private KeptLease keep(LeaseGrantResult granted, long sentNs, LeaseListener listener) {
         return renewals.keep(granted.leaseId(), sentNs + TimeUnit.SECONDS.toNanos(granted.ttl()), listener);
     }
 
     SteleClient owner() {
+        return owner;
+    }
+
+    ClientCore core() {
         return client;
-    }
-
-    void onRestore() {
-        renewals.loseAll(Timeline.RESTORED);
-    }
-
-    /** Stops all keep-alives when the client closes. */
-    void close() {
-        renewals.close();
     }
 
     /** Returns a lease's remaining TTL and, optionally, its keys. */
     public CompletableFuture<LeaseTimeToLiveResult> timeToLive(long leaseId, boolean keys) {
-        return timeToLive(leaseId, keys, UnaryOperator.identity());
-    }
-
-    /** A namespace translates the result as it is decoded: a stage would have to wait for other callbacks. */
-    CompletableFuture<LeaseTimeToLiveResult> timeToLive(
-            long leaseId, boolean keys, UnaryOperator<LeaseTimeToLiveResult> translation) {
         byte[] request = client.writer().leaseTimeToLive(leaseId, keys);
         return client.start(
-                Call.of(client, request, false, (reader, reply) -> translation.apply(reader.leaseTimeToLive(reply))),
+                Call.of(client, request, false, (reader, reply) -> inNamespace(reader.leaseTimeToLive(reply))),
                 callOptions);
+    }
+
+    /** Runs as the result is decoded, because a stage would have to wait for other callbacks. */
+    private LeaseTimeToLiveResult inNamespace(LeaseTimeToLiveResult result) {
+        if (namespace.isEmpty()) {
+            return result;
+        }
+        List<Bytes> keys = result.keys().stream()
+                .filter(key -> key.startsWith(namespace))
+                .map(key -> key.from(namespace.length()))
+                .toList();
+        return new LeaseTimeToLiveResult(result.header(), result.leaseId(), result.ttl(), result.grantedTtl(), keys);
     }
 
     /** Lists all leases. */

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.Request.Trait;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,64 +9,75 @@ import java.util.concurrent.CompletableFuture;
 
 /** The leases that a client keeps alive. */
 final class LeaseRenewals implements AutoCloseable {
-    private final LeaseClient leases;
-    private final Set<LeaseKeeping> kept = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final ClientCore client;
+    private final Set<KeptLease> kept = Collections.synchronizedSet(new LinkedHashSet<>());
     private boolean isClosed;
 
-    LeaseRenewals(LeaseClient leases) {
-        this.leases = leases;
+    LeaseRenewals(ClientCore client) {
+        this.client = client;
     }
 
     /**
      * Starts renewing a lease. It counts as live until the deadline, which each renewal extends. If the client has been
      * closed, the lease is lost at once.
      */
-    LeaseKeeping keep(long leaseId, long deadlineNs, LeaseListener listener) {
-        LeaseKeeping keeping = new LeaseKeeping(this, leaseId, deadlineNs, listener, leases.callbacks());
-        if (register(keeping)) {
-            keeping.start();
+    KeptLease keep(long leaseId, long deadlineNs, LeaseListener listener) {
+        KeptLease lease = new KeptLease(this, leaseId, deadlineNs, listener, client.callbacks());
+        if (register(lease)) {
+            lease.start();
         } else {
-            keeping.lose(SteleClient.CLOSED);
+            lease.lose(ClientCore.CLOSED);
         }
-        return keeping;
+        return lease;
     }
 
     /** Registers the lease atomically with the check for closure, so that {@link #close} cannot miss it. */
-    private synchronized boolean register(LeaseKeeping keeping) {
-        return !isClosed && kept.add(keeping);
+    private synchronized boolean register(KeptLease lease) {
+        return !isClosed && kept.add(lease);
     }
 
     synchronized void requireOpen() {
         if (isClosed) {
-            throw new IllegalStateException(SteleClient.CLOSED);
+            throw new IllegalStateException(ClientCore.CLOSED);
         }
     }
 
+    /** Whether a lease would be lost within this time without a renewal. */
     boolean anyEndsWithin(long durationNs) {
         return List.copyOf(kept).stream().anyMatch(lease -> lease.remaining().toNanos() <= durationNs);
     }
 
-    void forget(LeaseKeeping keeping) {
-        kept.remove(keeping);
+    void forget(KeptLease lease) {
+        kept.remove(lease);
     }
 
+    Call<LeaseKeepAliveResult> keepAliveCall(long leaseId) {
+        byte[] request = client.writer().leaseKeepAlive(leaseId);
+        Call<LeaseKeepAliveResult> call = Call.of(client, request, false, ReplyReader::leaseKeepAlive);
+        call.request().mark(Trait.PRIORITY);
+        return call;
+    }
+
+    /** Renews a lease without blocking the timer thread. A reply that takes longer than the TTL would prove nothing. */
     CompletableFuture<LeaseKeepAliveResult> send(long leaseId, long ttlNs) {
-        return leases.renew(leaseId, ttlNs);
+        Call<LeaseKeepAliveResult> call = keepAliveCall(leaseId);
+        call.request().mark(Trait.RENEWAL);
+        return client.startInternal(call, Math.min(ttlNs, client.settings.requestTimeoutNs));
     }
 
     /** Why the server does not know a lease. A renewal's reply can overtake the check for a restore. */
     String whyGone() {
-        boolean mayBeRestored = leases.owner().timeline().isInDoubt();
+        boolean mayBeRestored = client.timeline().isInDoubt();
         return "lease expired or revoked" + (mayBeRestored ? ", or the cluster was restored" : "");
     }
 
     long nanoTime() {
-        return leases.owner().scheduler().nanoTime();
+        return client.scheduler().nanoTime();
     }
 
     /** The task runs on a network thread, so it must not block. */
     void schedule(Runnable task, long delayNs) {
-        leases.owner().schedule(task, delayNs);
+        client.schedule(task, delayNs);
     }
 
     @Override
@@ -73,10 +85,10 @@ final class LeaseRenewals implements AutoCloseable {
         synchronized (this) {
             isClosed = true;
         }
-        loseAll(SteleClient.CLOSED);
+        loseAll(ClientCore.CLOSED);
     }
 
     void loseAll(String why) {
-        List.copyOf(kept).forEach(keeping -> keeping.lose(why));
+        List.copyOf(kept).forEach(lease -> lease.lose(why));
     }
 }

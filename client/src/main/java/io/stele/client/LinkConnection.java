@@ -11,7 +11,6 @@ import io.stele.protocol.SendResult;
 import io.stele.protocol.TraceParent;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.transport.dial.ServerConnection;
-import io.stele.transport.dial.ServerHandler;
 import io.stele.transport.dial.ServerIdentity;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 final class LinkConnection implements ServerConnection, Network.Receiver {
     private final EventLoop loop;
     private final Scheduler scheduler;
-    private final ServerHandler handler;
+    private final ConnectionHandler handler;
     private final boolean isEtcd;
     private boolean isBatchOpen;
     private volatile Network.Link link;
     private volatile boolean isClosed;
 
-    LinkConnection(EventLoop loop, Scheduler scheduler, ServerHandler handler, boolean isEtcd) {
+    LinkConnection(EventLoop loop, Scheduler scheduler, ConnectionHandler handler, boolean isEtcd) {
         this.loop = loop;
         this.scheduler = scheduler;
         this.handler = handler;
@@ -82,20 +81,12 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
 
     @Override
     public void onReceiving(long correlationId) {
-        if (handler instanceof MemberConnection connection) {
-            connection.onReceiving(correlationId);
-        } else if (handler instanceof WatchConnection watches) {
-            watches.heard();
-        }
+        handler.onReceiving(correlationId);
     }
 
     @Override
     public void onLowerRevision() {
-        if (handler instanceof MemberConnection connection) {
-            connection.verifyTimeline();
-        } else if (handler instanceof WatchConnection watches) {
-            watches.verifyTimeline();
-        }
+        handler.verifyTimeline();
     }
 
     private void endBatch() {

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.Request.Trait;
 import io.stele.protocol.codec.ErrorCode;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -11,11 +12,17 @@ import org.jspecify.annotations.Nullable;
 final class Logins {
     private Logins() {}
 
+    static Call<String> login(ClientCore client, String user, String password) {
+        Call<String> call = Call.of(client, client.writer().authenticate(user, password), false, ReplyReader::token);
+        call.request().mark(Trait.LOGIN);
+        return call;
+    }
+
     /** Returns the source of an {@link Authenticator}; null if the client has no credentials. */
-    static @Nullable Supplier<CompletableFuture<String>> source(SteleClient client, ClientContext context) {
-        Supplier<String> tokens = context.tokenSupplier;
-        Supplier<Credentials> credentials = context.credentials;
-        long timeoutNs = context.requestTimeoutNs;
+    static @Nullable Supplier<CompletableFuture<String>> source(ClientCore client, ClientSettings settings) {
+        Supplier<String> tokens = settings.tokenSupplier;
+        Supplier<Credentials> credentials = settings.credentials;
+        long timeoutNs = settings.requestTimeoutNs;
         if (tokens != null) {
             return () -> call(client, "token", () -> Authenticator.checked(tokens.get()), timeoutNs);
         }
@@ -23,7 +30,7 @@ final class Logins {
             return null;
         }
         return () -> call(client, "credentials", () -> Objects.requireNonNull(credentials.get(), "null"), timeoutNs)
-                .thenCompose(given -> client.startInternal(client.auth().login(given.user(), given.password())));
+                .thenCompose(given -> client.startInternal(login(client, given.user(), given.password())));
     }
 
     static SteleException timedOut() {
@@ -32,7 +39,7 @@ final class Logins {
     }
 
     private static <T> CompletableFuture<T> call(
-            SteleClient client, String subject, Supplier<T> supplier, long timeoutNs) {
+            ClientCore client, String subject, Supplier<T> supplier, long timeoutNs) {
         CompletableFuture<T> result = new CompletableFuture<>();
         client.callbacks().threads().execute(() -> {
             try {

@@ -9,21 +9,23 @@ import java.util.concurrent.CompletableFuture;
 /** Status, alarms, snapshots and leadership transfer. To address a specific member, connect to its endpoint only. */
 public final class MaintenanceClient {
 
-    private final SteleClient client;
+    private final SteleClient owner;
+    private final ClientCore client;
     private final CallOptions callOptions;
 
-    MaintenanceClient(SteleClient client) {
-        this(client, CallOptions.DEFAULT);
+    MaintenanceClient(SteleClient owner) {
+        this(owner, CallOptions.DEFAULT);
     }
 
-    private MaintenanceClient(SteleClient client, CallOptions callOptions) {
-        this.client = client;
+    private MaintenanceClient(SteleClient owner, CallOptions callOptions) {
+        this.owner = owner;
+        client = owner.core;
         this.callOptions = callOptions;
     }
 
     /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
     public MaintenanceClient withTimeout(Duration timeout) {
-        return new MaintenanceClient(client, callOptions.withTimeout(timeout));
+        return new MaintenanceClient(owner, callOptions.withTimeout(timeout));
     }
 
     /** Returns the status of the connected member. */
@@ -52,7 +54,7 @@ public final class MaintenanceClient {
 
     /** Disarms an alarm. The result contains the alarm if it was active. */
     public CompletableFuture<AlarmResult> disarm(Alarm alarm) {
-        return alarm(AlarmAction.DISARM, alarm.memberId(), alarm.kind().number());
+        return alarm(AlarmAction.DISARM, alarm.memberId(), ReplyReader.numberOf(alarm.kind()));
     }
 
     private CompletableFuture<AlarmResult> alarm(AlarmAction action, long memberId, int kind) {
@@ -84,12 +86,12 @@ public final class MaintenanceClient {
 
     /** Streams a snapshot file of the connected member. The request is not retried after the first chunk. */
     public CompletableFuture<SnapshotResult> snapshot(SnapshotHandler handler) {
-        SteleClient streams = client.streams();
+        ClientCore streams = owner.streams();
         Call<SnapshotResult> call = new Call<>(streams, client.writer().snapshot(), false) {
             private long length;
 
             @Override
-            void chunk(ReplyReader reader, MessageSequence reply) {
+            protected void chunk(ReplyReader reader, MessageSequence reply) {
                 length += reader.snapshotPiece(reply, handler);
             }
 
@@ -99,7 +101,7 @@ public final class MaintenanceClient {
             }
 
             @Override
-            SnapshotResult decode(ReplyReader reader, MessageSequence reply) {
+            protected SnapshotResult decode(ReplyReader reader, MessageSequence reply) {
                 length += reader.snapshotPiece(reply, handler);
                 return new SnapshotResult(reader.snapshotHeader(reply), length);
             }

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.Request.Trait;
 import io.stele.client.internal.Initializer;
 import io.stele.protocol.ApiError;
@@ -16,7 +15,6 @@ import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.ProbeReplyDecoder;
 import io.stele.protocol.codec.WatchEventsDecoder;
 import io.stele.transport.dial.ServerConnection;
-import io.stele.transport.dial.ServerHandler;
 import io.stele.transport.dial.ServerIdentity;
 import java.net.InetAddress;
 import java.util.List;
@@ -30,11 +28,12 @@ import org.jspecify.annotations.Nullable;
  * their slots, {@link RequestTimeouts} and {@link Silence} their times, and {@link UnconfirmedResults} the results that
  * wait. It may also have {@link CarriedWatches}.
  */
-final class MemberConnection implements ServerHandler {
+final class MemberConnection implements ConnectionHandler {
     final RequestTimeouts timeouts;
     final RawPuts rawPuts = new RawPuts(this);
 
-    private final SteleClient client;
+    private final Connections connections;
+    private final ClientCore client;
 
     private final Endpoint endpoint;
     private final PendingRequests pendings;
@@ -76,16 +75,17 @@ final class MemberConnection implements ServerHandler {
     private volatile boolean isAbandoned;
     private boolean isTlsFailure;
 
-    MemberConnection(SteleClient client, ConnectionOwner owner, Endpoint endpoint) {
-        this.client = client;
+    MemberConnection(Connections connections, ConnectionOwner owner, Endpoint endpoint) {
+        this.connections = connections;
+        client = connections.client;
         this.owner = owner;
         this.endpoint = endpoint;
         dialledNs = nanoTime();
         progressNs = dialledNs;
-        pendings = new PendingRequests(client.context.inFlightMax);
-        silence = new Silence(client.silenceLimitNs(), nanoTime());
-        timeouts = new RequestTimeouts(this, pendings, silence, client.context, client.traffic);
-        unconfirmed = new UnconfirmedResults(this, client.requests);
+        pendings = new PendingRequests(client.settings.inFlightMax);
+        silence = new Silence(connections.silenceLimitNs(), nanoTime());
+        timeouts = new RequestTimeouts(this, pendings, silence, client.settings, connections.traffic);
+        unconfirmed = new UnconfirmedResults(this, client.arrays);
     }
 
     ConnectionOwner owner() {
@@ -155,7 +155,7 @@ final class MemberConnection implements ServerHandler {
 
     @Override
     public InetAddress chooseAddress(List<InetAddress> addresses) {
-        address = client.endpoints.choose(endpoint, addresses);
+        address = connections.endpoints.choose(endpoint, addresses);
         return address;
     }
 
@@ -197,13 +197,18 @@ final class MemberConnection implements ServerHandler {
         return LinkConnection.isEtcd(connection);
     }
 
-    /** Whether streamed ranges use this connection. */
-    boolean carriesStreams() {
-        return client.isForStreams() || client.context.directCallbacks;
+    @Override
+    public boolean carriesRequests() {
+        return true;
+    }
+
+    @Override
+    public boolean carriesStreams() {
+        return client.isForStreams() || client.settings.directCallbacks;
     }
 
     private long nanoTime() {
-        return client.context.scheduler.nanoTime();
+        return client.settings.scheduler.nanoTime();
     }
 
     // ---- any thread
@@ -293,7 +298,7 @@ final class MemberConnection implements ServerHandler {
         if (pending.isProbe() || pending.kind == Pending.Kind.RESERVED) {
             return connection.send(request, offset, length, pending.correlationId);
         }
-        long timeoutNs = client.context.requestTimeoutNs;
+        long timeoutNs = client.settings.requestTimeoutNs;
         long spentNs = 0;
         if (pending.handler instanceof Request call) {
             long nowNs = nanoTime();
@@ -574,7 +579,7 @@ final class MemberConnection implements ServerHandler {
         if (isOverloaded && handler instanceof Request call) { // a retry would add to the load, and overtake writes
             call.refuse(code, SteleException.Reason.TOO_MANY_REQUESTS, text);
         } else if (isCompacted && handler instanceof Request call) {
-            call.failAfterRun(new ResultCompactedException(outcome, hasSucceeded, writtenAt));
+            call.failAfterRun(Values.resultCompacted(outcome, hasSucceeded, writtenAt));
         } else if (outcome == Outcome.APPLIED && handler instanceof Request call) {
             call.failAfterRun(code, text);
         } else {
@@ -594,7 +599,8 @@ final class MemberConnection implements ServerHandler {
     }
 
     /** etcd sends a long result as one message, so the arrival of its bytes stands for that of chunks. */
-    void onReceiving(long correlationId) {
+    @Override
+    public void onReceiving(long correlationId) {
         heard();
         Pending pending = pendings.slot(correlationId);
         if (pending != null && pending.correlationId == correlationId && pending.isSent) {
@@ -602,7 +608,8 @@ final class MemberConnection implements ServerHandler {
         }
     }
 
-    void verifyTimeline() {
+    @Override
+    public void verifyTimeline() {
         client.timeline().verify();
     }
 

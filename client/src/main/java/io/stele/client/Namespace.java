@@ -9,43 +9,36 @@ import java.util.List;
  */
 record Namespace(Bytes prefix) {
     Bytes key(Bytes key, KeyRange range) {
-        checkKey(key.length(), range);
+        range.checkKey(key.length());
         return prefix.plus(key);
-    }
-
-    /** Refuses an empty single key, which the server would see as the bare prefix. */
-    static void checkKey(int length, KeyRange range) {
-        if (length == 0 && (range == KeyRange.ONE || range == KeyRange.UNTIL)) {
-            throw new IllegalArgumentException("a key must not be empty");
-        }
     }
 
     /** The prefixed range end. An open end, one zero byte, becomes the end of the namespace. */
     private Bytes end(Bytes end) {
-        return end.equals(Bytes.ZERO) ? prefix.prefixEnd() : prefix.plus(end);
+        return end.equals(KeyRange.ZERO_BYTE) ? prefix.prefixEnd() : prefix.plus(end);
     }
 
     GetOptions options(GetOptions options) {
-        return switch (options.range()) {
+        return switch (Values.fields(options).range) {
             case ONE, PREFIX -> options; // a prefix range derives its end from the key
             case FROM -> options.withRange(prefix.prefixEnd());
-            case UNTIL -> options.withRange(end(options.end(Bytes.EMPTY)));
+            case UNTIL -> options.withRange(end(Values.fields(options).end(Bytes.EMPTY)));
         };
     }
 
     DeleteOptions options(DeleteOptions options) {
-        return switch (options.range()) {
+        return switch (Values.fields(options).range()) {
             case ONE, PREFIX -> options;
             case FROM -> options.withRange(prefix.prefixEnd());
-            case UNTIL -> options.withRange(end(options.end(Bytes.EMPTY)));
+            case UNTIL -> options.withRange(end(Values.fields(options).end(Bytes.EMPTY)));
         };
     }
 
     WatchOptions options(WatchOptions options) {
-        return switch (options.range()) {
+        return switch (Values.fields(options).range) {
             case ONE, PREFIX -> options;
             case FROM -> options.withRange(prefix.prefixEnd());
-            case UNTIL -> options.withRange(end(options.end(Bytes.EMPTY)));
+            case UNTIL -> options.withRange(end(Values.fields(options).end(Bytes.EMPTY)));
         };
     }
 
@@ -77,10 +70,11 @@ record Namespace(Bytes prefix) {
             return new Op.Put(key(put.key(), KeyRange.ONE), put.value(), put.options());
         }
         if (op instanceof Op.Get get) {
-            return new Op.Get(key(get.key(), get.options().range()), options(get.options()));
+            return new Op.Get(key(get.key(), Values.fields(get.options()).range), options(get.options()));
         }
         if (op instanceof Op.Delete delete) {
-            return new Op.Delete(key(delete.key(), delete.options().range()), options(delete.options()));
+            return new Op.Delete(
+                    key(delete.key(), Values.fields(delete.options()).range()), options(delete.options()));
         }
         return txn((Op.Txn) op);
     }

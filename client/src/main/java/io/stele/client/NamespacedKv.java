@@ -7,23 +7,23 @@ import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 
 /** The key-value calls within a namespace. The inherited methods all delegate to the ones overridden here. */
-final class NamespacedKv extends KvClient {
-    private final KvClient whole;
+final class NamespacedKv extends KvCalls {
+    private final KvCalls whole;
     private final Namespace namespace;
 
-    NamespacedKv(KvClient whole, Namespace namespace) {
+    NamespacedKv(KvCalls whole, Namespace namespace) {
         super(whole);
         this.whole = whole;
         this.namespace = namespace;
     }
 
     @Override
-    public KvClient timed() {
+    KvCalls timed() {
         return new NamespacedKv(whole.timed(), namespace);
     }
 
     @Override
-    KvClient with(CallOptions options) {
+    KvCalls with(CallOptions options) {
         return new NamespacedKv(whole.with(options), namespace);
     }
 
@@ -35,11 +35,6 @@ final class NamespacedKv extends KvClient {
     @Override
     Bytes prefix() {
         return whole.prefix().plus(namespace.prefix());
-    }
-
-    @Override
-    IndexClient index() {
-        return whole.index().inside(namespace.prefix());
     }
 
     @Override
@@ -60,15 +55,15 @@ final class NamespacedKv extends KvClient {
     @Override
     <R> CompletableFuture<R> get(Bytes key, GetOptions options, Function<GetResult, R> translation) {
         return whole.get(
-                namespace.key(key, options.range()),
+                namespace.key(key, Values.fields(options).range),
                 namespace.options(options),
                 result -> translation.apply(namespace.without(result)));
     }
 
     @Override
-    public CompletableFuture<StreamResult> stream(Bytes key, GetOptions options, KeyValueHandler handler) {
+    CompletableFuture<StreamResult> stream(Bytes key, GetOptions options, KeyValueHandler handler) {
         return whole.stream(
-                namespace.key(key, options.range()),
+                namespace.key(key, Values.fields(options).range),
                 namespace.options(options),
                 pair -> handler.onPair(new InnerPair(pair, namespace)));
     }
@@ -129,7 +124,7 @@ final class NamespacedKv extends KvClient {
     @Override
     CompletableFuture<DeleteResult> delete(Bytes key, DeleteOptions options, UnaryOperator<DeleteResult> translation) {
         return whole.delete(
-                namespace.key(key, options.range()),
+                namespace.key(key, Values.fields(options).range()),
                 namespace.options(options),
                 result -> translation.apply(namespace.without(result)));
     }

@@ -14,8 +14,8 @@ final class NamespacedView implements ClientView {
     NamespacedView(ClientView whole, Namespace namespace) {
         this.whole = whole;
         this.namespace = namespace;
-        kv = new NamespacedKv(whole.kv(), namespace);
-        lease = new NamespacedLease(whole.lease(), namespace);
+        kv = new KvClient(new NamespacedKv(whole.kv().calls, namespace));
+        lease = whole.lease().inside(namespace.prefix());
     }
 
     @Override
@@ -30,7 +30,7 @@ final class NamespacedView implements ClientView {
 
     @Override
     public Watch watch(Bytes key, WatchOptions options, WatchListener listener) {
-        return whole.watch(namespace.key(key, options.range()), namespace.options(options), new WatchListener() {
+        return whole.watch(namespace.key(key, options.fields.range), namespace.options(options), new WatchListener() {
             @Override
             public void onEvents(WatchEvents events) {
                 listener.onEvents(without(events));

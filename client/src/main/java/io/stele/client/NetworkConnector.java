@@ -1,16 +1,14 @@
 package io.stele.client;
 
-import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.internal.Network;
 import io.stele.client.internal.Scheduler;
 import io.stele.transport.dial.Dialer;
-import io.stele.transport.dial.ServerHandler;
 import org.jspecify.annotations.Nullable;
 
 /** Connects over a {@link Network}. */
 record NetworkConnector(Network network, Scheduler scheduler) implements Connector {
     @Override
-    public void open(Endpoint endpoint, Dialer.@Nullable Security tls, ServerHandler handler) {
+    public void open(Endpoint endpoint, Dialer.@Nullable Security tls, ConnectionHandler handler) {
         network.open(
                 endpoint.host(),
                 endpoint.port(),

@@ -33,7 +33,7 @@ final class OperationWriter extends RequestEncoder<Void> {
     /** The namespace of a {@link BufferRequest}. The keys of a future's request have their prefix already. */
     private Bytes prefix = Bytes.EMPTY;
 
-    private Bytes prefixEnd = Bytes.ZERO;
+    private Bytes prefixEnd = KeyRange.ZERO_BYTE;
     private int txnCount;
     private boolean hasWrite;
     private boolean hasOnlySingleKeys = true;
@@ -56,7 +56,7 @@ final class OperationWriter extends RequestEncoder<Void> {
         view.wrap(NO_BYTES);
         limit = 0;
         deferredValue = null;
-        enterNamespace(Bytes.EMPTY, Bytes.ZERO);
+        enterNamespace(Bytes.EMPTY, KeyRange.ZERO_BYTE);
         txnCount = 0;
         hasWrite = false;
         hasOnlySingleKeys = true;
@@ -199,11 +199,12 @@ final class OperationWriter extends RequestEncoder<Void> {
             limit = start;
             beginField(length);
         } else {
-            field(Bytes.wrap(codec.encode(value)));
+            field(Values.wrap(codec.encode(value)));
         }
     }
 
-    void delete(DirectBuffer key, int offset, int length, DeleteOptions options) {
+    void delete(DirectBuffer key, int offset, int length, DeleteOptions given) {
+        DeleteFields options = Values.fields(given);
         hasWrite = true;
         hasPrevious |= options.previous();
         memory.reserve(limit, HEAD_LENGTH_MAX);
@@ -215,35 +216,31 @@ final class OperationWriter extends RequestEncoder<Void> {
         get(viewOf(key), 0, key.length(), options);
     }
 
-    void get(DirectBuffer key, int offset, int length, GetOptions options) {
-        boolean hasSelector = options.selector() != null;
-        hasOnlySingleKeys &= options.range() == KeyRange.ONE && !hasSelector;
-        hasSerializable |= options.serializable();
-        hasLinearizable |= !options.serializable();
+    void get(DirectBuffer key, int offset, int length, GetOptions given) {
+        GetFields options = Values.fields(given);
+        boolean hasSelector = options.selector != null;
+        hasOnlySingleKeys &= options.range == KeyRange.ONE && !hasSelector;
+        hasSerializable |= options.serializable;
+        hasLinearizable |= !options.serializable;
         memory.reserve(limit, HEAD_LENGTH_MAX);
         if (hasSelector) {
             beginSelect(options);
         } else {
-            appendRange(
-                            options.revision(),
-                            options.limit(),
-                            options.keysOnly(),
-                            options.countOnly(),
-                            options.serializable())
-                    .minModRevision(options.minModRevision())
-                    .maxModRevision(options.maxModRevision())
-                    .minCreateRevision(options.minCreateRevision())
-                    .maxCreateRevision(options.maxCreateRevision())
-                    .sortOrder(options.sortOrder())
-                    .sortTarget(options.sortTarget());
+            appendRange(options.revision, options.limit, options.keysOnly, options.countOnly, options.serializable)
+                    .minModRevision(options.minModRevision)
+                    .maxModRevision(options.maxModRevision)
+                    .minCreateRevision(options.minCreateRevision)
+                    .maxCreateRevision(options.maxCreateRevision)
+                    .sortOrder(options.sortOrder)
+                    .sortTarget(options.sortTarget);
         }
-        range(key, offset, length, options.range(), options.end(Bytes.EMPTY));
+        range(key, offset, length, options.range, options.end(Bytes.EMPTY));
         if (hasSelector) {
-            field(Objects.requireNonNull(options.selector()));
+            field(Objects.requireNonNull(options.selector));
         }
     }
 
-    private void beginSelect(GetOptions options) {
+    private void beginSelect(GetFields options) {
         if (txnCount > 0) {
             throw new IllegalArgumentException("a selector cannot be used in a transaction");
         }
@@ -251,13 +248,13 @@ final class OperationWriter extends RequestEncoder<Void> {
             throw new IllegalArgumentException("a selector cannot be combined with sorting or with revision bounds");
         }
         select.wrapAndApplyHeader(buffer, limit, header);
-        select.correlationId(0).revision(options.revision()).pairLimit(options.limit());
+        select.correlationId(0).revision(options.revision).pairLimit(options.limit);
         select.flags()
                 .clear()
-                .keysOnly(options.keysOnly())
-                .countOnly(options.countOnly())
-                .serializable(options.serializable())
-                .skipCount(options.skipsCount());
+                .keysOnly(options.keysOnly)
+                .countOnly(options.countOnly)
+                .serializable(options.serializable)
+                .skipCount(options.skipsCount);
         limit = select.limit();
     }
 
@@ -277,18 +274,18 @@ final class OperationWriter extends RequestEncoder<Void> {
             buffer.putByte(limit - 1, (byte) (buffer.getByte(limit - 1) + 1));
         } else if (range == KeyRange.ONE) {
             field(Bytes.EMPTY);
-        } else if (endOfEmptyKey.equals(Bytes.ZERO)) {
+        } else if (endOfEmptyKey.equals(KeyRange.ZERO_BYTE)) {
             field(prefixEnd);
         } else {
             int start = beginPrefixed(endOfEmptyKey.length());
-            buffer.putBytes(start, endOfEmptyKey.array());
+            buffer.putBytes(start, Values.array(endOfEmptyKey));
         }
     }
 
     /** Appends a single key, or the start of a range. */
     void key(DirectBuffer key, int offset, int length, KeyRange range) {
         if (!prefix.isEmpty()) {
-            Namespace.checkKey(length, range);
+            range.checkKey(length);
         }
         prefixed(key, offset, length);
     }
@@ -302,13 +299,13 @@ final class OperationWriter extends RequestEncoder<Void> {
     private int beginPrefixed(int length) {
         int offset = beginField(Math.addExact(prefix.length(), length));
         if (!prefix.isEmpty()) {
-            buffer.putBytes(offset, prefix.array());
+            buffer.putBytes(offset, Values.array(prefix));
         }
         return offset + prefix.length();
     }
 
     void field(Bytes bytes) {
-        buffer.putBytes(beginField(bytes.length()), bytes.array());
+        buffer.putBytes(beginField(bytes.length()), Values.array(bytes));
     }
 
     void field(DirectBuffer bytes, int offset, int length) {
@@ -325,7 +322,7 @@ final class OperationWriter extends RequestEncoder<Void> {
     }
 
     private DirectBuffer viewOf(Bytes bytes) {
-        view.wrap(bytes.array());
+        view.wrap(Values.array(bytes));
         return view;
     }
 }

@@ -12,18 +12,19 @@ public final class Page {
 
     private Page(KvClient kv, GetOptions options, GetResult result) {
         this.kv = kv;
-        this.options = options.revision() > 0
+        this.options = options.fields.revision > 0
                 ? options
                 : options.withRevision(result.header().revision());
         this.result = result;
     }
 
     static CompletableFuture<Page> first(KvClient kv, Bytes key, GetOptions options) {
-        if (options.limit() <= 0 || options.countOnly() || !options.isInKeyOrder()) {
+        if (options.fields.limit <= 0 || options.fields.countOnly || !options.fields.isInKeyOrder()) {
             throw new IllegalArgumentException("pages need a limit and ascending key order, and cannot be count-only");
         }
-        GetOptions range = options.range() == KeyRange.PREFIX ? options.withRange(options.end(key)) : options;
-        return kv.get(key, options.withoutCount(), result -> new Page(kv, range.withoutCount(), result));
+        GetOptions range =
+                options.fields.range == KeyRange.PREFIX ? options.withRange(options.fields.end(key)) : options;
+        return kv.calls.get(key, options.withoutCount(), result -> new Page(kv, range.withoutCount(), result));
     }
 
     /** The pairs of this page only. All pages of a range show one revision. */
@@ -33,7 +34,7 @@ public final class Page {
 
     /** The revision of all pages. To follow the range without a gap, watch from the next one. */
     public long revision() {
-        return options.revision();
+        return options.fields.revision;
     }
 
     /** Whether the range has keys beyond this page. */
@@ -62,6 +63,6 @@ public final class Page {
             throw new NoSuchElementException("this is the last page");
         }
         Bytes after = pairs().get(pairs().size() - 1).key().plus(Bytes.ZERO);
-        return kv.get(after, wanted, next -> new Page(kv, wanted, next));
+        return kv.calls.get(after, wanted, next -> new Page(kv, wanted, next));
     }
 }

@@ -125,6 +125,6 @@ final class PairView implements KeyValueView {
     private Bytes bytes(int offset, int length) {
         byte[] bytes = new byte[length];
         buffer.getBytes(offset, bytes);
-        return Bytes.wrap(bytes);
+        return Values.wrap(bytes);
     }
 }

@@ -16,11 +16,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class PendingRequests {
-    /**
-     * Further slots for lease renewals. Requests chained in callbacks retake each freed slot at once, and would
-     * otherwise let a lease expire.
-     */
-    static final int RENEWALS_MAX = 64;
 
     private final int inFlightMax;
     private final Pending[] slots;
@@ -42,7 +37,7 @@ final class PendingRequests {
 
     PendingRequests(int inFlightMax) {
         this.inFlightMax = inFlightMax;
-        slots = new Pending[BitUtil.findNextPositivePowerOfTwo(2 * (inFlightMax + RENEWALS_MAX) + 1)];
+        slots = new Pending[BitUtil.findNextPositivePowerOfTwo(2 * (inFlightMax + ClientMemory.RENEWALS_MAX) + 1)];
         reserved = newSlot();
     }
 
@@ -50,7 +45,7 @@ final class PendingRequests {
 
     /** Returns null if the connection is full. */
     synchronized @Nullable Pending take(boolean isWrite, boolean hasPriority, ReplyHandler handler, long token) {
-        if (requestCount >= inFlightMax + (hasPriority ? RENEWALS_MAX : 0)) {
+        if (requestCount >= inFlightMax + (hasPriority ? ClientMemory.RENEWALS_MAX : 0)) {
             return null;
         }
         Pending pending = occupy(freeSlot(), isWrite ? Kind.WRITE : Kind.READ, handler, token);
@@ -61,7 +56,7 @@ final class PendingRequests {
 
     /** Probes and requests for a read index have as many slots again, so that they take none from the application. */
     synchronized @Nullable Pending takeForProbe(ReplyHandler handler, long token) {
-        if (probeCount >= inFlightMax + RENEWALS_MAX) {
+        if (probeCount >= inFlightMax + ClientMemory.RENEWALS_MAX) {
             return null;
         }
         Pending pending = occupy(freeSlot(), Kind.PROBE, handler, token);

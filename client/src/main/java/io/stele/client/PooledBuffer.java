@@ -6,25 +6,25 @@ import io.stele.protocol.HeapBuffer;
 final class PooledBuffer {
     private static final int OWN_LENGTH = 512;
 
-    private final RequestPool pool;
+    private final ArrayPool pool;
     private final byte[] own = new byte[OWN_LENGTH];
     final HeapBuffer bytes = new HeapBuffer(own);
 
-    PooledBuffer(RequestPool pool) {
+    PooledBuffer(ArrayPool pool) {
         this.pool = pool;
     }
 
     /** Makes space for {@code length} bytes after the first {@code limit}, which it keeps. */
     void reserve(int limit, int length) {
         if (length > bytes.capacity() - limit) {
-            move(limit, pool.takeArray(Math.addExact(limit, length)));
+            move(limit, pool.take(Math.addExact(limit, length)));
         }
     }
 
     /** Gives back an array of which the first {@code limit} bytes, which it keeps, are less than half. */
     void trim(int limit) {
         if (bytes.capacity() > OWN_LENGTH && limit < bytes.capacity() / 2) {
-            move(limit, limit <= OWN_LENGTH ? own : pool.takeArray(limit));
+            move(limit, limit <= OWN_LENGTH ? own : pool.take(limit));
         }
     }
 
@@ -36,7 +36,7 @@ final class PooledBuffer {
 
     void release() {
         if (bytes.capacity() > OWN_LENGTH) {
-            pool.giveArray(bytes.byteArray());
+            pool.give(bytes.byteArray());
             bytes.wrap(own);
         }
     }

@@ -6,13 +6,13 @@ import org.agrona.DirectBuffer;
 
 /** Closes a new connection unless its member answers a linearizable read. */
 final class QuorumCheck implements ReplyHandler {
-    private final SteleClient client;
+    private final ClientCore client;
     private final MemberConnection connection;
     private final boolean acceptsDenial;
     private final Runnable onPassed;
 
     /** With {@code acceptsDenial}, a member also passes if it refuses the client's token, which says nothing of it. */
-    QuorumCheck(SteleClient client, MemberConnection connection, boolean acceptsDenial, Runnable onPassed) {
+    QuorumCheck(ClientCore client, MemberConnection connection, boolean acceptsDenial, Runnable onPassed) {
         this.client = client;
         this.connection = connection;
         this.acceptsDenial = acceptsDenial;

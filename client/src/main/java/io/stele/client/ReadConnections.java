@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.internal.Scheduler;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Joins the frames of one reply into one sequence of messages, without their Continuation headers. */
 final class ReplyFrames {
-    private final RequestPool pool;
+    private final ArrayPool pool;
 
     /** Null until there is a frame to keep. */
     private @Nullable PooledBuffer memory;
@@ -18,7 +18,7 @@ final class ReplyFrames {
     private int length;
     private boolean isComplete;
 
-    ReplyFrames(RequestPool pool) {
+    ReplyFrames(ArrayPool pool) {
         this.pool = pool;
     }
 

@@ -97,8 +97,8 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
     @Override
     protected KeyValue toPair(byte[] key, byte[] value, KeyValueDecoder numbers) {
         return new KeyValue(
-                Bytes.wrap(key),
-                Bytes.wrap(value),
+                Values.wrap(key),
+                Values.wrap(value),
                 numbers.createRevision(),
                 numbers.modRevision(),
                 numbers.version(),
@@ -224,7 +224,7 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
             item.wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
             alarms.add(new Alarm(
                     item.memberId(),
-                    item.alarm() == Alarm.Kind.CORRUPT.number() ? Alarm.Kind.CORRUPT : Alarm.Kind.NOSPACE));
+                    item.alarm() == numberOf(Alarm.Kind.CORRUPT) ? Alarm.Kind.CORRUPT : Alarm.Kind.NOSPACE));
         }
         return new AlarmResult(header, alarms);
     }
@@ -416,5 +416,13 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
         return timings.isEmpty()
                 ? headers.of(identity, revision, raftTerm)
                 : new Header(identity.clusterId(), identity.memberId(), revision, raftTerm, timings);
+    }
+
+    /** The number of etcd's {@code AlarmType}. */
+    static int numberOf(Alarm.Kind kind) {
+        return switch (kind) {
+            case NOSPACE -> 1;
+            case CORRUPT -> 2;
+        };
     }
 }

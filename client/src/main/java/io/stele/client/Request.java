@@ -64,7 +64,7 @@ final class Request implements ReplyHandler {
         STREAMED
     }
 
-    final SteleClient client;
+    final ClientCore client;
     final RequestBody body;
     final ReplyFrames frames;
     final Deadline deadline = new Deadline();
@@ -89,10 +89,10 @@ final class Request implements ReplyHandler {
     /** Selects the connection, so that the requests of one thread keep their order. */
     private long threadId;
 
-    Request(SteleClient client, RequestPool pool) {
+    Request(ClientCore client) {
         this.client = client;
-        body = new RequestBody(pool);
-        frames = new ReplyFrames(pool);
+        body = new RequestBody(client.arrays);
+        frames = new ReplyFrames(client.arrays);
     }
 
     void mark(Trait trait) {
@@ -256,7 +256,7 @@ final class Request implements ReplyHandler {
         if (restart() && client.dispatcher.retry(this, code, outcome, text)) {
             client.dispatcher.retryCount.incrementAndGet();
         } else if (client.dispatcher.isClosed && code == ErrorCode.UNAVAILABLE) {
-            fail(ErrorCode.CANCELLED, outcome, SteleClient.CLOSED);
+            fail(ErrorCode.CANCELLED, outcome, ClientCore.CLOSED);
         } else {
             fail(code, outcome, text);
         }
@@ -301,8 +301,8 @@ final class Request implements ReplyHandler {
 
     /** Fails a write that has run, with an error that does not say whether its comparisons held. */
     void failAfterRun(ErrorCode code, String text) {
-        Reason reason = code == ErrorCode.ABORTED ? Reason.RESULT_LOST : Reason.ofServerError(text);
-        failAfterRun(SteleException.of(code, reason, body.hasComparison() ? Outcome.UNKNOWN : Outcome.APPLIED, text));
+        Reason reason = code == ErrorCode.ABORTED ? Reason.RESULT_LOST : Values.reasonOfServerError(text);
+        failAfterRun(Values.failure(code, reason, body.hasComparison() ? Outcome.UNKNOWN : Outcome.APPLIED, text));
     }
 
     /** No copy of the write can be applied any more, so it is neither retried nor fenced. */
@@ -317,7 +317,7 @@ final class Request implements ReplyHandler {
 
     /** Does nothing if that use has ended, so a thread that no longer owns the request may call it. */
     void fail(int expectedUse, ErrorCode code, Outcome outcome, String text) {
-        fail(expectedUse, code, Reason.ofServerError(text), outcome, text);
+        fail(expectedUse, code, Values.reasonOfServerError(text), outcome, text);
     }
 
     private void fail(int expectedUse, ErrorCode code, Reason reason, Outcome outcome, String text) {
@@ -326,7 +326,7 @@ final class Request implements ReplyHandler {
             known = Outcome.UNKNOWN; // refusing this attempt says nothing about the earlier one
         }
         boolean isInDoubt = is(Trait.FENCE) ? code != ErrorCode.NOT_FOUND : known == Outcome.UNKNOWN;
-        fail(expectedUse, SteleException.of(code, reason, known, text), isInDoubt);
+        fail(expectedUse, Values.failure(code, reason, known, text), isInDoubt);
     }
 
     private void fail(int expectedUse, SteleException cause, boolean isInDoubt) {

@@ -29,7 +29,7 @@ final class RequestBody {
     private boolean isSerializable;
     private boolean returnsPairs;
 
-    RequestBody(RequestPool pool) {
+    RequestBody(ArrayPool pool) {
         writer = new OperationWriter(new PooledBuffer(pool));
     }
 

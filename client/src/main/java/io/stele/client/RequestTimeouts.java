@@ -22,7 +22,7 @@ final class RequestTimeouts implements ReplyHandler {
     private final Silence silence;
     private final Scheduler scheduler;
     private final long timeoutNs;
-    private final ClientContext context;
+    private final ClientSettings settings;
     private final Traffic traffic;
     private final Runnable sweep = this::sweep;
     private boolean isSweeping;
@@ -44,15 +44,15 @@ final class RequestTimeouts implements ReplyHandler {
             MemberConnection connection,
             PendingRequests pendings,
             Silence silence,
-            ClientContext context,
+            ClientSettings settings,
             Traffic traffic) {
         this.traffic = traffic;
         this.connection = connection;
         this.pendings = pendings;
         this.silence = silence;
-        scheduler = context.scheduler;
-        timeoutNs = context.requestTimeoutNs;
-        this.context = context;
+        scheduler = settings.scheduler;
+        timeoutNs = settings.requestTimeoutNs;
+        this.settings = settings;
     }
 
     void onSent(Pending pending, long nowNs) {
@@ -165,10 +165,10 @@ final class RequestTimeouts implements ReplyHandler {
     boolean reportIfLate(Pending pending, long nowNs) {
         long ownNs = pending.handler instanceof Request call ? call.deadline.timeoutNs() : timeoutNs;
         long startNs = pending.deadlineNs - ownNs;
-        boolean isLate =
-                (pending.isWrite() || pending.kind == Pending.Kind.READ) && nowNs - startNs > context.patienceNs(ownNs);
+        boolean isLate = (pending.isWrite() || pending.kind == Pending.Kind.READ)
+                && nowNs - startNs > settings.patienceNs(ownNs);
         if (isLate) {
-            connection.owner().onLate(connection, startNs, context.patienceNs(ownNs));
+            connection.owner().onLate(connection, startNs, settings.patienceNs(ownNs));
         }
         return isLate;
     }
@@ -226,7 +226,7 @@ final class RequestTimeouts implements ReplyHandler {
                 || pending.resultLength > 0) {
             return false;
         }
-        pending.handler = SteleClient.IGNORE_REPLY;
+        pending.handler = ClientCore.IGNORE_REPLY;
         pending.deadlineNs = pending.sentNs + timeoutNs;
 
         call.onFailure(
@@ -239,7 +239,7 @@ final class RequestTimeouts implements ReplyHandler {
 
     private void checkSilence(ConnectionOwner owner, long nowNs, long patienceNs) {
         boolean mayWait = silence.isSuspect(nowNs)
-                && silence.durationNs(nowNs) <= context.patienceNs(timeoutNs)
+                && silence.durationNs(nowNs) <= settings.patienceNs(timeoutNs)
                 && owner.isPatientWith(connection);
         if (mayWait || !silence.isTooLong(nowNs, patienceNs)) {
             if (silence.isSuspect(nowNs)) {

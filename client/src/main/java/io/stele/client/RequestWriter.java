@@ -54,17 +54,16 @@ final class RequestWriter extends RequestEncoder<byte[]> {
         return end(encoder.correlationId(0).limit());
     }
 
-    byte[] createWatch(Watch watch) {
-        WatchOptions options = watch.options;
-        beginWatch(watch.watchId, watch.nextRevision(), options.selector() != null)
-                .previous(options.previous())
-                .progressNotify(options.progressNotify())
-                .noPut(options.noPut())
-                .noDelete(options.noDelete())
+    byte[] createWatch(long watchId, long startRevision, Bytes key, WatchFields options) {
+        beginWatch(watchId, startRevision, options.selector != null)
+                .previous(options.previous)
+                .progressNotify(options.progressNotify)
+                .noPut(options.noPut)
+                .noDelete(options.noDelete)
                 .requireLeader(true);
-        append(options.start(watch.key).array(), options.end(watch.key).array());
-        if (options.selector() != null) {
-            append(options.selector().array(), 0, options.selector().length());
+        append(Values.array(options.start(key)), Values.array(options.end(key)));
+        if (options.selector != null) {
+            append(Values.array(options.selector), 0, options.selector.length());
         }
         return copy();
     }

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.internal.EtcdTransport;
 import io.stele.client.internal.EventLoop;
 import io.stele.client.internal.Network;
@@ -33,7 +32,7 @@ final class ServerDetection implements ServerHandler {
     private final SocketConnector connector;
     private final Endpoint endpoint;
     private final Dialer.@Nullable Security tls;
-    private final ServerHandler handler;
+    private final ConnectionHandler handler;
 
     /** The chosen address of a host name, which all steps use. */
     private volatile @Nullable InetAddress address;
@@ -47,7 +46,7 @@ final class ServerDetection implements ServerHandler {
     private volatile boolean isRejected;
 
     ServerDetection(
-            SocketConnector connector, Endpoint endpoint, Dialer.@Nullable Security tls, ServerHandler handler) {
+            SocketConnector connector, Endpoint endpoint, Dialer.@Nullable Security tls, ConnectionHandler handler) {
         this.connector = connector;
         this.endpoint = endpoint;
         this.tls = tls;
@@ -119,19 +118,19 @@ final class ServerDetection implements ServerHandler {
             return;
         }
         // Watches keep their state on one thread. Requests may use any, and save two thread switches on gRPC's own.
-        EventLoop loop = handler instanceof MemberConnection ? etcd : connector;
+        EventLoop loop = handler.carriesRequests() ? etcd : connector;
         etcd.open(Objects.requireNonNull(target), loop, new Candidate(loop, rejection));
     }
 
     private EtcdTransport.Target target() {
-        ClientTls settings = connector.tlsSettings == null ? ClientTls.DEFAULT : connector.tlsSettings;
+        TlsSetup setup = connector.settings.tlsOrDefault();
         String host = endpoint.isUnix() ? "localhost" : endpoint.host();
         return new EtcdTransport.Target(
                 socketAddress(),
                 endpoint.isUnix() ? host : endpoint.toString(),
-                tls == null ? null : () -> settings.newJdkEngine(host, Math.max(0, endpoint.port())),
-                connector.context.connectTimeoutNs,
-                handler instanceof MemberConnection connection && connection.carriesStreams());
+                tls == null ? null : () -> setup.newJdkEngine(host, Math.max(0, endpoint.port())),
+                connector.settings.connectTimeoutNs,
+                handler.carriesStreams());
     }
 
     private SocketAddress socketAddress() {
@@ -218,7 +217,7 @@ final class ServerDetection implements ServerHandler {
 
         void decide(String text) {
             if (isRejected && !isClosed) {
-                accepted = new LinkConnection(loop, connector.context.scheduler, handler, true);
+                accepted = new LinkConnection(loop, connector.settings.scheduler, handler, true);
                 accepted.onOpen(Objects.requireNonNull(link), Objects.requireNonNull(server));
             } else {
                 Objects.requireNonNull(link).close();

@@ -1,9 +1,7 @@
 package io.stele.client;
 
-import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.internal.EtcdTransport;
 import io.stele.transport.dial.Dialer;
-import io.stele.transport.dial.ServerHandler;
 import java.util.ServiceLoader;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -11,10 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Connects over sockets: with Stele's own protocol, or with gRPC if the server turns out to be etcd. */
 final class SocketConnector implements Connector {
     final Dialer dialer;
-    final ClientContext context;
-
-    /** Null for the default settings. */
-    final @Nullable ClientTls tlsSettings;
+    final ClientSettings settings;
 
     /** Null until a server has rejected Stele's protocol. */
     private volatile @Nullable EtcdTransport etcd;
@@ -22,16 +17,14 @@ final class SocketConnector implements Connector {
     private final Consumer<Throwable> onFailure;
     private volatile boolean isClosing;
 
-    SocketConnector(
-            Dialer dialer, ClientContext context, @Nullable ClientTls tlsSettings, Consumer<Throwable> onFailure) {
+    SocketConnector(Dialer dialer, ClientSettings settings, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
         this.dialer = dialer;
-        this.context = context;
-        this.tlsSettings = tlsSettings;
+        this.settings = settings;
     }
 
     @Override
-    public void open(Endpoint endpoint, Dialer.@Nullable Security tls, ServerHandler handler) {
+    public void open(Endpoint endpoint, Dialer.@Nullable Security tls, ConnectionHandler handler) {
         new ServerDetection(this, endpoint, tls, handler).dialStele();
     }
 

@@ -22,7 +22,7 @@ final class Timeline {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final System.Logger LOG = System.getLogger(Timeline.class.getName());
 
-    private final SteleClient client;
+    private final ClientCore client;
     private final Runnable onRestore;
 
     /** A server of the current timeline; null before the first connection. */
@@ -37,7 +37,7 @@ final class Timeline {
     private boolean isInDoubt;
     private volatile long restoreCount;
 
-    Timeline(SteleClient client, Runnable onRestore) {
+    Timeline(ClientCore client, Runnable onRestore) {
         this.client = client;
         this.onRestore = onRestore;
     }

@@ -1,12 +1,9 @@
 package io.stele.client;
 
-import io.stele.protocol.HeapBuffer;
-import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -65,7 +62,12 @@ public final class TypedKv<T> {
     /** Encodes and stores the value. If the codec fails, the future fails with a {@link CodecException}. */
     public CompletableFuture<PutResult> put(Bytes key, T value, PutOptions options) {
         try {
-            return kv.put(key, value, (writer, same) -> write(key, same, writer), options, UnaryOperator.identity());
+            return kv.calls.put(
+                    key,
+                    value,
+                    (writer, same) -> TypedValues.write(codec, key, same, writer),
+                    options,
+                    UnaryOperator.identity());
         } catch (CodecException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -90,9 +92,9 @@ public final class TypedKv<T> {
      * @param initial what the function receives if the key does not exist
      */
     public CompletableFuture<T> update(Bytes key, T initial, UnaryOperator<T> function) {
-        return kv.update(key, pair -> {
+        return kv.calls.update(key, pair -> {
             T next = function.apply(pair == null ? initial : decode(pair));
-            return new Update.Change<>(encode(key, next), next);
+            return new Update.Change<>(TypedValues.encode(codec, key, next), next);
         });
     }
 
@@ -106,9 +108,10 @@ public final class TypedKv<T> {
      * and returns empty to delete it.
      */
     public CompletableFuture<Optional<T>> compute(Bytes key, UnaryOperator<Optional<T>> function) {
-        return kv.update(key, pair -> {
+        return kv.calls.update(key, pair -> {
             Optional<T> next = function.apply(Optional.ofNullable(pair).map(this::decode));
-            return new Update.Change<>(next.map(value -> encode(key, value)).orElse(null), next);
+            return new Update.Change<>(
+                    next.map(value -> TypedValues.encode(codec, key, value)).orElse(null), next);
         });
     }
 
@@ -118,34 +121,6 @@ public final class TypedKv<T> {
      * @throws CodecException if the codec rejects the value
      */
     public T decode(KeyValue pair) {
-        try {
-            Bytes stored = pair.value();
-            T value = codec instanceof BufferCodec<T> inPlace
-                    ? inPlace.decode(new HeapBuffer(stored.array()), 0, stored.length())
-                    : codec.decode(stored.toArray());
-            return Objects.requireNonNull(value, "the codec returned null");
-        } catch (IOException | RuntimeException e) {
-            throw new CodecException(pair, e);
-        }
-    }
-
-    private void write(Bytes key, T value, OperationWriter writer) {
-        try {
-            writer.value(value, codec);
-        } catch (IOException | RuntimeException e) {
-            throw cannotEncode(key, e);
-        }
-    }
-
-    private static CodecException cannotEncode(Bytes key, Exception cause) {
-        return new CodecException("cannot encode a value for key \"" + key + "\"", cause);
-    }
-
-    Bytes encode(Bytes key, T value) {
-        try {
-            return Bytes.of(codec.encode(Objects.requireNonNull(value, "the value is null")));
-        } catch (IOException | RuntimeException e) {
-            throw cannotEncode(key, e);
-        }
+        return TypedValues.decode(codec, pair);
     }
 }

@@ -14,10 +14,10 @@ final class UnconfirmedResults {
     private static final String UNCONFIRMED = "the leader changed during the read";
 
     private final MemberConnection connection;
-    private final RequestPool pool;
+    private final ArrayPool pool;
     private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
 
-    UnconfirmedResults(MemberConnection connection, RequestPool pool) {
+    UnconfirmedResults(MemberConnection connection, ArrayPool pool) {
         this.connection = connection;
         this.pool = pool;
     }

@@ -26,8 +26,8 @@ final class Update<R> {
     /** The new value, or null to delete the key, and what the call returns once that is stored. */
     record Change<R>(@Nullable Bytes value, R result) {}
 
-    private final SteleClient client;
-    private final KvClient kv;
+    private final ClientCore client;
+    private final KvCalls kv;
     private final CallOptions options;
     private final Bytes key;
     private final Bytes storedKey;
@@ -49,8 +49,8 @@ final class Update<R> {
 
     /** The function receives null if the key does not exist. */
     Update(
-            SteleClient client,
-            KvClient kv,
+            ClientCore client,
+            KvCalls kv,
             CallOptions options,
             Bytes key,
             Function<@Nullable KeyValue, Change<R>> function) {
@@ -84,7 +84,7 @@ final class Update<R> {
             cancelRequest();
             leaveQueue();
         });
-        if (client.updates.add(storedKey, this)) {
+        if (kv.updates.add(storedKey, this)) {
             run();
         } else {
             client.scheduler().unlessDone(result, options.timeoutNs(), () -> {
@@ -164,7 +164,7 @@ final class Update<R> {
 
     /** Makes a request with the time that is left. */
     private <T> void send(
-            Function<KvClient, CompletableFuture<T>> call, Consumer<T> onReply, Consumer<Throwable> onFailure) {
+            Function<KvCalls, CompletableFuture<T>> call, Consumer<T> onReply, Consumer<Throwable> onFailure) {
         long remainingNs = deadlineNs - client.scheduler().nanoTime();
         if (remainingNs <= 0) {
             timeOut();
@@ -205,7 +205,7 @@ final class Update<R> {
     }
 
     private void leaveQueue() {
-        Update<?> next = client.updates.remove(storedKey, this);
+        Update<?> next = kv.updates.remove(storedKey, this);
         if (next != null) {
             client.callbacks().execute(next::run);
         }

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.SteleException.Status;
 import io.stele.client.internal.EventLoop;
 import io.stele.client.internal.Initializer;
@@ -21,7 +20,6 @@ import io.stele.protocol.codec.WatchCreatedReplyDecoder;
 import io.stele.protocol.codec.WatchEventsDecoder;
 import io.stele.protocol.codec.WatchProgressReplyDecoder;
 import io.stele.transport.dial.ServerConnection;
-import io.stele.transport.dial.ServerHandler;
 import io.stele.transport.dial.ServerIdentity;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
@@ -34,13 +32,13 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Speaks for the watches of a {@link WatchClient} to one member, on a socket of their own or on a {@link WatchLink}. It
+ * Speaks for one kind of {@link Watches} to one member, on a socket of their own or on a {@link WatchLink}. It
  * runs entirely on the watch thread.
  *
  * <p>While there are watches, it has one keep-alive. That pings the server, which is left if nothing arrives until the
  * next one. It also requests the watches' progress, or an idle watch would resume at an old revision after a failover.
  */
-final class WatchConnection implements ServerHandler {
+final class WatchConnection implements WatchLink.Handler {
     /** Requests that may await a reply at once. Further ones are queued here, without a limit. */
     private static final int IN_FLIGHT_MAX = 256;
 
@@ -61,9 +59,9 @@ final class WatchConnection implements ServerHandler {
     }
 
     /** The watch may have ended, or have a new ID, by the time of the reply. */
-    private record Create(Watch watch, long watchId) implements Request {
+    private record Create(OpenWatch watch, long watchId) implements Request {
         boolean isAwaited() {
-            return watch.state == Watch.State.CREATING && watch.watchId == watchId;
+            return watch.state == OpenWatch.State.CREATING && watch.watchId == watchId;
         }
     }
 
@@ -73,7 +71,7 @@ final class WatchConnection implements ServerHandler {
     private record Progress(CompletableFuture<WatchProgress> result) implements Request {
         @Override
         public void onLost(String text) {
-            result.completeExceptionally(WatchClient.lost(text));
+            result.completeExceptionally(Watches.lost(text));
         }
     }
 
@@ -81,9 +79,9 @@ final class WatchConnection implements ServerHandler {
     private record Bookmark() implements Request {}
 
     /** A bookmark that also tells one watch's listener. */
-    private record WatchBookmark(Watch watch) implements Request {}
+    private record WatchBookmark(OpenWatch watch) implements Request {}
 
-    private final WatchClient client;
+    private final Watches client;
     private final Endpoint endpoint;
     private final WatchFrames frames = new WatchFrames();
     private final RequestWriter writer = new RequestWriter();
@@ -112,7 +110,7 @@ final class WatchConnection implements ServerHandler {
     private boolean hasCreated;
     private boolean isClosed;
 
-    WatchConnection(WatchClient client, Endpoint endpoint) {
+    WatchConnection(Watches client, Endpoint endpoint) {
         this.client = client;
         this.endpoint = endpoint;
     }
@@ -161,8 +159,8 @@ final class WatchConnection implements ServerHandler {
 
     // ---- requests
 
-    void create(Watch watch) {
-        watch.state = Watch.State.CREATING;
+    void create(OpenWatch watch) {
+        watch.state = OpenWatch.State.CREATING;
         watch.isOnEtcd = LinkConnection.isEtcd(connection);
         queued.add(new Create(watch, watch.watchId));
         send();
@@ -179,7 +177,7 @@ final class WatchConnection implements ServerHandler {
     }
 
     /** Like the periodic request, but tells this watch's listener. */
-    void progress(Watch watch) {
+    void progress(OpenWatch watch) {
         queued.add(new WatchBookmark(watch));
         send();
     }
@@ -234,7 +232,10 @@ final class WatchConnection implements ServerHandler {
     /** Returns null if the request is obsolete. */
     private byte @Nullable [] encode(Request next) {
         if (next instanceof Create create) {
-            return create.isAwaited() ? writer.createWatch(create.watch) : null;
+            return create.isAwaited()
+                    ? writer.createWatch(
+                            create.watch.watchId, create.watch.nextRevision(), create.watch.key, create.watch.options)
+                    : null;
         }
         return next instanceof Cancel cancel ? writer.cancelWatch(cancel.watchId) : writer.progressOf(List.of());
     }
@@ -292,23 +293,40 @@ final class WatchConnection implements ServerHandler {
         client.closed(this, text);
     }
 
-    void fail(String text) {
+    @Override
+    public void fail(String text) {
         client.leave(this, text);
     }
 
-    /** The link has cancelled the watch, because the listeners are too far behind. */
-    void onDropped(long watchId) {
+    @Override
+    public void onDropped(long watchId) {
         if (client.isCurrent(this)) {
             client.onDropped(watchId);
         }
     }
 
-    void verifyTimeline() {
+    @Override
+    public void verifyTimeline() {
         client.timeline().verify();
     }
 
-    void heard() {
+    private void heard() {
         hasHeard = true;
+    }
+
+    @Override
+    public void onReceiving(long correlationId) {
+        heard();
+    }
+
+    @Override
+    public boolean carriesRequests() {
+        return false;
+    }
+
+    @Override
+    public boolean carriesStreams() {
+        return false;
     }
 
     /** Bytes without a whole frame are part of a long one. */
@@ -350,7 +368,7 @@ final class WatchConnection implements ServerHandler {
         frames.wrap(buffer, offset, length, server());
         client.timeline().onRevision(server(), ReplyFields.revision(buffer, offset));
         for (int i = 0; i < frames.watchCount(); i++) {
-            Watch watch = client.find(frames.watchId(i));
+            OpenWatch watch = client.find(frames.watchId(i));
             if (watch != null) {
                 try {
                     watch.onEvents(frames);
@@ -384,17 +402,16 @@ final class WatchConnection implements ServerHandler {
         boolean isPushed = canceled.correlationId() == 0;
         Request request = isPushed ? null : takeInFlight(buffer, offset);
 
-        Watch watch = isPushed
+        OpenWatch watch = isPushed
                 ? client.find(watchId)
                 : request instanceof Create create && create.isAwaited() ? create.watch : null;
-        if (watch == null || (isPushed && watch.state != Watch.State.ACTIVE)) {
+        if (watch == null || (isPushed && watch.state != OpenWatch.State.ACTIVE)) {
             return;
         }
         if (compactRevision > 0) {
             client.end(
                     watch,
-                    new WatchEnd(
-                            WatchEnd.Cause.COMPACTED, Status.OUT_OF_RANGE, WatchClient.COMPACTED, compactRevision));
+                    new WatchEnd(WatchEnd.Cause.COMPACTED, Status.OUT_OF_RANGE, Watches.COMPACTED, compactRevision));
         } else if (canceled.cause() == WatchCancelCause.INDEX_DROPPED) {
             client.onRefused(watch, refused(Status.FAILED_PRECONDITION, reason));
         } else if (isPushed && !Authenticator.isDenial(reason)) {
@@ -414,7 +431,7 @@ final class WatchConnection implements ServerHandler {
         long watchId = progress.watchId();
         client.timeline().onRevision(server(), upTo.revision());
         if (progress.correlationId() == 0) {
-            Watch watch = client.find(watchId);
+            OpenWatch watch = client.find(watchId);
             if (watch != null) {
                 client.guarded(watch, () -> watch.onProgress(upTo));
             }

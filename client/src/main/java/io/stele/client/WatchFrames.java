@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchFrames {
     private final MessageSequence sequence = new MessageSequence();
     private final WatchEventsDecoder head = new WatchEventsDecoder();
-    private final BufferEvent event = new BufferEvent(0);
+    private final EventView event = new EventView(0);
     private final IntArrayList offsets = new IntArrayList();
     private final LongArrayList revisions = new LongArrayList();
     private ServerIdentity server;

@@ -18,6 +18,15 @@ import org.agrona.collections.LongHashSet;
  * resumes from the history.
  */
 final class WatchLink implements ServerConnection {
+    /** Speaks for the watches, on the watch thread. */
+    interface Handler extends ConnectionHandler {
+        /** The link has cancelled the watch, because the listeners are too far behind. */
+        void onDropped(long watchId);
+
+        /** A frame could not be processed. */
+        void fail(String text);
+    }
+
     /** About what the buffers of a socket hold. */
     private static final long WAITING_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -29,7 +38,7 @@ final class WatchLink implements ServerConnection {
 
     private final MemberConnection carrier;
     private final EventLoop watchThread;
-    private final WatchConnection handler;
+    private final Handler handler;
     private final AtomicLong waitingBytes = new AtomicLong();
     private long firstCorrelationId;
     private volatile boolean hasRead;
@@ -37,7 +46,7 @@ final class WatchLink implements ServerConnection {
     /** Used only by the watch thread. */
     private boolean hasFailed;
 
-    WatchLink(MemberConnection carrier, EventLoop watchThread, WatchConnection handler) {
+    WatchLink(MemberConnection carrier, EventLoop watchThread, Handler handler) {
         this.carrier = carrier;
         this.watchThread = watchThread;
         this.handler = handler;

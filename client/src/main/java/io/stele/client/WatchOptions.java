@@ -1,44 +1,20 @@
 package io.stele.client;
 
-import org.jspecify.annotations.Nullable;
-
 /** Options of a watch. Immutable: each {@code with} method returns a modified copy. */
 public final class WatchOptions {
-    public static final WatchOptions DEFAULT = new WatchOptions();
+    public static final WatchOptions DEFAULT = new WatchOptions(new WatchFields());
 
-    private KeyRange range = KeyRange.ONE;
-    private Bytes end = Bytes.EMPTY;
-    private long startRevision;
-    private boolean previous;
-    private boolean progressNotify;
-    private boolean noPut;
-    private boolean noDelete;
-    private boolean fragments;
-    private boolean nonBlocking;
-    private @Nullable Bytes selector;
+    final WatchFields fields;
 
-    private WatchOptions() {}
-
-    private WatchOptions copy() {
-        WatchOptions copy = new WatchOptions();
-        copy.range = range;
-        copy.end = end;
-        copy.startRevision = startRevision;
-        copy.previous = previous;
-        copy.progressNotify = progressNotify;
-        copy.noPut = noPut;
-        copy.noDelete = noDelete;
-        copy.fragments = fragments;
-        copy.nonBlocking = nonBlocking;
-        copy.selector = selector;
-        return copy;
+    private WatchOptions(WatchFields fields) {
+        this.fields = fields;
     }
 
     private WatchOptions withRange(KeyRange value, Bytes rangeEnd) {
-        WatchOptions copy = copy();
+        WatchFields copy = fields.copy();
         copy.range = value;
         copy.end = rangeEnd;
-        return copy;
+        return new WatchOptions(copy);
     }
 
     /** Selects all keys that start with the given key. */
@@ -63,44 +39,44 @@ public final class WatchOptions {
 
     /** Starts at this past or future revision; 0 means the next one. */
     public WatchOptions withStartRevision(long value) {
-        WatchOptions copy = copy();
+        WatchFields copy = fields.copy();
         copy.startRevision = value;
-        return copy;
+        return new WatchOptions(copy);
     }
 
     /** Includes the previous pair in each event. */
     public WatchOptions withPrevious() {
-        WatchOptions copy = copy();
+        WatchFields copy = fields.copy();
         copy.previous = true;
-        return copy;
+        return new WatchOptions(copy);
     }
 
     /** Requests periodic progress notifications while the watch is idle. */
     public WatchOptions withProgressNotify() {
-        WatchOptions copy = copy();
+        WatchFields copy = fields.copy();
         copy.progressNotify = true;
-        return copy;
+        return new WatchOptions(copy);
     }
 
     /** Has the server leave out the events of puts, so that only deletions arrive. */
     public WatchOptions withoutPuts() {
-        WatchOptions copy = copy();
+        WatchFields copy = fields.copy();
         copy.noPut = true;
-        return copy;
+        return new WatchOptions(copy);
     }
 
     /** Has the server leave out the events of deletions, so that only puts arrive. */
     public WatchOptions withoutDeletions() {
-        WatchOptions copy = copy();
+        WatchFields copy = fields.copy();
         copy.noDelete = true;
-        return copy;
+        return new WatchOptions(copy);
     }
 
     /** Allows a large revision to be delivered in several batches. See {@link WatchEvents#isFragment}. */
     public WatchOptions withFragments() {
-        WatchOptions copy = copy();
+        WatchFields copy = fields.copy();
         copy.fragments = true;
-        return copy;
+        return new WatchOptions(copy);
     }
 
     /**
@@ -108,9 +84,9 @@ public final class WatchOptions {
      * thread, so other listeners cannot delay them. {@link WatchClient#requestProgress} does not cover them.
      */
     public WatchOptions withNonBlockingListener() {
-        WatchOptions copy = copy();
+        WatchFields copy = fields.copy();
         copy.nonBlocking = true;
-        return copy;
+        return new WatchOptions(copy);
     }
 
     /**
@@ -119,54 +95,8 @@ public final class WatchOptions {
      * must cover the whole range, and the revision before the start revision must not be compacted.
      */
     public WatchOptions withSelector(String value) {
-        WatchOptions copy = copy();
+        WatchFields copy = fields.copy();
         copy.selector = Bytes.of(value);
-        return copy;
-    }
-
-    /** Null without a selector. */
-    @Nullable
-    Bytes selector() {
-        return selector;
-    }
-
-    boolean nonBlocking() {
-        return nonBlocking;
-    }
-
-    KeyRange range() {
-        return range;
-    }
-
-    Bytes start(Bytes key) {
-        return range.start(key);
-    }
-
-    Bytes end(Bytes key) {
-        return range.end(key, end);
-    }
-
-    long startRevision() {
-        return startRevision;
-    }
-
-    boolean previous() {
-        return previous;
-    }
-
-    boolean progressNotify() {
-        return progressNotify;
-    }
-
-    boolean noPut() {
-        return noPut;
-    }
-
-    boolean noDelete() {
-        return noDelete;
-    }
-
-    boolean fragments() {
-        return fragments;
+        return new WatchOptions(copy);
     }
 }

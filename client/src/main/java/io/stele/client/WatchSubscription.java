@@ -47,7 +47,7 @@ final class WatchSubscription implements Flow.Subscription {
 
     static Flow.Publisher<WatchEvent> publisher(ClientView view, Bytes key, WatchOptions options) {
         Objects.requireNonNull(key, "key");
-        boolean hasSelector = options.selector() != null;
+        boolean hasSelector = options.fields.selector != null;
         Namespace namespace = new Namespace(view.kv().prefix());
         SteleClient client = view.lease().owner();
         return subscriber -> new WatchSubscription(client, hasSelector, subscriber).start(namespace, key, options);
@@ -72,10 +72,10 @@ final class WatchSubscription implements Flow.Subscription {
     private void start(Namespace namespace, Bytes key, WatchOptions options) {
         EventBuffer buffer = new EventBuffer(
                 this::onReadiness,
-                client.dispatcher.budget.newAccount(this),
+                client.core.dispatcher.budget.newAccount(this),
                 new ConcurrentLinkedQueue<>(),
-                client.requests,
-                options.startRevision());
+                client.core.arrays,
+                options.fields.startRevision);
         try {
             watch = BufferWatch.open(client, namespace, key, options.withNonBlockingListener(), buffer);
         } catch (IllegalArgumentException | IllegalStateException e) {
@@ -86,7 +86,7 @@ final class WatchSubscription implements Flow.Subscription {
         } catch (RuntimeException | Error e) {
             abort = e;
         }
-        client.scheduler().execute(this::work);
+        client.core.scheduler().execute(this::work);
     }
 
     private void onReadiness(int change) {
@@ -98,7 +98,7 @@ final class WatchSubscription implements Flow.Subscription {
 
     private void signal() {
         if (signalCount.getAndIncrement() == 0) {
-            client.scheduler().execute(this::work);
+            client.core.scheduler().execute(this::work);
         }
     }
 
@@ -117,7 +117,7 @@ final class WatchSubscription implements Flow.Subscription {
             if (isCanceled || abort != null) {
                 end(abort);
             } else if (next == null && isReady) {
-                Objects.requireNonNull(watch).poll(event -> next = event.copy(hasSelector), 1);
+                Objects.requireNonNull(watch).poll(event -> next = event.view.copy(hasSelector), 1);
             } else if (next != null && demand.get() > 0) {
                 WatchEvent event = next;
                 next = null;

@@ -3,7 +3,6 @@ package io.stele.client;
 import io.stele.client.internal.OwnWrites;
 import io.stele.protocol.view.BytesView;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,7 +14,7 @@ final class WriteTracker implements OwnWrites {
     /** Keys share this many revisions by their hash, which bounds the memory. */
     private static final int STRIPE_COUNT = 256;
 
-    private final SteleClient owner;
+    private final ClientCore owner;
     private final WriteTrackers trackers;
     private final byte[] prefix;
     private final int namespaceLength;
@@ -24,17 +23,16 @@ final class WriteTracker implements OwnWrites {
     private final AtomicLong ofRanges = new AtomicLong();
     private final AtomicLong highest = new AtomicLong();
 
-    private WriteTracker(ClientView client, Bytes relative, LongPredicate mayHaveLease) {
+    private WriteTracker(ClientCore owner, Bytes namespace, Bytes relative, LongPredicate mayHaveLease) {
         this.mayHaveLease = mayHaveLease;
-        owner = client.lease().owner();
+        this.owner = owner;
         trackers = owner.writeTrackers;
-        byte[] first = client.kv().storedKey(relative.plus(Bytes.ZERO)).array(); // a key must not be empty
-        prefix = Arrays.copyOf(first, first.length - 1);
-        namespaceLength = prefix.length - relative.length();
+        prefix = namespace.plus(relative).toArray();
+        namespaceLength = namespace.length();
     }
 
-    static WriteTracker open(ClientView client, Bytes prefix, LongPredicate mayHaveLease) {
-        WriteTracker tracker = new WriteTracker(client, prefix, Objects.requireNonNull(mayHaveLease));
+    static WriteTracker open(ClientCore client, Bytes namespace, Bytes prefix, LongPredicate mayHaveLease) {
+        WriteTracker tracker = new WriteTracker(client, namespace, prefix, Objects.requireNonNull(mayHaveLease));
         tracker.trackers.add(tracker);
         return tracker;
     }
@@ -47,7 +45,7 @@ final class WriteTracker implements OwnWrites {
     @Override
     public long revision(Object key) {
         int hash = 0;
-        for (byte next : ((Bytes) key).array()) {
+        for (byte next : Values.array((Bytes) key)) {
             hash = 31 * hash + next;
         }
         return Math.max(ofRanges.get(), ofKeys.get(Math.floorMod(hash, STRIPE_COUNT)));

@@ -135,7 +135,7 @@ class BackPressureTest {
                                                 .filter(CompletableFuture::isDone)
                                                 .count());
                             },
-                            task -> loader.schedule(task, 0)); // the network thread writes nothing meanwhile
+                            task -> loader.core.schedule(task, 0)); // the network thread writes nothing meanwhile
 
             assertEquals(4, putsAhead.join());
             List<Long> revisions =
@@ -189,7 +189,7 @@ class BackPressureTest {
             }
         };
         for (String value : List.of("v".repeat(300), "w".repeat(5000))) {
-            RequestBody body = new RequestBody(client.requests);
+            RequestBody body = new RequestBody(client.core.arrays);
             body.writer().beginPut(Bytes.of("a"), PutOptions.DEFAULT);
             body.writer().value(value, generous);
             body.seal();

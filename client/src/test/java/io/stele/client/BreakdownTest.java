@@ -68,12 +68,12 @@ final class BreakdownTest {
         assertTrue(client.isClosed());
         assertThrows(SteleException.class, () -> BlockingClient.await(get));
         assertEquals(WatchEnd.Cause.CLOSED, ended.join().cause());
-        assertEquals(SteleClient.CLOSED, lease.lost().join());
+        assertEquals(ClientCore.CLOSED, lease.lost().join());
     }
 
     private void strike(Place place) {
         switch (place) {
-            case TIMER -> client.schedule(BreakdownTest::fillHeap, 0);
+            case TIMER -> client.core.schedule(BreakdownTest::fillHeap, 0);
             case WATCH_THREAD ->
                 client.watch().watch("b", onEnd(end -> fillHeap())).close();
             case REPLY -> {
@@ -96,8 +96,8 @@ final class BreakdownTest {
     void shouldRunTheCallbacksBehindOneWhoseFailureCannotBeLogged() {
         CompletableFuture<Void> later = new CompletableFuture<>();
 
-        client.callbacks().execute(BreakdownTest::fillHeap);
-        client.callbacks().execute(() -> later.complete(null));
+        client.core.callbacks().execute(BreakdownTest::fillHeap);
+        client.core.callbacks().execute(() -> later.complete(null));
 
         later.join();
         assertFalse(client.isClosed());

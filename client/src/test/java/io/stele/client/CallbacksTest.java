@@ -135,7 +135,7 @@ final class CallbacksTest {
 
     @Test
     void shouldReturnAResultOnlyAfterTheStagesOfEarlierReplies() {
-        Callbacks callbacks = new Callbacks(context);
+        Callbacks callbacks = new Callbacks(context.settings);
         long deadlineNs = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
         List<ReplyFuture<Integer>> futures = List.of(
                 new ReplyFuture<>(() -> false, callbacks, false), new ReplyFuture<>(() -> false, callbacks, false));
@@ -155,7 +155,7 @@ final class CallbacksTest {
             server.isMute = true;
             CompletableFuture<Void> entered = new CompletableFuture<>();
             CompletableFuture<Void> blocked = new CompletableFuture<>();
-            client.callbacks().execute(() -> {
+            client.core.callbacks().execute(() -> {
                 entered.complete(null);
                 blocked.complete(gate.join());
             });
@@ -207,7 +207,7 @@ final class CallbacksTest {
                 })
                 .close();
         while (blocked.getCount() > 0) {
-            client.callbacks().queue().execute(() -> {}, System.nanoTime()); // instead of waiting for the timeouts
+            client.core.callbacks().queue().execute(() -> {}, System.nanoTime()); // instead of waiting for the timeouts
             var unused = blocked.await(100, TimeUnit.MILLISECONDS);
         }
 

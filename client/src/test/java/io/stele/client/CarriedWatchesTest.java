@@ -189,7 +189,7 @@ final class CarriedWatchesTest {
         }
         cluster.park(cluster.random.nextLong(100 * MS)); // some are still being created
 
-        client.watch().beginClose();
+        client.watches.beginClose();
         cluster.park(5 * SECOND);
 
         assertEquals(0, cluster.watchCount());
@@ -210,7 +210,7 @@ final class CarriedWatchesTest {
                 case 2 -> cluster.forgetConnections();
                 case 3 -> node.handshakeNs = cluster.random.nextLong(2 * SECOND);
                 case 4 -> watch(WatchOptions.DEFAULT);
-                case 5 -> client.traffic.add(cluster.random.nextLong(1_200_000), cluster.nanoTime());
+                case 5 -> client.connections.traffic.add(cluster.random.nextLong(1_200_000), cluster.nanoTime());
                 case 6 -> reads.add(client.kv().get("k"));
                 case 7, 8, 9, 10, 11 -> cluster.heal(node);
                 default -> cluster.write();

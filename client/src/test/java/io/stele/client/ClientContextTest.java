@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.client.ClientContext.Endpoint;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
@@ -26,14 +25,14 @@ final class ClientContextTest {
     @Test
     void shouldAcceptTheUsualEndpointForms() {
         ClientContext context = new ClientContext().endpoints("a:1, http://stele_node_1:2, [::1]:3,under_score");
-        context.conclude();
+        context.settings.conclude();
         assertEquals(
                 List.of(
                         new Endpoint("a", 1, false),
                         new Endpoint("stele_node_1", 2, false),
                         new Endpoint("::1", 3, false),
                         new Endpoint("under_score", 2379, false)),
-                context.endpoints);
+                context.settings.endpoints);
     }
 
     @Test
@@ -47,8 +46,8 @@ final class ClientContextTest {
     @Test
     void shouldNeverFallBackToPlaintext() {
         ClientContext context = new ClientContext().endpoints("a:1").tls(ClientTls.DEFAULT);
-        context.conclude();
-        Endpoints endpoints = new Endpoints(context, context.loadTls());
+        context.settings.conclude();
+        Endpoints endpoints = new Endpoints(context.settings, context.settings.loadTls());
         Member leader = new Member(2, "b", List.of(), List.of("http://b:1", "b:2", "https://b:3"), false);
         endpoints.learn(List.of(leader), Set.of(), 2, new Header(1, 1, 1, 1));
         assertEquals(2, endpoints.count());
@@ -56,16 +55,16 @@ final class ClientContextTest {
 
         ClientContext contradictory =
                 new ClientContext().endpoints("http://a:1").tls(ClientTls.DEFAULT);
-        contradictory.conclude();
-        assertThrows(IllegalArgumentException.class, contradictory::loadTls);
+        contradictory.settings.conclude();
+        assertThrows(IllegalArgumentException.class, contradictory.settings::loadTls);
     }
 
     @Test
     void shouldTryEveryAddressOfANameInAnyOrderOfAnswers() throws Exception {
         Endpoint name = new Endpoint("stele.test", 1, false);
         ClientContext context = new ClientContext().endpoints("stele.test:1");
-        context.conclude();
-        Endpoints endpoints = new Endpoints(context, null);
+        context.settings.conclude();
+        Endpoints endpoints = new Endpoints(context.settings, null);
         InetAddress first = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
         InetAddress second = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
         assertEquals(first, endpoints.choose(name, List.of(first, second)));

@@ -30,7 +30,7 @@ final class ClientResourcesTest {
 
     private static Thread networkThread(SteleClient client) {
         CompletableFuture<Thread> thread = new CompletableFuture<>();
-        client.schedule(() -> thread.complete(Thread.currentThread()), 0);
+        client.core.schedule(() -> thread.complete(Thread.currentThread()), 0);
         return thread.join();
     }
 
@@ -81,12 +81,12 @@ final class ClientResourcesTest {
             List<CompletableFuture<GetResult>> gets = List.of(
                     first.kv().get("a"), second.kv().get("a"), third.kv().get("a"));
 
-            first.schedule(
+            first.core.schedule(
                     () -> {
                         throw new OutOfMemoryError("as planned by the test");
                     },
                     0);
-            second.schedule(second::close, 0);
+            second.core.schedule(second::close, 0);
 
             assertEquals(WatchEnd.Cause.CLOSED, ended.join().cause());
             gets.subList(0, 2).forEach(get -> assertThrows(SteleException.class, () -> BlockingClient.await(get)));

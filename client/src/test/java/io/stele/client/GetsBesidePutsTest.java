@@ -95,7 +95,7 @@ final class GetsBesidePutsTest {
                 }
                 startPair(step);
                 cluster.park(random.nextLong(40) * MS);
-                assertTrue(client.dispatcher.budget.usedBytes() <= MEMORY_MAX, name);
+                assertTrue(client.core.dispatcher.budget.usedBytes() <= MEMORY_MAX, name);
             }
             while (slowConsumer.pendingCount() > 0) {
                 slowConsumer.poll(this, Integer.MAX_VALUE);
@@ -118,7 +118,7 @@ final class GetsBesidePutsTest {
                     cluster.valueCount <= pairs.size() + consumerGetCount + repeatsMax,
                     name + ": " + cluster.valueCount + " values for " + (pairs.size() + consumerGetCount) + " gets");
             assertTrue(client.statistics().retries() <= repeatsMax, name);
-            assertEquals(0, client.dispatcher.budget.usedBytes(), name);
+            assertEquals(0, client.core.dispatcher.budget.usedBytes(), name);
         }
 
         private void flood() {

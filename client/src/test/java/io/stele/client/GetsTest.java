@@ -320,7 +320,7 @@ final class GetsTest {
 
             assertTrue(checks.stream().allMatch(cluster::join), "seed " + seed);
             assertEquals(0, client.restoreCount(), "seed " + seed);
-            assertEquals(0, client.dispatcher.budget.usedBytes(), "seed " + seed);
+            assertEquals(0, client.core.dispatcher.budget.usedBytes(), "seed " + seed);
         }
     }
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 /** jetcd's forms of endpoints. */
 final class GrpcTargetsTest {
     private static String endpoints(ClientContext context) {
-        context.conclude();
-        return context.endpoints.toString();
+        context.settings.conclude();
+        return context.settings.endpoints.toString();
     }
 
     @Test

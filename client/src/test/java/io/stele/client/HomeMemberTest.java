@@ -304,7 +304,7 @@ final class HomeMemberTest {
                 cluster.park(SECOND);
             }
 
-            long steadyCount = 60 * SECOND / (15 * client.silenceLimitNs()); // after four doublings
+            long steadyCount = 60 * SECOND / (15 * client.connections.silenceLimitNs()); // after four doublings
             // The first dial and the doublings add a few. Without a pause between them, each call would dial.
             assertTrue(dialCount() >= steadyCount && dialCount() <= 2 * steadyCount, name + ": " + dialCount());
             cluster.join(client.kv().get(Bytes.of("k"), GetOptions.DEFAULT.withSerializable()));

@@ -154,9 +154,9 @@ final class ModelCluster implements Scheduler {
                 .connectLazily(true)
                 .directCallbacks(true)
                 .exactlyOnce(false);
-        context.scheduler = this;
-        context.threads = this;
-        context.networks = Sockets::new;
+        context.settings.scheduler = this;
+        context.settings.threads = this;
+        context.settings.networks = Sockets::new;
         return context;
     }
 

@@ -20,22 +20,22 @@ final class PolledWatchesTest {
 
     private final SteleClient client =
             SteleClient.connect(new ModelCluster(3, 1).context().memoryMax(MEMORY_MAX));
-    private final ClientMemory.Account account = client.dispatcher.budget.newAccount(this);
+    private final ClientMemory.Account account = client.core.dispatcher.budget.newAccount(this);
     private final Queue<EventBuffer> starved = new ArrayDeque<>();
     private final AtomicInteger readyCount = new AtomicInteger();
     private final MessageSequence events = new MessageSequence();
 
     private EventBuffer newBuffer() {
-        return new EventBuffer(readyCount::addAndGet, account, starved, client.requests, 1);
+        return new EventBuffer(readyCount::addAndGet, account, starved, client.core.arrays, 1);
     }
 
     @Test
     void shouldThrowTheCodeOfARefusalWhateverItsText() {
         EventBuffer buffer = newBuffer();
-        Watch watch = new Watch(client.watch(), 1, Bytes.of("a"), WatchOptions.DEFAULT, buffer);
-        BufferWatch polled = new BufferWatch(watch, buffer, 0);
+        OpenWatch watch = new OpenWatch(client.watches, 1, Bytes.of("a"), WatchOptions.DEFAULT.fields, buffer);
+        BufferWatch polled = new BufferWatch(new Watch(watch), buffer, 0);
 
-        client.watch().refuse(watch, SteleException.of(Status.UNIMPLEMENTED, Outcome.NOT_APPLIED, "reworded"));
+        client.watches.refuse(watch, SteleException.of(Status.UNIMPLEMENTED, Outcome.NOT_APPLIED, "reworded"));
 
         SteleException failure = assertThrows(SteleException.class, () -> polled.poll(event -> {}, 1));
         assertEquals(Status.UNIMPLEMENTED, failure.status());
@@ -47,7 +47,7 @@ final class PolledWatchesTest {
         EventBuffer other = newBuffer();
         other.add(WatchTest.frame(true, WatchTest.event("k".repeat(MEMORY_MAX), 1)), 0, 1);
         EventBuffer buffer = newBuffer();
-        Watch watch = new Watch(client.watch(), 1, Bytes.of("a"), WatchOptions.DEFAULT, buffer);
+        OpenWatch watch = new OpenWatch(client.watches, 1, Bytes.of("a"), WatchOptions.DEFAULT.fields, buffer);
         assertTrue(buffer.pauseIfFull(watch));
 
         assertFalse(buffer.take(events) || other.take(events));

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 final class ReplyFutureTest {
     private final ReplyFuture<String> future =
-            new ReplyFuture<>(() -> false, new Callbacks(new ClientContext()), false);
+            new ReplyFuture<>(() -> false, new Callbacks(new ClientSettings()), false);
 
     static Stream<Consumer<ReplyFuture<String>>> completions() {
         return Stream.of(

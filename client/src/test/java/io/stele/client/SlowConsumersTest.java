@@ -68,7 +68,7 @@ final class SlowConsumersTest {
     }
 
     private void blockCallbacks() {
-        client.callbacks().execute(() -> {
+        client.core.callbacks().execute(() -> {
             try {
                 gate.await();
             } catch (InterruptedException e) {
@@ -89,12 +89,12 @@ final class SlowConsumersTest {
 
     /** Waits until the account of the futures is full, and nothing is in flight. */
     private void awaitFullAccount() throws InterruptedException {
-        await(() ->
-                client.dispatcher.budget.futures.isFull() && client.statistics().requestsInFlight() == 0);
+        await(() -> client.core.dispatcher.budget.futures.isFull()
+                && client.statistics().requestsInFlight() == 0);
     }
 
     private void assertOthersAreServed() {
-        assertTrue(client.dispatcher.budget.usedBytes() < MEMORY_MAX);
+        assertTrue(client.core.dispatcher.budget.usedBytes() < MEMORY_MAX);
         CompletableFuture.runAsync(
                         () -> {
                             for (int i = 0; i < 100; i++) {
@@ -128,7 +128,7 @@ final class SlowConsumersTest {
     }
 
     private void awaitEmptyBudget() throws InterruptedException {
-        await(() -> client.dispatcher.budget.usedBytes() == 0);
+        await(() -> client.core.dispatcher.budget.usedBytes() == 0);
     }
 
     @ParameterizedTest
@@ -178,8 +178,8 @@ final class SlowConsumersTest {
         awaitFullAccount();
 
         assertTrue(gets.get(98).cancel(false));
-        client.schedule(client::close, 0);
-        await(() -> client.dispatcher.isClosed);
+        client.core.schedule(client::close, 0);
+        await(() -> client.core.dispatcher.isClosed);
 
         assertEquals(
                 SteleException.Status.CANCELLED,
@@ -194,7 +194,8 @@ final class SlowConsumersTest {
         connect(LONG_LENGTH);
         CompletableFuture<Long> last = new CompletableFuture<>();
 
-        client.callbacks()
+        client.core
+                .callbacks()
                 .execute(() -> last.complete(
                         times(100, () -> client.kv().get("k")).get(99).join().count()));
 
@@ -208,7 +209,8 @@ final class SlowConsumersTest {
         BlockingClient blocking = client.blocking().withTimeout(Duration.ofSeconds(10));
         CompletableFuture<CompletableFuture<Long>> chained = new CompletableFuture<>();
 
-        client.callbacks()
+        client.core
+                .callbacks()
                 .execute(() -> chained.complete(client.kv()
                         .get("k")
                         .thenApply(first -> blocking.get("k").count())));
@@ -396,7 +398,7 @@ final class SlowConsumersTest {
 
         loader.start();
         await(() -> client.statistics().requestsQueued() == 1
-                && !client.dispatcher.budget.futures.isWithinLimit()
+                && !client.core.dispatcher.budget.futures.isWithinLimit()
                 && client.statistics().requestsInFlight() == 0);
         assertOthersAreServed();
         assertTrue(server.puts.get() < 1000, server.puts + " puts were sent");
@@ -421,7 +423,8 @@ final class SlowConsumersTest {
             CompletableFuture<Void> started = new CompletableFuture<>();
             String name = "seed " + seed;
 
-            client.callbacks()
+            client.core
+                    .callbacks()
                     .execute(
                             () -> { // so that no stage runs on the thread that attaches it
                                 for (int i = 0; i < 300; i++) {
@@ -482,7 +485,7 @@ final class SlowConsumersTest {
         await(() -> {
             System.gc();
             client.newBufferClient();
-            return client.dispatcher.budget.usedBytes() == 0;
+            return client.core.dispatcher.budget.usedBytes() == 0;
         });
     }
 }

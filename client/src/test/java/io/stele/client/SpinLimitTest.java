@@ -15,9 +15,11 @@ final class SpinLimitTest {
         replyWaitNs.setAccessible(true);
         for (long limitNs : new long[] {0, 250_000}) {
             DialerContext sockets = new DialerContext().replyWaitNs(1);
-            new ClientContext()
-                    .spinLimit(Duration.ofNanos(limitNs))
-                    .newConnector(sockets, null, error -> {})
+            Connector.create(
+                            new ClientContext().spinLimit(Duration.ofNanos(limitNs)).settings,
+                            sockets,
+                            null,
+                            error -> {})
                     .close();
             assertEquals(limitNs, replyWaitNs.getLong(sockets));
         }

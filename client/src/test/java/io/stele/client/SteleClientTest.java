@@ -252,12 +252,12 @@ class SteleClientTest {
     @Test
     void shouldSendARawRequestFromOffHeapMemory() {
         try (SteleClient client = SteleClient.connect(server.context())) {
-            OperationWriter writer = client.requests.take().body.writer();
+            OperationWriter writer = client.core.requests.take().body.writer();
             writer.op(Op.put(key(1), key(2)), 1);
             byte[] request = Arrays.copyOf(writer.buffer().byteArray(), writer.length());
             UnsafeBuffer direct = new UnsafeBuffer(ByteBuffer.allocateDirect(request.length + 3));
             direct.putBytes(3, request);
-            client.raw().send(direct, 3, request.length, SteleClient.IGNORE_REPLY, 0);
+            client.raw().send(direct, 3, request.length, ClientCore.IGNORE_REPLY, 0);
             assertEquals(key(2), client.blocking().get(key(1)).first().value());
         }
     }
@@ -365,7 +365,7 @@ class SteleClientTest {
     /** Until the client has seen its connection close, it would still send on that. */
     private static void stop(FakeServer server, SteleClient client) {
         server.close();
-        while (client.dispatcher.isConnected()) {
+        while (client.core.dispatcher.isConnected()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }
@@ -500,7 +500,7 @@ class SteleClientTest {
     void shouldFailARawRequestWithAWrongLengthAlone() throws Exception {
         try (SteleClient client = SteleClient.connect(server.context())) {
             UnsafeBuffer five = new UnsafeBuffer(new byte[5]);
-            ReplyHandler ignoring = SteleClient.IGNORE_REPLY;
+            ReplyHandler ignoring = ClientCore.IGNORE_REPLY;
             assertThrows(IndexOutOfBoundsException.class, () -> client.raw().put(five, 0, 10, five, 0, 5, ignoring, 0));
             client.kv().put("a", "1").get(30, TimeUnit.SECONDS);
         }

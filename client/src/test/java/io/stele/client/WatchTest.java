@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 /** How a watch turns a server's frames into listener calls. */
 final class WatchTest {
     private final List<WatchEvents> batches = new ArrayList<>();
-    private final Watch watch =
-            new Watch(null, 1, Bytes.of("a"), WatchOptions.DEFAULT.withPrefix().withFragments(), new WatchListener() {
+    private final OpenWatch watch = new OpenWatch(
+            null, 1, Bytes.of("a"), WatchOptions.DEFAULT.withPrefix().withFragments().fields, new WatchListener() {
                 @Override
                 public void onEvents(WatchEvents events) {
                     batches.add(events);

@@ -76,9 +76,10 @@ final class ClientPropertiesTest {
     @Test
     void shouldReadTheTokenFileForEachLogin(@TempDir Path directory) throws Exception {
         String file = directory.resolve("token").toString();
-        Field field = ClientContext.class.getDeclaredField("tokenSupplier");
+        Object values = settingsOf(bind(Map.of("stele.token-file", file)));
+        Field field = values.getClass().getDeclaredField("tokenSupplier");
         field.setAccessible(true);
-        Supplier<?> supplier = (Supplier<?>) field.get(bind(Map.of("stele.token-file", file)));
+        Supplier<?> supplier = (Supplier<?>) field.get(values);
         for (String token : List.of("first", "second")) {
             Files.writeString(Path.of(file), token + "\n");
             assertEquals(token, supplier.get());
@@ -94,15 +95,22 @@ final class ClientPropertiesTest {
                 .toContext(binder.bindOrCreate("stele", ClientProperties.class), name -> null);
     }
 
-    private static Map<String, Object> settings(ClientContext context) throws IllegalAccessException {
+    private static Map<String, Object> settings(ClientContext context) throws ReflectiveOperationException {
         Map<String, Object> settings = new TreeMap<>();
-        for (Field field : ClientContext.class.getDeclaredFields()) {
+        Object values = settingsOf(context);
+        for (Field field : values.getClass().getDeclaredFields()) {
             if (field.getType().isPrimitive() || field.getType() == Boolean.class) {
                 field.setAccessible(true);
-                settings.put(field.getName(), field.get(context));
+                settings.put(field.getName(), field.get(values));
             }
         }
         assertFalse(settings.isEmpty());
         return settings;
+    }
+
+    private static Object settingsOf(ClientContext context) throws ReflectiveOperationException {
+        Field field = ClientContext.class.getDeclaredField("settings");
+        field.setAccessible(true);
+        return field.get(context);
     }
 }

@@ -11,14 +11,14 @@ public final class SimulatedContext {
     public static ClientContext on(Scheduler scheduler, Supplier<Network> networks) {
         ClientContext context =
                 new ClientContext().connectLazily(true).directCallbacks(true).memoryMax(1 << 30);
-        context.scheduler = scheduler;
-        context.threads = scheduler;
-        context.networks = networks;
+        context.settings.scheduler = scheduler;
+        context.settings.threads = scheduler;
+        context.settings.networks = networks;
         return context;
     }
 
     /** What counts towards {@link ClientContext#memoryMax}. */
     public static long usedBytes(SteleClient client) {
-        return client.dispatcher.budget.usedBytes();
+        return client.core.dispatcher.budget.usedBytes();
     }
 }

@@ -134,8 +134,8 @@ final class PlantedRecipeFaultsTest {
                         "a timed-out put overwrites the caller's later put",
                         8,
                         "DedupSessions.java",
-                        "context.isExactlyOnce()",
-                        "context.isCluster()"),
+                        "settings.isExactlyOnce()",
+                        "settings.isCluster()"),
                 new Fault(
                         "a timed call waits for its request's timeout",
                         0,
