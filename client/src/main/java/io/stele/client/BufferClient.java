@@ -1,6 +1,13 @@
 package io.stele.client;
 
 import io.stele.client.SteleException.Reason;
+import io.stele.client.internal.kv.Namespace;
+import io.stele.client.internal.request.CapacityQueue;
+import io.stele.client.internal.request.ClientCore;
+import io.stele.client.internal.request.ClientMemory;
+import io.stele.client.internal.request.Request;
+import io.stele.client.internal.settings.ClientSettings;
+import io.stele.client.internal.watch.EventBuffer;
 import io.stele.protocol.HeapBuffer;
 import java.util.ArrayDeque;
 import java.util.Objects;

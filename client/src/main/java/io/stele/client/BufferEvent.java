@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.KeyValueHandler.KeyValueView;
+import io.stele.client.internal.codec.EventView;
 import java.util.NoSuchElementException;
 
 /** A {@link WatchEvent} that is read in place. It and its pairs are valid only during the handler's call. */

@@ -1,6 +1,9 @@
 package io.stele.client;
 
 import io.stele.client.KeyValueHandler.KeyValueView;
+import io.stele.client.internal.codec.PairView;
+import io.stele.client.internal.codec.ReplyFields;
+import io.stele.client.internal.request.Request;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.codec.DeleteRangeReplyDecoder;

@@ -1,6 +1,11 @@
 package io.stele.client;
 
 import io.stele.client.Compare.Relation;
+import io.stele.client.internal.codec.OperationWriter;
+import io.stele.client.internal.request.CallOptions;
+import io.stele.client.internal.request.Request;
+import io.stele.client.internal.request.RequestPool;
+import io.stele.client.internal.value.KeyRange;
 import io.stele.protocol.codec.CompareTarget;
 import java.io.IOException;
 import java.time.Duration;

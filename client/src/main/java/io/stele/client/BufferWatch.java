@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.internal.kv.Namespace;
+import io.stele.client.internal.watch.EventBuffer;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.WatchEventDecoder;

@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.internal.request.CallOptions;
+import io.stele.client.internal.settings.ClientSettings;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

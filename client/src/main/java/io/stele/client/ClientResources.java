@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.internal.settings.SharedThreads;
+
 /**
  * Network threads that several clients in one JVM share; see {@link ClientContext#resources}. Each client keeps its own
  * connections, limits and order of callbacks.

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.settings.TlsSetup;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.Supplier;

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.kv.Namespace;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Flow;

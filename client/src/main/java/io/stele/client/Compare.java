@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.value.KeyRange;
 import io.stele.protocol.codec.CompareResult;
 import io.stele.protocol.codec.CompareTarget;
 

@@ -1,5 +1,8 @@
 package io.stele.client;
 
+import io.stele.client.internal.value.DeleteFields;
+import io.stele.client.internal.value.KeyRange;
+
 /** Options of a delete. Immutable: each {@code with} method returns a modified copy. */
 public final class DeleteOptions {
     public static final DeleteOptions DEFAULT = new DeleteOptions(KeyRange.ONE, Bytes.EMPTY, false);

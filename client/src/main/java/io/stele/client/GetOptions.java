@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.internal.value.GetFields;
+import io.stele.client.internal.value.KeyRange;
 import io.stele.protocol.codec.SortOrder;
 import io.stele.protocol.codec.SortTarget;
 

@@ -1,5 +1,9 @@
 package io.stele.client;
 
+import io.stele.client.internal.codec.IndexFrames;
+import io.stele.client.internal.request.Call;
+import io.stele.client.internal.request.CallOptions;
+import io.stele.client.internal.request.ClientCore;
 import io.stele.protocol.ApiError;
 import java.time.Duration;
 import java.util.List;

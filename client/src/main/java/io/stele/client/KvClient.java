@@ -1,5 +1,10 @@
 package io.stele.client;
 
+import io.stele.client.internal.codec.OperationWriter;
+import io.stele.client.internal.codec.ReplyReader;
+import io.stele.client.internal.kv.KvCalls;
+import io.stele.client.internal.request.Call;
+import io.stele.client.internal.request.ClientCore;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;

@@ -1,5 +1,12 @@
 package io.stele.client;
 
+import io.stele.client.internal.codec.ReplyReader;
+import io.stele.client.internal.lease.KeptLease;
+import io.stele.client.internal.lease.LeaseRenewals;
+import io.stele.client.internal.request.Call;
+import io.stele.client.internal.request.CallOptions;
+import io.stele.client.internal.request.ClientCore;
+import io.stele.client.internal.request.Timeline;
 import io.stele.protocol.MessageSequence;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.lease.KeptLease;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,5 +1,10 @@
 package io.stele.client;
 
+import io.stele.client.internal.codec.ReplyReader;
+import io.stele.client.internal.request.Call;
+import io.stele.client.internal.request.CallOptions;
+import io.stele.client.internal.request.ClientCore;
+import io.stele.client.internal.request.Request;
 import io.stele.protocol.MessageSequence;
 import io.stele.protocol.codec.AlarmAction;
 import io.stele.protocol.codec.DowngradeAction;

@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.internal.kv.Namespace;
+import io.stele.client.internal.kv.NamespacedKv;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

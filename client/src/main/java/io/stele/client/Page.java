@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.value.KeyRange;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.internal.connection.ConnectionSlot;
+import io.stele.client.internal.connection.MemberConnection;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.SendResult;
 import io.stele.protocol.codec.AuthReadRequestDecoder;

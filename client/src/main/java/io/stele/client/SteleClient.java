@@ -1,6 +1,20 @@
 package io.stele.client;
 
 import io.stele.client.internal.RecipeAccess;
+import io.stele.client.internal.Shutdown;
+import io.stele.client.internal.connection.ConnectionSlot;
+import io.stele.client.internal.connection.Connections;
+import io.stele.client.internal.kv.KvCalls;
+import io.stele.client.internal.kv.Namespace;
+import io.stele.client.internal.lease.LeaseRenewals;
+import io.stele.client.internal.request.Authenticator;
+import io.stele.client.internal.request.CallOptions;
+import io.stele.client.internal.request.ClientCore;
+import io.stele.client.internal.request.ClientMemory;
+import io.stele.client.internal.request.Timeline;
+import io.stele.client.internal.settings.ClientSettings;
+import io.stele.client.internal.value.Values;
+import io.stele.client.internal.watch.Watches;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

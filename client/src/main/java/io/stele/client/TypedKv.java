@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.internal.codec.TypedValues;
+import io.stele.client.internal.kv.Update;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;

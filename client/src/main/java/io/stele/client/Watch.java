@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.watch.OpenWatch;
 import java.util.concurrent.CompletableFuture;
 
 /** An open watch. After a lost connection it resumes on any member at the first undelivered revision. */

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.watch.Watches;
 import java.util.concurrent.CompletableFuture;
 
 /**

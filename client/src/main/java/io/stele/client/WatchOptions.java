@@ -1,5 +1,8 @@
 package io.stele.client;
 
+import io.stele.client.internal.value.KeyRange;
+import io.stele.client.internal.value.WatchFields;
+
 /** Options of a watch. Immutable: each {@code with} method returns a modified copy. */
 public final class WatchOptions {
     public static final WatchOptions DEFAULT = new WatchOptions(new WatchFields());

@@ -1,5 +1,8 @@
 package io.stele.client;
 
+import io.stele.client.internal.kv.Namespace;
+import io.stele.client.internal.request.CallbackQueue;
+import io.stele.client.internal.watch.EventBuffer;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Flow;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.SteleException.Reason;
 import io.stele.client.internal.Unblocked;
+import io.stele.client.internal.codec.RequestBody;
 import io.stele.protocol.codec.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.client.internal.request.ClientCore;
 import io.stele.protocol.codec.ErrorCode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.stele.client.internal.request.Callbacks;
+import io.stele.client.internal.request.ReplyFuture;
 import io.stele.client.metrics.MicrometerMetrics;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.ErrorCode;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.client.internal.dial.Endpoints;
+import io.stele.client.internal.settings.Endpoint;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.SteleException.Status;
+import io.stele.client.internal.request.ClientMemory;
+import io.stele.client.internal.watch.EventBuffer;
+import io.stele.client.internal.watch.OpenWatch;
 import io.stele.protocol.MessageSequence;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.SteleException.Reason;
 import io.stele.client.internal.Unblocked;
+import io.stele.client.internal.kv.GetAll;
 import io.stele.harness.Tier;
 import java.time.Duration;
 import java.util.ArrayList;

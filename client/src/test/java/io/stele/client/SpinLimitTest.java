@@ -3,6 +3,7 @@ package io.stele.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.stele.client.internal.dial.Connector;
 import io.stele.transport.dial.DialerContext;
 import java.lang.reflect.Field;
 import java.time.Duration;

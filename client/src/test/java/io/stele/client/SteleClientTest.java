@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.client.internal.codec.OperationWriter;
+import io.stele.client.internal.request.ClientCore;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.RequestFrame;
 import io.stele.protocol.SendResult;

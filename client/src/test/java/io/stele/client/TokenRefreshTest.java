@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.stele.client.internal.request.Authenticator;
 import io.stele.protocol.ApiError;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.client.internal.watch.OpenWatch;
+import io.stele.client.internal.watch.WatchFrames;
 import io.stele.protocol.HeapBuffer;
 import io.stele.protocol.TimelineMark;
 import io.stele.protocol.codec.MessageHeaderEncoder;

@@ -133,7 +133,7 @@ final class PlantedRecipeFaultsTest {
                 new Fault(
                         "a timed-out put overwrites the caller's later put",
                         8,
-                        "DedupSessions.java",
+                        "internal/request/DedupSessions.java",
                         "settings.isExactlyOnce()",
                         "settings.isCluster()"),
                 new Fault(
@@ -145,7 +145,7 @@ final class PlantedRecipeFaultsTest {
                 new Fault(
                         "a closing client leaves its waiters' keys",
                         0,
-                        "Releases.java",
+                        "internal/Releases.java",
                         "isWorthWaiting.getAsBoolean()",
                         "!isClosing"),
                 new Fault(
@@ -170,7 +170,7 @@ final class PlantedRecipeFaultsTest {
                 new Fault(
                         "a get depends on a follower",
                         6,
-                        "ReadRouter.java",
+                        "internal/connection/ReadRouter.java",
                         "return leader.confirmer().send(get);",
                         "return (connections.open().length == 0 ? leader : connections.open()[0]).send(get);"),
                 new Fault(
@@ -213,10 +213,10 @@ final class PlantedRecipeFaultsTest {
                 new Fault(
                         "a recovery goes unnoticed",
                         12,
-                        "Timeline.java",
+                        "internal/request/Timeline.java",
                         "(originId == otherId || originId == 0 || otherId == 0)",
                         "true"),
-                new Fault("a restore goes unnoticed", 0, "Timeline.java", "onRestore.run();", ""));
+                new Fault("a restore goes unnoticed", 0, "internal/request/Timeline.java", "onRestore.run();", ""));
     }
 
     /** Each of these removes one safeguard against what etcd and its proxies may do. */
