@@ -282,6 +282,7 @@
             <configuration>
               <doclint>all,-missing</doclint>
               <use>true</use>
+              <excludePackageNames>io.stele.client.internal:io.stele.client.internal.*</excludePackageNames>
             </configuration>
           </plugin>
         </plugins>
