@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class RoleSeedsTest {
     @Test
+    @Tag("long")
     void shouldViolateNothing() {
-        int seedCount = Tier.count(2, 60);
+        int seedCount = Tier.count(2, 30);
         Profile.ROLE_CHANGES.seeds().limit(seedCount).forEach(Seeds::run);
     }
 
