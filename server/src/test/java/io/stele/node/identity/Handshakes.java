@@ -164,7 +164,7 @@ final class Handshakes {
     }
 
     private static boolean mayBeReplica(World world, Host self, Host peer) {
-        return world.scenario.startsAsReplica(self)
+        return (world.scenario.startsAsReplica(self) || world.scenario.start == Scenario.Start.BEFORE_TWO_DEMOTIONS)
                 && !peer.members().isVoter(self)
                 && !self.members().isVoter(self);
     }
@@ -175,6 +175,11 @@ final class Handshakes {
         } else if (flaw == Flaw.REPLICA_BELIEVES_ONE_LIST) {
             self.awaitsProof = false;
         } else if (Incarnation.mayVouch(peer, peer.isChangePending())) {
+            if (peer.term() > self.term()) {
+                self.follow(peer.term());
+                self.disk.vote = self.id;
+                self.disk.raiseFloor(WalSalvage.UNKNOWN, self.term());
+            }
             self.vouchedBy |= peer.bit();
             self.awaitsProof = !peer.members().isMajority(self.vouchedBy);
         }

@@ -34,6 +34,9 @@ enum Scenario {
     KEPT_REPLICA(Start.THREE_AND_A_REPLICA, 1, 0, 1, Fault.RECOVERY),
     /** The replica may return to a disk from before its promotion. */
     PROMOTED_REPLICA(Start.TWO_AND_A_FUTURE_VOTER, 1, 1, 1, Fault.REVERT, Fault.EMPTY_DISK),
+    /** A standby may return to a disk from before its demotion, or from after it. */
+    DEMOTIONS(Start.BEFORE_TWO_DEMOTIONS, 2, 0, 0, Fault.IMAGE),
+    DEMOTIONS_AND_AN_ELECTION(Start.BEFORE_TWO_DEMOTIONS, 1, 1, 0, Fault.CRASH, Fault.EMPTY_DISK),
     GROWING_COPY(Start.COPIED, 1, 2, 1, Fault.CRASH),
     /** This copy never gets a quorum. */
     COPY_WITH_A_NEW_VOTER(Start.COPIED_AFTER_AN_ADDITION, 1, 1, 0, Fault.CRASH),
@@ -68,6 +71,8 @@ enum Scenario {
         TWO_AND_A_REPLICA(true),
         /** The same, and the replica is then promoted. */
         TWO_AND_A_FUTURE_VOTER(true),
+        /** A serving cluster, in which one voter after the other then becomes a standby, until one is left. */
+        BEFORE_TWO_DEMOTIONS(true),
         /** A copy of a sole voter, which then adds two more, and may get its own URL at any time. */
         COPIED(true),
         /** The original had added a second voter, which had not started. */
@@ -103,6 +108,11 @@ enum Scenario {
             case THREE_AND_A_REPLICA -> List.of(Members.THREE.withLearner(3));
             case TWO_AND_A_REPLICA -> List.of(Members.of(0, 1).withLearner(2));
             case TWO_AND_A_FUTURE_VOTER -> List.of(Members.of(0, 1).withLearner(2), Members.THREE);
+            case BEFORE_TWO_DEMOTIONS ->
+                List.of(
+                        Members.THREE,
+                        Members.of(0, 1).withLearner(2),
+                        Members.of(0).withLearner(1).withLearner(2));
             default -> List.of(Members.THREE);
         };
         this.faultCount = faultCount;
@@ -153,9 +163,13 @@ enum Scenario {
         return (changesMembers() || hasReplica()) && this != COPY_WITH_A_NEW_VOTER;
     }
 
-    /** The largest searches combine the faults that the others have one by one. */
+    /** The largest searches combine the faults that the others have one by one. Those of demotions check no command. */
     boolean checksCommands() {
-        return start.isServing && keepsAssumptions() && this != ANY_FAULT && this != ANY_TWO_FAULTS;
+        return start.isServing
+                && start != Start.BEFORE_TWO_DEMOTIONS
+                && keepsAssumptions()
+                && this != ANY_FAULT
+                && this != ANY_TWO_FAULTS;
     }
 
     boolean keepsAssumptions() {
