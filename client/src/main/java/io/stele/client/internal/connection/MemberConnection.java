@@ -452,8 +452,8 @@ public final class MemberConnection implements ConnectionHandler {
         Pending pending = Objects.requireNonNull(pendings.slot(correlationId));
         assert pending.correlationId == correlationId;
         pendings.onSent(pending, sendingNs);
-        if (confirmer != null && confirmer.equals(pending.handler)) {
-            confirmer.onSent(pending.token);
+        if (confirmer != null) {
+            confirmer.onSent(pending);
         }
         timeouts.onSent(pending, sendingNs);
     }

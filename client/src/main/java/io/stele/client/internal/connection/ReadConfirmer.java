@@ -18,14 +18,18 @@ import org.agrona.DirectBuffer;
  * Confirms the linearizable gets on one connection to the leader, by the rule of {@link ReadConfirmation}.
  *
  * <p>A get follows a numbered probe on that connection, and shares it with all gets that begin before it is written to
- * the socket. At that moment the other members are probed too. The connection holds a result back until it stands.
+ * the socket. The connection holds a result back until one of two proofs has arrived:
  *
- * <p>The leader can confirm too, by its heartbeats. It is asked to, by a request without data, when the connection's
- * sweep finds a get unconfirmed after a round trip, or at once if the get's timeout leaves no time for that. Whichever
- * of the two came first last time is used next: while that is the leader, gets are plain linearizable requests, and the
- * probes only compete with them.
+ * <ul>
+ *   <li><b>The members' answers.</b> When the probe is written, the other members are probed too.
+ *   <li><b>The leader's read index.</b> The leader is asked for one when the connection's sweep finds a get unconfirmed
+ *       after a round trip, or at once if the get's timeout leaves no time for that.
+ * </ul>
+ *
+ * <p>Whichever came first last time is used next. The token of each request is the number of its probe. This object's
+ * lock guards all state.
  */
-final class ReadConfirmer implements ReplyHandler {
+final class ReadConfirmer {
     private static final DirectBuffer PROBE = new HeapBuffer(new RequestWriter().probe());
 
     /** No lease has the ID 0. The leader answers after a read index, and the user needs no permission on any key. */
@@ -34,23 +38,42 @@ final class ReadConfirmer implements ReplyHandler {
     /** A get may wait for probes for this part of its timeout, which is extended by that wait. */
     private static final int DETOUR_DIVISOR = 4;
 
+    /** The proof on which new gets rely. */
+    private enum Proof {
+        /** The leader answers a get at once, and the connection holds the result back. */
+        MEMBERS,
+        /** Gets are plain linearizable requests. The probes go on, to find out when they are faster again. */
+        LEADER
+    }
+
+    /** The probe after the last one that was written. */
+    private enum NextProbe {
+        /** The next get queues it. */
+        NONE,
+        /** It waits to be written, and new gets share it. */
+        QUEUED,
+        /** Likewise, and a request for a read index will follow it at once. */
+        URGENT
+    }
+
     private final MemberConnection leader;
     private final ReadConnections others;
     private final ReadConfirmation rule = new ReadConfirmation();
-    private final ReplyHandler readIndex = new ReadIndexHandler();
+    private final ReplyHandler leaderAnswers = new LeaderAnswers();
+    private final ReplyHandler memberAnswers = new MemberAnswers();
+    private final ReplyHandler readIndexes = new ReadIndexes();
     private final MessageSequence messages = new MessageSequence();
     private final ProbeReplyDecoder answer = new ProbeReplyDecoder();
     private final HeapBuffer voters = new HeapBuffer(new byte[0]);
 
-    // The number of the last probe that was queued, that was written, and that a request to the leader has followed:
-    private long queuedNumber;
+    private Proof proof = Proof.MEMBERS;
+    private NextProbe nextProbe = NextProbe.NONE;
+
+    /** The number of the last probe that was written. */
     private long sentNumber;
+
+    /** The number of the last probe that a request for a read index has followed. */
     private long askedNumber;
-
-    /** Whether a request to the leader has to follow the queued probe at once. */
-    private boolean isUrgent;
-
-    private boolean prefersLeader;
 
     /** Whether the connection holds a result that has no verdict yet. */
     private boolean isAwaited;
@@ -60,57 +83,133 @@ final class ReadConfirmer implements ReplyHandler {
         this.others = others;
     }
 
-    // ---- any thread
+    // ---- 1. On any thread, a get is queued behind a probe.
 
     /** Returns a {@link SendResult}. */
     int send(Request get) {
         long number;
-        boolean isHeld;
+        boolean needsVerdict;
         synchronized (this) {
             number = probe();
-            isHeld = number != 0 && !prefersLeader && rule.hasConfirmed();
-            isUrgent |= isHeld && get.deadline.timeoutNs() / DETOUR_DIVISOR < leader.detourNs();
+            needsVerdict = number != 0 && proof == Proof.MEMBERS && rule.hasConfirmed();
+            if (needsVerdict && get.deadline.timeoutNs() / DETOUR_DIVISOR < leader.detourNs()) {
+                nextProbe = NextProbe.URGENT;
+            }
         }
-        return leader.sendBehindProbe(get, number, isHeld);
+        return leader.sendBehindProbe(get, number, needsVerdict);
     }
 
     /** Returns the number of a probe that has not been written yet; 0 if none can be sent. */
     synchronized long probe() {
-        if (queuedNumber == sentNumber) {
-            if (others.open().length == 0 || leader.sendProbe(PROBE, this, sentNumber + 1) != SendResult.QUEUED) {
+        long number = sentNumber + 1;
+        if (nextProbe == NextProbe.NONE) {
+            if (others.open().length == 0 || leader.sendProbe(PROBE, leaderAnswers, number) != SendResult.QUEUED) {
                 return 0;
             }
-            queuedNumber++;
+            nextProbe = NextProbe.QUEUED;
         }
-        return queuedNumber;
+        return number;
     }
 
-    /** Whether this member's last answer has confirmed the leader's term. */
-    synchronized boolean follows(MemberConnection other) {
-        return rule.follows(other.identity().memberId());
+    // ---- 2. The connection writes the probe, and the proofs are requested.
+
+    /** The connection is about to write this request. Only a probe matters. */
+    void onSent(Pending pending) {
+        if (!leaderAnswers.equals(pending.handler)) {
+            return;
+        }
+        long number = pending.token;
+        boolean isUrgent;
+        synchronized (this) {
+            sentNumber = number;
+            isUrgent = nextProbe == NextProbe.URGENT;
+            nextProbe = NextProbe.NONE;
+        }
+        for (MemberConnection other : others.open()) {
+            other.sendProbe(PROBE, memberAnswers, number); // a member that is too far behind with its answers gets none
+        }
+        if (isUrgent) {
+            askForReadIndex();
+        }
     }
 
-    /** The token is the probe's number. For the other members, it is negative. */
-    @Override
-    public synchronized void onReply(long token, DirectBuffer buffer, int offset, int length) {
+    /** The sweep has found a get that followed this probe and is not delivered yet. */
+    synchronized void onPending(long number) {
+        if (number > askedNumber && rule.awaitsMembers(number)) {
+            askForReadIndex();
+        }
+    }
+
+    private synchronized void askForReadIndex() {
+        if (leader.sendProbe(READ_INDEX, readIndexes, sentNumber) == SendResult.QUEUED) {
+            askedNumber = sentNumber;
+        }
+    }
+
+    // ---- 3. The answers arrive, each on the network thread of its connection.
+
+    private final class LeaderAnswers implements ReplyHandler {
+        @Override
+        public void onReply(long number, DirectBuffer buffer, int offset, int length) {
+            synchronized (ReadConfirmer.this) {
+                boolean confirms = readAnswer(buffer, offset, length);
+                rule.onLeader(number, answer.memberId(), answer.origin(), answer.raftTerm(), confirms, voters);
+                announce();
+            }
+        }
+
+        @Override
+        public void onFailure(long number, ErrorCode code, Outcome outcome, String text) {
+            onLeaderFailed(number);
+        }
+    }
+
+    private final class MemberAnswers implements ReplyHandler {
+        @Override
+        public void onReply(long number, DirectBuffer buffer, int offset, int length) {
+            synchronized (ReadConfirmer.this) {
+                boolean confirms = readAnswer(buffer, offset, length);
+                rule.onMember(number, answer.memberId(), answer.origin(), answer.raftTerm(), confirms);
+                // A deposed leader that hangs still answers gets on its I/O threads. Its silence must show.
+                if (confirms && rule.isSuperseded(answer.origin(), answer.raftTerm())) {
+                    proof = Proof.LEADER;
+                }
+                announce();
+            }
+        }
+
+        /** The other members, or the leader's read index, can still confirm the probe. */
+        @Override
+        public void onFailure(long number, ErrorCode code, Outcome outcome, String text) {}
+    }
+
+    private final class ReadIndexes implements ReplyHandler {
+        @Override
+        public void onReply(long number, DirectBuffer buffer, int offset, int length) {
+            synchronized (ReadConfirmer.this) {
+                if (rule.verdict(number) != Verdict.STANDS) {
+                    proof = Proof.LEADER;
+                }
+                rule.onReadIndex(number, ReplyFields.term(buffer, offset));
+                announce();
+            }
+        }
+
+        @Override
+        public void onFailure(long number, ErrorCode code, Outcome outcome, String text) {
+            onLeaderFailed(number);
+        }
+    }
+
+    /** Points {@link #answer} and {@link #voters} at the reply, and returns whether it confirms its term. */
+    private boolean readAnswer(DirectBuffer buffer, int offset, int length) {
         messages.first(buffer, offset, length).decode(answer).wrapVoters(voters);
-        boolean confirms = answer.confirms() != 0;
-        if (token > 0) {
-            rule.onLeader(token, answer.memberId(), answer.origin(), answer.raftTerm(), confirms, voters);
-        } else {
-            rule.onMember(-token, answer.memberId(), answer.origin(), answer.raftTerm(), confirms);
-            // A deposed leader that hangs still answers gets on its I/O threads. Its silence must show.
-            prefersLeader |= confirms && rule.isSuperseded(answer.origin(), answer.raftTerm());
-        }
-        announce();
+        return answer.confirms() != 0;
     }
 
-    @Override
-    public synchronized void onFailure(long token, ErrorCode code, Outcome outcome, String text) {
-        if (token > 0) {
-            rule.onFailed(token);
-            announce();
-        }
+    private synchronized void onLeaderFailed(long number) {
+        rule.onFailed(number);
+        announce();
     }
 
     private void announce() {
@@ -120,25 +219,9 @@ final class ReadConfirmer implements ReplyHandler {
         }
     }
 
-    // ---- the connection's network thread
+    // ---- 4. The get's result has arrived.
 
-    /** The connection is about to write the probe with this number. */
-    void onSent(long token) {
-        boolean mustAsk;
-        synchronized (this) {
-            sentNumber = token;
-            mustAsk = isUrgent;
-            isUrgent = false;
-        }
-        for (MemberConnection other : others.open()) {
-            other.sendProbe(PROBE, this, -token); // a member that is too far behind with its answers gets none
-        }
-        if (mustAsk) {
-            askLeader();
-        }
-    }
-
-    /** The verdict on a result that has arrived. If it is open, the connection is told when to ask again. */
+    /** If the verdict is open, the connection is told when to ask again. */
     synchronized Verdict verdict(long number) {
         Verdict verdict = rule.verdict(number);
         isAwaited |= verdict == Verdict.OPEN;
@@ -147,35 +230,11 @@ final class ReadConfirmer implements ReplyHandler {
 
     /** The leader has confirmed a plain get that followed this probe. */
     synchronized void onPlainResult(long number) {
-        prefersLeader = rule.verdict(number) != Verdict.STANDS;
+        proof = rule.verdict(number) == Verdict.STANDS ? Proof.MEMBERS : Proof.LEADER;
     }
 
-    /** The sweep has found a get that followed this probe and is not delivered yet. */
-    synchronized void onPending(long number) {
-        if (number > askedNumber && rule.awaitsMembers(number)) {
-            askLeader();
-        }
-    }
-
-    private synchronized void askLeader() {
-        if (leader.sendProbe(READ_INDEX, readIndex, sentNumber) == SendResult.QUEUED) {
-            askedNumber = sentNumber;
-        }
-    }
-
-    private final class ReadIndexHandler implements ReplyHandler {
-        @Override
-        public void onReply(long number, DirectBuffer buffer, int offset, int length) {
-            synchronized (ReadConfirmer.this) {
-                prefersLeader |= rule.verdict(number) != Verdict.STANDS;
-                rule.onReadIndex(number, ReplyFields.term(buffer, offset));
-                announce();
-            }
-        }
-
-        @Override
-        public void onFailure(long number, ErrorCode code, Outcome outcome, String text) {
-            ReadConfirmer.this.onFailure(number, code, outcome, text);
-        }
+    /** Whether this member's last answer has confirmed the leader's term. */
+    synchronized boolean follows(MemberConnection other) {
+        return rule.follows(other.identity().memberId());
     }
 }
