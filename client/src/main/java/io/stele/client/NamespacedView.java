@@ -70,7 +70,7 @@ final class NamespacedView implements ClientView {
         });
     }
 
-    /** Views of the same keys are equal, so that a session's recipes recognize its keys through either. */
+    /** Views of the same keys are equal, so that a lease session's recipes recognize its keys through either. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof NamespacedView view && whole.equals(view.whole) && namespace.equals(view.namespace);

@@ -205,7 +205,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /**
      * Withdraws latches, registrations and pending waits, fails pending requests, ends watches and keep-alives, and
-     * closes the connections. Sessions and held locks that were not closed first last until their TTL ends.
+     * closes the connections. Lease sessions and held locks that were not closed first last until their TTL ends.
      *
      * <p>Waits up to three seconds for the cluster and for running callbacks and listeners, even if interrupted, or not
      * at all on one of the client's own threads.

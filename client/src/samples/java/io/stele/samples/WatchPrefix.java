@@ -43,9 +43,9 @@ public final class WatchPrefix implements WatchListener, AutoCloseable {
         String endpoints = args.length > 0 ? args[0] : "127.0.0.1:2379";
         Bytes prefix = Bytes.of(args.length > 1 ? args[1] : "");
         try (SteleClient client = SteleClient.connect(endpoints)) {
-            WatchPrefix follower = new WatchPrefix(client, prefix, System.out);
-            follower.follow();
-            System.err.println("the copy no longer follows the store: " + follower.stopped.join());
+            WatchPrefix updater = new WatchPrefix(client, prefix, System.out);
+            updater.follow();
+            System.err.println("the copy no longer follows the store: " + updater.stopped.join());
         }
     }
 

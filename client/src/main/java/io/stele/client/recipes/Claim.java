@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ownership of one key, from its creation to its deletion. Every recipe that owns a key does it through a claim.
  *
- * <p>A request that has timed out may still be applied at any later time. So each write of a claim is fenced, by means
+ * <p>A request that has timed out may still be applied at any later time. So each write of a claim is guarded, by means
  * that etcd has too:
  *
  * <pre>
- *   write     is applied only if                         and is fenced by
+ *   write     is applied only if                         and is made void by
  *   create    the claim's own lease exists               revoking that lease, which nothing else uses
  *   update    the key has the claim's create revision,   a later update, or the deletion
  *             and the mod revision that the claim saw
  *   delete    the key has the claim's create revision    the deletion
  * </pre>
  *
- * <p>So each write can be sent again when its connection breaks: see {@link FencedWrite}.
+ * <p>So each write can be sent again when its connection breaks: see {@link GuardedWrite}.
  *
  * <p>A key that belongs on a session's lease, or on none, is moved there by its first update. The own lease is then
  * revoked. A claim watches its key and its lease, and is lost when either goes. It has one holder.
@@ -247,7 +247,7 @@ final class Claim {
                 List.of(isOwned(), Compare.modRevision(key, CompareResult.EQUAL, modRevision)),
                 List.of(Op.put(key, newValue, PutOptions.DEFAULT.withLease(leaseId))),
                 List.of(Op.get(key)));
-        CompletableFuture<TxnResult> sent = FencedWrite.send(
+        CompletableFuture<TxnResult> sent = GuardedWrite.send(
                 client,
                 copy -> copy.kv().commit(txn),
                 () -> client.kv()
@@ -403,7 +403,7 @@ final class Claim {
     }
 
     /**
-     * Deletes the key, and fences the claim's writes. The result is that of the first request. If that fails, the claim
+     * Deletes the key, and voids the claim's writes. The result is that of the first request. If that fails, the claim
      * repeats it in the background.
      */
     private CompletableFuture<Boolean> remove() {
@@ -475,7 +475,7 @@ final class Claim {
         }
         if (wanted == null || wanted.evidence() == null) {
             List<Op> ops = wanted == null ? List.of(Op.delete(key)) : wanted.ops();
-            return FencedWrite.commit(client, new Op.Txn(compares, ops, List.of()))
+            return GuardedWrite.commit(client, new Op.Txn(compares, ops, List.of()))
                     .thenApply(TxnResult::succeeded);
         }
         if (wanted.copy() == null) {
@@ -496,13 +496,13 @@ final class Claim {
 
     /** Removes the key with its lease. After a deletion, a late copy of the creation could bring it back. */
     private CompletableFuture<Boolean> revokeIf(List<Compare> compares) {
-        return FencedWrite.commit(client, new Op.Txn(compares, List.of(Op.get(key)), List.of()))
+        return GuardedWrite.commit(client, new Op.Txn(compares, List.of(Op.get(key)), List.of()))
                 .thenCompose(owned -> owned.succeeded()
                         ? Objects.requireNonNull(ownLease).revocation().first.thenApply(revoked -> true)
                         : CompletableFuture.completedFuture(false));
     }
 
-    /** A plain put is the shortest request that holds the value. It has no fence, so it may leave a second copy. */
+    /** A plain put is the shortest request that holds the value. It has no guard, so it may leave a second copy. */
     private CompletableFuture<Void> copyIf(List<Compare> compares, Op.Put put) {
         return client.kv()
                 .commit(new Op.Txn(compares, List.of(), List.of()))
@@ -513,7 +513,7 @@ final class Claim {
 
     private CompletableFuture<Boolean> settle(List<Compare> compares, List<Op> ops, Compare evidence) {
         Op.Txn txn = new Op.Txn(compares, ops, List.of(Op.txn(List.of(evidence), List.of(), List.of())));
-        return FencedWrite.send(client, copy -> {
+        return GuardedWrite.send(client, copy -> {
             boolean isRepeated = isRemovalSent;
             isRemovalSent = true;
             return copy.kv().commit(txn).thenApply(result -> result.succeeded() || (isRepeated && wasSettled(result)));
@@ -525,7 +525,7 @@ final class Claim {
         boolean hasEvidence = refusal.txn(0).succeeded();
         if (hasEvidence && Objects.requireNonNull(ownLease).remaining().isZero()) {
             isKeyGone = true;
-            throw FencedWrite.replyLost();
+            throw GuardedWrite.replyLost();
         }
         return hasEvidence;
     }

@@ -142,12 +142,12 @@ final class ClaimLoop {
 
     /** The round begins when no write of an earlier claim can undo its own. */
     private CompletableFuture<String> run(Claim claim, CompletableFuture<String> own) {
-        CompletableFuture<?> fenced = CompletableFuture.completedFuture(null);
+        CompletableFuture<?> voided = CompletableFuture.completedFuture(null);
         for (Claim earlier = kept.poll(); earlier != null; earlier = kept.poll()) {
             var unused = earlier.release();
-            fenced = CompletableFuture.allOf(fenced, earlier.over);
+            voided = CompletableFuture.allOf(voided, earlier.over);
         }
-        return CompletableFuture.anyOf(fenced, own)
+        return CompletableFuture.anyOf(voided, own)
                 .thenCompose(first -> own.isDone() ? own : round.run(claim, own).thenApply(done -> "ended"));
     }
 

@@ -43,7 +43,7 @@ record ClaimRequest(
     static ClaimRequest replacing(ClientView client, long ttl, Bytes key, Bytes value) {
         long restoreCount = client.restoreCount();
         Creation creation = id -> client.kv().get(key).thenCompose(found -> {
-            if (client.restoreCount() != restoreCount) { // a restored lease is never revoked, so it fences no write
+            if (client.restoreCount() != restoreCount) { // a restored lease is never revoked, so it voids no write
                 throw new Claim.LostException("the cluster was restored");
             }
             return Creation.put(

@@ -59,7 +59,7 @@ final class Cleanup<T> {
 
     static CompletableFuture<Void> deleteIfCreated(ClientView client, Bytes key, long revision) {
         List<Compare> isSame = List.of(Compare.createRevision(key, CompareResult.EQUAL, revision));
-        return FencedWrite.commit(client, new Op.Txn(isSame, List.of(Op.delete(key)), List.of()))
+        return GuardedWrite.commit(client, new Op.Txn(isSame, List.of(Op.delete(key)), List.of()))
                 .thenAccept(result -> {});
     }
 

@@ -38,7 +38,7 @@ interface Creation {
                         Op.put(key, value, PutOptions.DEFAULT.withLease(leaseId)),
                         Op.get(key, GetOptions.DEFAULT.withKeysOnly())), // keeps the reply short enough to be stored
                 List.of(Op.get(key)));
-        return FencedWrite.send(
+        return GuardedWrite.send(
                 client,
                 copy -> copy.kv().commit(txn).thenApply(result -> {
                     KeyValue pair = Claim.lastPair(result);

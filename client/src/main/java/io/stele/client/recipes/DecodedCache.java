@@ -15,11 +15,11 @@ import java.util.function.Function;
  * {@link #failures}. A key is left out if the view has seen no good value since the key's creation or a restore.
  */
 public final class DecodedCache<T> {
-    private final CacheFollower cache;
+    private final CacheUpdater cache;
     private final DecodedValues values;
     private final Function<KeyValue, ?> decoder;
 
-    DecodedCache(CacheFollower cache, DecodedValues values, Function<KeyValue, ?> decoder) {
+    DecodedCache(CacheUpdater cache, DecodedValues values, Function<KeyValue, ?> decoder) {
         this.cache = cache;
         this.values = values;
         this.decoder = decoder;

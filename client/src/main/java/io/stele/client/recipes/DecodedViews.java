@@ -44,7 +44,7 @@ final class DecodedViews {
 
     /** Equal codecs share their values. A decoder must refer to its codec, which keeps the entry while a view lives. */
     synchronized <C, T> DecodedCache<T> view(
-            CacheFollower cache, C codec, Function<C, Function<KeyValue, ?>> toDecoder) {
+            CacheUpdater cache, C codec, Function<C, Function<KeyValue, ?>> toDecoder) {
         Entry<?> entry = entries.get(Objects.requireNonNull(codec));
         Function<KeyValue, ?> decoder = entry == null ? null : entry.decoder();
         if (entry == null || decoder == null) {

@@ -18,7 +18,7 @@ public final class Discovery implements AutoCloseable {
     private record Listing(PairTree source, SortedMap<String, Bytes> instances) {}
 
     private final int prefixLength;
-    private final CacheFollower cache;
+    private final CacheUpdater cache;
     private volatile Listing listing = new Listing(PairTree.EMPTY, Collections.emptySortedMap());
 
     private Discovery(ClientView client, String service, Consumer<SortedMap<String, Bytes>> listener) {
@@ -30,7 +30,7 @@ public final class Discovery implements AutoCloseable {
                 Optional.of(listing.instances),
                 this::current,
                 listener);
-        cache = new CacheFollower(client, prefix, event -> reports.onChange(), null);
+        cache = new CacheUpdater(client, prefix, event -> reports.onChange(), null);
         cache.start();
     }
 

@@ -105,7 +105,7 @@ public final class DoubleBarrier {
     }
 
     private CompletableFuture<TxnResult> whileOwned(Claim claim, Op op) {
-        return FencedWrite.commit(client, new Op.Txn(List.of(claim.isOwned()), List.of(op), List.of()))
+        return GuardedWrite.commit(client, new Op.Txn(List.of(claim.isOwned()), List.of(op), List.of()))
                 .thenApply(result -> {
                     if (!result.succeeded()) {
                         throw claim.onKeyGone();
@@ -155,7 +155,7 @@ public final class DoubleBarrier {
     /** Deletes this round's ready key, but not a later round's. */
     private CompletableFuture<Void> close(long round) {
         List<Compare> isSame = List.of(Compare.modRevision(ready, CompareResult.EQUAL, round));
-        return FencedWrite.commit(client, new Op.Txn(isSame, List.of(Op.delete(ready)), List.of()))
+        return GuardedWrite.commit(client, new Op.Txn(isSame, List.of(Op.delete(ready)), List.of()))
                 .thenAccept(closed -> {});
     }
 

@@ -50,7 +50,7 @@ final class Failures {
                 && (e.reason() == Reason.REQUEST_TOO_LARGE || e.reason() == Reason.TOO_MANY_OPERATIONS);
     }
 
-    /** Whether the request has had no effect, and never will. Only then may a write without a fence be sent again. */
+    /** Whether the request has had no effect, and never will. Only then may a write without a guard be sent again. */
     static boolean isNotApplied(Throwable failure) {
         return cause(failure) instanceof SteleException e && e.outcome() == Outcome.NOT_APPLIED;
     }

@@ -98,7 +98,7 @@ public final class LeaseSession implements AutoCloseable {
                 .thenCompose(now -> {
                     Failures.requireOpen(client);
                     // Each copy has a new ID. With the same one, a late copy would bring a revoked lease back.
-                    return FencedWrite.send(client, copy -> copy.lease().grantAndKeepAlive(ttl, why -> {}));
+                    return GuardedWrite.send(client, copy -> copy.lease().grantAndKeepAlive(ttl, why -> {}));
                 })
                 .whenComplete((kept, failure) -> {
                     if (failure != null) {
@@ -128,7 +128,7 @@ public final class LeaseSession implements AutoCloseable {
 
     /**
      * Declares that this session serves one lock or candidacy and ends with it, also if the call fails or is given up.
-     * The lease can then fence that call by itself, which saves three writes. Returns this session.
+     * The lease can then guard that call by itself, which saves three writes. Returns this session.
      */
     public LeaseSession singleUse() {
         isSingleUse.set(true);
@@ -189,10 +189,10 @@ public final class LeaseSession implements AutoCloseable {
     }
 
     private CompletableFuture<Void> sendRevoke() {
-        return isOfOldCluster() ? CompletableFuture.completedFuture(null) : FencedWrite.send(client, this::sendRevoke);
+        return isOfOldCluster() ? CompletableFuture.completedFuture(null) : GuardedWrite.send(client, this::sendRevoke);
     }
 
-    private CompletableFuture<Void> sendRevoke(FencedWrite.Copy copy) {
+    private CompletableFuture<Void> sendRevoke(GuardedWrite.Copy copy) {
         return copy.lease()
                 .revoke(leaseId())
                 .thenAccept(revoked -> {})

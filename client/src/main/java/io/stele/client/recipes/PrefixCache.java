@@ -35,7 +35,7 @@ public final class PrefixCache implements AutoCloseable {
     public record Snapshot(long revision, NavigableMap<Bytes, KeyValue> pairs) {}
 
     private final ClientView client;
-    private final CacheFollower follower;
+    private final CacheUpdater updater;
 
     /** The latest result of a read, which further reads of that version return instead of allocating. */
     private volatile WeakReference<Snapshot> latest = new WeakReference<>(null);
@@ -43,7 +43,7 @@ public final class PrefixCache implements AutoCloseable {
     private PrefixCache(
             ClientView client, String prefix, @Nullable Consumer<WatchEvent> listener, @Nullable String selector) {
         this.client = client;
-        follower = new CacheFollower(client, prefix, listener, selector);
+        updater = new CacheUpdater(client, prefix, listener, selector);
     }
 
     /** Completes when the keys are loaded, or fails if they cannot be listed. */
@@ -81,13 +81,13 @@ public final class PrefixCache implements AutoCloseable {
      */
     public static PrefixCache start(ClientView client, String prefix, Consumer<WatchEvent> listener) {
         PrefixCache cache = new PrefixCache(client, prefix, Objects.requireNonNull(listener), null);
-        cache.follower.start();
+        cache.updater.start();
         return cache;
     }
 
     private CompletableFuture<PrefixCache> open() {
         CompletableFuture<PrefixCache> opened = new WithdrawingFuture<>();
-        var unused = follower.open().whenComplete((done, failure) -> {
+        var unused = updater.open().whenComplete((done, failure) -> {
             if (failure != null) {
                 opened.completeExceptionally(client.isClosed() ? Failures.clientClosed() : failure);
             } else if (!opened.complete(this)) {
@@ -102,17 +102,17 @@ public final class PrefixCache implements AutoCloseable {
      * up after that, a compaction or a restore. A member that falls silent is noticed within eight seconds.
      */
     public boolean isStale() {
-        return follower.isStale();
+        return updater.isStale();
     }
 
     /** Calls the listener with the current value of {@link #isStale}, and then with each change, in order. */
     public void onStaleChange(Consumer<Boolean> staleListener) {
-        follower.onStaleChange(staleListener);
+        updater.onStaleChange(staleListener);
     }
 
     /** Returns the pair with this full key, if it exists. */
     public Optional<KeyValue> get(Bytes key) {
-        CachedPair pair = follower.find(key);
+        CachedPair pair = updater.find(key);
         return pair == null ? Optional.empty() : pair.found;
     }
 
@@ -123,12 +123,12 @@ public final class PrefixCache implements AutoCloseable {
 
     /** Returns all pairs. */
     public Snapshot snapshot() {
-        return snapshotOf(follower.withOwnWrites());
+        return snapshotOf(updater.withOwnWrites());
     }
 
     /** Like {@link #snapshot}, but never waits, and so may lack the client's latest writes. For event loops. */
     public Snapshot peek() {
-        return snapshotOf(follower.shown());
+        return snapshotOf(updater.shown());
     }
 
     /**
@@ -137,17 +137,17 @@ public final class PrefixCache implements AutoCloseable {
      */
     public <T> DecodedCache<T> decoded(Codec<T> codec) {
         KvClient kv = client.kv();
-        return follower.decodedViews().view(follower, codec, kept -> kv.typed(kept)::decode);
+        return updater.decodedViews().view(updater, codec, kept -> kv.typed(kept)::decode);
     }
 
     /** Like {@link #decoded}, for a decoder that needs the whole pair. It throws if the value is malformed. */
     public <T> DecodedCache<T> decodedBy(Function<KeyValue, T> decoder) {
-        return follower.decodedViews().view(follower, decoder, kept -> kept);
+        return updater.decodedViews().view(updater, decoder, kept -> kept);
     }
 
     /** Returns the revision that {@link #peek} currently shows. */
     public long revision() {
-        return follower.revision();
+        return updater.revision();
     }
 
     /**
@@ -156,13 +156,13 @@ public final class PrefixCache implements AutoCloseable {
      * throw {@link IllegalStateException} there.
      */
     public CompletableFuture<@Nullable Void> awaitRevision(long wanted) {
-        return follower.awaitRevision(wanted);
+        return updater.awaitRevision(wanted);
     }
 
     /** Stops following the store, as closing the client does. Later reads throw {@link IllegalStateException}. */
     @Override
     public void close() {
-        follower.close();
+        updater.close();
     }
 
     @SuppressWarnings("ReferenceEquality") // comparing the maps would read all pairs

@@ -183,7 +183,7 @@ final class QueueReserver {
             List<Op> reserve = new ArrayList<>(List.of(leave, Op.put(key, Bytes.EMPTY, onLease)));
             reserve.addAll(outcome);
             List<Op> queueUp = List.of(Op.put(ticket, Bytes.EMPTY, onLease));
-            return FencedWrite.send(
+            return GuardedWrite.send(
                     client,
                     copy -> copy.kv()
                             .commit(new Op.Txn(compares, reserve, copy.isRepeated() ? outcome : queueUp))
@@ -195,7 +195,7 @@ final class QueueReserver {
                             .thenApply(result -> onOutcome(result, true)));
         }
 
-        /** If the reservation is not on this lease, the claim fails, and its revocation fences the earlier copy. */
+        /** If the reservation is not on this lease, the claim fails, and its revocation voids the earlier copy. */
         private Created onOutcome(TxnResult result, boolean isRepeated) {
             item = result.get(result.results().size() - 2).first();
             unseenCount = result.get(result.results().size() - 3)

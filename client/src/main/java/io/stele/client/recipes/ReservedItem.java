@@ -59,7 +59,7 @@ final class ReservedItem {
     /** Completes when the item is to be handed to the caller. If the write has failed, the release repeats it. */
     CompletableFuture<?> count(Attempt attempt) {
         attempt.requireActive();
-        CompletableFuture<Boolean> answered = FencedWrite.commit(client, counting())
+        CompletableFuture<Boolean> answered = GuardedWrite.commit(client, counting())
                 .handle((result, failure) -> {
                     isCounted = failure == null;
                     return isCounted;
@@ -97,7 +97,7 @@ final class ReservedItem {
     }
 
     private CompletableFuture<Op.Put> hiding(long seconds) {
-        return FencedWrite.send(client, copy -> copy.lease().grant(seconds))
+        return GuardedWrite.send(client, copy -> copy.lease().grant(seconds))
                 .thenApply(
                         timer -> new Op.Put(claim.key(), Bytes.EMPTY, PutOptions.DEFAULT.withLease(timer.leaseId())));
     }

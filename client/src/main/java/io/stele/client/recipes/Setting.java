@@ -27,7 +27,7 @@ public final class Setting<T> implements AutoCloseable {
 
     private final TypedKv<T> values;
     private final T fallback;
-    private final CacheFollower cache;
+    private final CacheUpdater cache;
     private final Executor executor;
     private final String subject;
     private final List<LatestReports<T>> listeners = new CopyOnWriteArrayList<>();
@@ -38,7 +38,7 @@ public final class Setting<T> implements AutoCloseable {
         values = client.kv().typed(codec);
         executor = Internals.scheduler(client);
         subject = "the setting " + key;
-        cache = CacheFollower.ofKey(client, key, this::onEvent);
+        cache = CacheUpdater.ofKey(client, key, this::onEvent);
     }
 
     /**

@@ -41,7 +41,7 @@ public final class Shards implements AutoCloseable {
     private final DeclinedShards declined;
     private final Notifications planning;
     private final Registration registration;
-    private final CacheFollower cache;
+    private final CacheUpdater cache;
 
     /** A stopped latch stays until it has finished, so that the calls of its shard's listener keep their order. */
     private final Map<Integer, LeaderLatch> latches = new ConcurrentSkipListMap<>();
@@ -66,7 +66,7 @@ public final class Shards implements AutoCloseable {
         synchronized (this) {
             registration =
                     Registration.start(client, ShardKeys.instances(name), id, Bytes.of(Integer.toString(count)), ttl);
-            cache = new CacheFollower(client, name + "/", event -> planSoon(), null);
+            cache = new CacheUpdater(client, name + "/", event -> planSoon(), null);
             cache.start();
         }
     }

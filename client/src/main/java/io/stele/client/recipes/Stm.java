@@ -452,11 +452,11 @@ public final class Stm {
         compares.addAll(guards);
         Op.Txn txn = new Op.Txn(compares, writes, List.of());
         // A mod revision never comes back. A key that was missing can be missing again.
-        boolean isFenced = !settlers.isEmpty() || written.keySet().stream().anyMatch(this::wasFound);
+        boolean isGuarded = !settlers.isEmpty() || written.keySet().stream().anyMatch(this::wasFound);
         try {
             return await(
-                            isFenced
-                                    ? FencedWrite.commitOnce(client, txn)
+                            isGuarded
+                                    ? GuardedWrite.commitOnce(client, txn)
                                     : client.kv().commit(txn))
                     .succeeded();
         } catch (ResultCompactedException e) {

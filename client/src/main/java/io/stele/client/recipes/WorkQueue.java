@@ -244,12 +244,12 @@ public final class WorkQueue {
 
     /** After a lost reply it only looks for the key: a consumer may have had the item, and would get it again. */
     private CompletableFuture<Boolean> create(Bytes key, Bytes item) {
-        return FencedWrite.send(
+        return GuardedWrite.send(
                 client,
                 copy -> copy.isRepeated()
                         ? copy.kv().get(key).thenApply(found -> {
                             if (found.first() == null) {
-                                throw FencedWrite.replyLost();
+                                throw GuardedWrite.replyLost();
                             }
                             return true;
                         })

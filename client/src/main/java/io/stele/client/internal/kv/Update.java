@@ -131,7 +131,7 @@ public final class Update<R> {
         commit(new Op.Txn(List.of(isUnchanged), List.of(write), List.of()), current != null, change.result);
     }
 
-    private void commit(Op.Txn txn, boolean isFenced, R value) {
+    private void commit(Op.Txn txn, boolean isGuarded, R value) {
         long restoreCount = client.restoreCount();
         Runnable again = () -> send(
                 timed -> timed.get(key),
@@ -156,7 +156,9 @@ public final class Update<R> {
                     }
                 },
                 failure -> {
-                    if (isFenced && failure instanceof UnknownOutcomeException e && e.code() == ErrorCode.UNAVAILABLE) {
+                    if (isGuarded
+                            && failure instanceof UnknownOutcomeException e
+                            && e.code() == ErrorCode.UNAVAILABLE) {
                         lost = e;
                         backOff(again);
                     } else {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the auth token that all connections of a client present, and replaces it when a server rejects it. However many
- * requests fail on one token, there is one login. Connections stay open, and so do watches and sessions.
+ * requests fail on one token, there is one login. Connections stay open, and so do watches and leases.
  */
 public final class Authenticator {
     /** A request or watch fails after this many new tokens were rejected in a row. */

@@ -29,7 +29,7 @@ public final class Deadline {
         admittedNs = nowNs;
     }
 
-    /** The part of the timeout that the request has spent waiting for the cluster, such as for a session. */
+    /** The part of the timeout that the request has waited for the cluster, as for a deduplication session. */
     public long spentNs(long nowNs) {
         return Math.max(0, Math.min(nowNs - admittedNs, timeoutNs - remainingNs(nowNs)));
     }

@@ -30,14 +30,15 @@ import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions that number this client's writes, so that the cluster applies each once however often it is retried.
+ * The deduplication sessions that number this client's writes, so that the cluster applies each once however often it
+ * is retried.
  *
  * <p>A write takes a free slot of a session and that slot's next sequence number, and keeps both until its outcome is
  * known or it is abandoned. When all slots are taken, another session is opened while the write waits. The first write
  * opens the first session.
  *
  * <p>A write that is abandoned with an unknown outcome may still be on its way, and leaves its slot <em>in doubt</em>.
- * The next write then waits while the client sends a fence in each such slot: a write without an effect, whose higher
+ * The next write then waits while the client sends a no-op in each such slot: a write without an effect, whose higher
  * sequence number makes the cluster reject the abandoned one. So no write is applied after one that was started later.
  */
 public final class DedupSessions {
@@ -85,10 +86,10 @@ public final class DedupSessions {
     private final ArrayDeque<Request> waiting = new ArrayDeque<>();
     private boolean isOpening;
 
-    /** The slots in doubt that have no fence under way. */
+    /** The slots in doubt whose no-op has not been sent. */
     private final List<Slot> doubtful = new ArrayList<>();
 
-    private int fenceCount;
+    private int noOpCount;
 
     /** Whether a thread is sending the waiting writes. New ones queue behind them, so that they keep their order. */
     private boolean isResuming;
@@ -142,7 +143,7 @@ public final class DedupSessions {
         if (mustOpen) {
             open();
         }
-        fence();
+        sendNoOps();
         return false;
     }
 
@@ -180,7 +181,7 @@ public final class DedupSessions {
     }
 
     private boolean hasDoubts() {
-        return fenceCount > 0 || !doubtful.isEmpty();
+        return noOpCount > 0 || !doubtful.isEmpty();
     }
 
     /** The write will not be sent again, but may still be applied. */
@@ -191,51 +192,51 @@ public final class DedupSessions {
                 doubtful.add(new Slot(session, request.numbering.slot));
             }
             request.numbering.session = null;
-            if (waiting.isEmpty() || request.is(Trait.FENCE)) {
+            if (waiting.isEmpty() || request.is(Trait.NO_OP)) {
                 return;
             }
         }
-        client.schedule(this::fence, 0);
+        client.schedule(this::sendNoOps, 0);
     }
 
-    /** Sends the fences, if a write waits for them. No lease has the ID 0, so revoking it changes nothing. */
-    private void fence() {
-        List<Call<?>> fences = new ArrayList<>();
+    /** Sends the no-ops, if a write waits for them. No lease has the ID 0, so revoking it changes nothing. */
+    private void sendNoOps() {
+        List<Call<?>> noOps = new ArrayList<>();
         synchronized (this) {
             if (doubtful.isEmpty() || waiting.isEmpty() || client.dispatcher.isClosed) {
                 return;
             }
             for (Slot slot : doubtful) {
-                Call<?> fence = Call.of(client, client.writer().leaseRevoke(0), true, ReplyReader::leaseRevoke);
-                fence.request().mark(Trait.FENCE);
-                fence.request().mark(Trait.UNREPORTED);
-                number(fence.request(), slot.session, slot.index);
-                fences.add(fence);
+                Call<?> noOp = Call.of(client, client.writer().leaseRevoke(0), true, ReplyReader::leaseRevoke);
+                noOp.request().mark(Trait.NO_OP);
+                noOp.request().mark(Trait.UNREPORTED);
+                number(noOp.request(), slot.session, slot.index);
+                noOps.add(noOp);
             }
             doubtful.clear();
-            fenceCount += fences.size();
+            noOpCount += noOps.size();
         }
-        for (Call<?> fence : fences) {
-            var unused = client.startInternal(fence).whenComplete((revoked, failure) -> onFenceEnded(failure));
+        for (Call<?> noOp : noOps) {
+            var unused = client.startInternal(noOp).whenComplete((revoked, failure) -> onNoOpEnded(failure));
         }
     }
 
-    private void onFenceEnded(@Nullable Throwable failure) {
+    private void onNoOpEnded(@Nullable Throwable failure) {
         boolean mustRepeat;
         synchronized (this) {
-            fenceCount--;
-            mustRepeat = fenceCount == 0 && !doubtful.isEmpty();
+            noOpCount--;
+            mustRepeat = noOpCount == 0 && !doubtful.isEmpty();
         }
         if (failure instanceof SteleException e && isRefusal(e)) {
             failWaiting(e);
         } else if (mustRepeat) {
-            client.schedule(this::fence, REOPEN_NS);
+            client.schedule(this::sendNoOps, REOPEN_NS);
         } else {
             resume(false);
         }
     }
 
-    /** Whether a session or a fence was refused for a reason that the waiting writes would meet too. */
+    /** Whether a session or a no-op was refused for a reason that the waiting writes would meet too. */
     private static boolean isRefusal(SteleException e) {
         return switch (e.code()) {
             case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT, FAILED_PRECONDITION, DATA_LOSS -> true;

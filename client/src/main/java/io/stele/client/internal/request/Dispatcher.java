@@ -45,7 +45,7 @@ public final class Dispatcher {
     public final CallingThreads callers;
     public final AtomicLong retryCount = new AtomicLong();
 
-    /** Requests that are neither queued nor on a connection: they wait for a session slot, a login or a retry. */
+    /** Requests that are neither queued nor on a connection: they wait for a deduplication slot, a login or a retry. */
     private final Set<Request> waiting = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean isWatching = new AtomicBoolean();
@@ -246,7 +246,7 @@ public final class Dispatcher {
         }
         if (code == ErrorCode.ABORTED && request.numbering.isNumbered()) {
             dedupSessions.lost(request);
-            boolean again = isNew && outcome == Outcome.NOT_APPLIED && !request.is(Trait.FENCE);
+            boolean again = isNew && outcome == Outcome.NOT_APPLIED && !request.is(Trait.NO_OP);
             if (again) {
                 waiting.add(request);
                 if (dedupSessions.assign(request)) {
@@ -273,7 +273,7 @@ public final class Dispatcher {
         return true;
     }
 
-    /** The write keeps its session and sequence, so an earlier attempt that did succeed is not applied twice. */
+    /** The write keeps its deduplication number, so an earlier attempt that did succeed is not applied twice. */
     private void retryWithNewToken(Request request) {
         waiting.add(request);
         CompletableFuture<Void> refreshed = new CompletableFuture<>();
@@ -295,7 +295,7 @@ public final class Dispatcher {
     }
 
     /**
-     * The request will not be sent again, so a waiting write can take its session slot.
+     * The request will not be sent again, so a waiting write can take its deduplication slot.
      *
      * @param isInDoubt whether a write in that slot may still be applied
      */

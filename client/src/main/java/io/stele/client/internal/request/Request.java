@@ -68,7 +68,7 @@ public final class Request implements ReplyHandler {
         /** Its thread has too many results waiting for their callbacks, and is blocked until they have caught up. */
         BEHIND,
         /** It only keeps an earlier write in its deduplication slot from being applied. */
-        FENCE,
+        NO_OP,
         /** The application gets each chunk as it arrives, and the client keeps none. */
         STREAMED
     }
@@ -313,7 +313,7 @@ public final class Request implements ReplyHandler {
         failAfterRun(Values.failure(code, reason, body.hasComparison() ? Outcome.UNKNOWN : Outcome.APPLIED, text));
     }
 
-    /** No copy of the write can be applied any more, so it is neither retried nor fenced. */
+    /** No copy of the write can be applied any more, so it needs neither a retry nor a no-op in its slot. */
     public void failAfterRun(SteleException cause) {
         restart();
         fail(use(), cause, false);
@@ -333,7 +333,7 @@ public final class Request implements ReplyHandler {
         if (attempts.isUncertain() && known == Outcome.NOT_APPLIED && !isConclusive(code, text)) {
             known = Outcome.UNKNOWN; // refusing this attempt says nothing about the earlier one
         }
-        boolean isInDoubt = is(Trait.FENCE) ? code != ErrorCode.NOT_FOUND : known == Outcome.UNKNOWN;
+        boolean isInDoubt = is(Trait.NO_OP) ? code != ErrorCode.NOT_FOUND : known == Outcome.UNKNOWN;
         fail(expectedUse, Values.failure(code, reason, known, text), isInDoubt);
     }
 

@@ -50,7 +50,7 @@ public final class Timeline {
 
     /** Whether requests currently go to this server's timeline. A watch on another would not match their results. */
     public synchronized boolean isCurrent(ServerIdentity server) {
-        return known != null && mayShareOrigin(known, server);
+        return known != null && mayShareTimeline(known, server);
     }
 
     /** Whether the server is of the timeline that the client has left, as a member is that a recovery has given up. */
@@ -61,10 +61,10 @@ public final class Timeline {
                 && server.timeline().originId() == superseded.timeline().originId();
     }
 
-    private static boolean mayShareOrigin(ServerIdentity one, ServerIdentity other) {
-        long originId = one.timeline().originId();
+    private static boolean mayShareTimeline(ServerIdentity one, ServerIdentity other) {
+        long oneId = one.timeline().originId();
         long otherId = other.timeline().originId();
-        return one.clusterId() == other.clusterId() && (originId == otherId || originId == 0 || otherId == 0);
+        return one.clusterId() == other.clusterId() && (oneId == otherId || oneId == 0 || otherId == 0);
     }
 
     /** A superseded timeline has shown that it has a quorum, so the operator has gone back to it. */
@@ -100,7 +100,7 @@ public final class Timeline {
         report(adopt(server));
     }
 
-    /** Likewise for a server that the requests do not use, and that therefore cannot lead them to another origin. */
+    /** Likewise for a server that the requests do not use, and that therefore cannot lead them to another timeline. */
     public void onOtherServer(ServerIdentity server) {
         String evidence;
         synchronized (this) {
@@ -119,14 +119,14 @@ public final class Timeline {
         if (server.timeline().isPending()) {
             return null;
         }
-        boolean sharesOrigin = isCurrent(server);
-        String evidence = sharesOrigin ? evidenceOfJump(server.timeline()) : evidenceOfOtherOrigin(server);
+        boolean sharesTimeline = isCurrent(server);
+        String evidence = sharesTimeline ? evidenceOfJump(server.timeline()) : evidenceOfOtherTimeline(server);
         if (evidence != null) {
-            superseded = sharesOrigin ? superseded : known;
+            superseded = sharesTimeline ? superseded : known;
             highestRevision = 0;
             restoreCount++;
         }
-        if (evidence != null || !sharesOrigin || known.timeline().originId() == 0) {
+        if (evidence != null || !sharesTimeline || known.timeline().originId() == 0) {
             known = server;
         }
         return evidence;
@@ -139,7 +139,7 @@ public final class Timeline {
                 : null;
     }
 
-    private @Nullable String evidenceOfOtherOrigin(ServerIdentity server) {
+    private @Nullable String evidenceOfOtherTimeline(ServerIdentity server) {
         TimelineMark next = server.timeline();
         if (server.clusterId() == Objects.requireNonNull(known).clusterId()) {
             return "its timeline changed from "

@@ -92,7 +92,7 @@ final class App {
                 || (isTimeout && process.wasDisturbed(events.now() - timeoutNs / 2, events.now() - timeoutNs));
     }
 
-    /** Whether this is the unknown outcome that the manual allows a write without a fence after a broken connection. */
+    /** Whether this is the unknown outcome that the manual allows a write without a guard after a broken connection. */
     boolean isLostReply(Throwable failure) {
         return cause(failure) instanceof UnknownOutcomeException
                 && !process.isExactlyOnce
@@ -101,7 +101,7 @@ final class App {
     }
 
     /** For a call that may fail in that way. Its step then ends as if it had been cancelled. */
-    <T> CompletableFuture<T> unfenced(CompletableFuture<T> call) {
+    <T> CompletableFuture<T> unguarded(CompletableFuture<T> call) {
         return call.exceptionallyCompose(failure ->
                 CompletableFuture.failedFuture(isLostReply(failure) ? new CancellationException() : failure));
     }

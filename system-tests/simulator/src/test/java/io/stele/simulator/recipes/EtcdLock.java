@@ -28,7 +28,7 @@ record EtcdLock(App app, Holders holders) {
 
     private CompletableFuture<Void> lock(LeaseSession session) {
         Bytes key = Bytes.of(NAME + "/" + Long.toHexString(session.leaseId()));
-        return app.unfenced(app.client
+        return app.unguarded(app.client
                         .kv()
                         .txn()
                         .when(Compare.createRevision(key, CompareResult.EQUAL, 0))

@@ -214,7 +214,7 @@ final class PlantedRecipeFaultsTest {
                         "a recovery goes unnoticed",
                         12,
                         "internal/request/Timeline.java",
-                        "(originId == otherId || originId == 0 || otherId == 0)",
+                        "(oneId == otherId || oneId == 0 || otherId == 0)",
                         "true"),
                 new Fault("a restore goes unnoticed", 0, "internal/request/Timeline.java", "onRestore.run();", ""));
     }
@@ -255,15 +255,15 @@ final class PlantedRecipeFaultsTest {
                         "UNPROCESSED.matcher(text).lookingAt()",
                         "text.isEmpty()"),
                 new Fault(
-                        "a fenced write is not repeated",
+                        "a guarded write is not repeated",
                         0,
-                        "recipes/FencedWrite.java",
-                        ".exceptionallyCompose(fenced::repeat)",
+                        "recipes/GuardedWrite.java",
+                        ".exceptionallyCompose(guarded::repeat)",
                         ""),
                 new Fault(
                         "a repeated transaction takes its own write for a conflict",
                         5,
-                        "recipes/FencedWrite.java",
+                        "recipes/GuardedWrite.java",
                         "copy.isRepeated && !result.succeeded()",
                         "result == null"),
                 new Fault(

@@ -116,7 +116,7 @@ final class Queues implements Workload, Store.Observer {
         String item = Long.toString(events.now());
         sources.put(item, queue);
         values.put(item, Bytes.of(item + " ".repeat(events.oneIn(2) ? SimProcess.STORED_REPLY_MAX : 0)));
-        return app.unfenced(queue.put(values.get(item))).thenRun(() -> {
+        return app.unguarded(queue.put(values.get(item))).thenRun(() -> {
             putNs.put(item, events.now());
             events.check(stored.contains(item), "queue", () -> item + " was never stored");
         });
@@ -156,10 +156,10 @@ final class Queues implements Workload, Store.Observer {
         }
         return holders.use(holder).thenCompose(used -> {
             if (events.oneIn(4)) {
-                return job.attempts() < ATTEMPTS_MAX ? job.release() : app.unfenced(job.release());
+                return job.attempts() < ATTEMPTS_MAX ? job.release() : app.unguarded(job.release());
             }
             if (events.oneIn(4)) {
-                return app.unfenced(job.release(Duration.ofSeconds(1)));
+                return app.unguarded(job.release(Duration.ofSeconds(1)));
             }
             acknowledged.add(item);
 
@@ -168,7 +168,7 @@ final class Queues implements Workload, Store.Observer {
                             failure -> { // the reply is lost for good once the lease may have ended
                                 CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(failure);
                                 return App.cause(failure) instanceof SteleException e && e.code() == ErrorCode.ABORTED
-                                        ? app.unfenced(failed)
+                                        ? app.unguarded(failed)
                                         : failed;
                             })
                     .thenAccept(isDone -> events.check(

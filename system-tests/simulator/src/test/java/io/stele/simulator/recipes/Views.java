@@ -43,16 +43,16 @@ final class Views implements Workload, Store.Observer {
         Bytes key = Bytes.of("s" + events.random.nextInt(SERVICE_COUNT) + "/" + events.random.nextInt(3));
         return switch (events.random.nextInt(8)) {
             case 0 -> CompletableFuture.allOf(cache(app, "s0/"), cache(app, "s1/"), discover(app, "s2"));
-            case 1 -> app.unfenced(app.client.kv().delete(key));
+            case 1 -> app.unguarded(app.client.kv().delete(key));
             case 2, 3 -> add(app);
-            default -> app.unfenced(app.client.kv().put(key, key.plus("@" + events.now())));
+            default -> app.unguarded(app.client.kv().put(key, key.plus("@" + events.now())));
         };
     }
 
     /** One timeout covers all of its requests, so conflicts can use that up without any fault. */
     private CompletableFuture<?> add(App app) {
         long deadlineNs = events.now() + app.client.requestTimeout().toNanos();
-        return app.unfenced(app.client.kv().counter("to").add(1 << 16))
+        return app.unguarded(app.client.kv().counter("to").add(1 << 16))
                 .handle((sum, failure) -> failure)
                 .thenAccept(failure -> {
                     additionCount += failure == null ? 1 : 0;

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * the server deduplicates writes. Here the caller must make sure that a second copy does no harm, whenever it arrives.
  * A write that is known to be applied is never sent again, even if its reply is lost.
  */
-final class FencedWrite<T> {
+final class GuardedWrite<T> {
     private static final long PAUSE_MIN_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int DOUBLINGS_MAX = 6;
 
@@ -34,7 +34,7 @@ final class FencedWrite<T> {
     private final long restoreCount;
     private int failureCount;
 
-    private FencedWrite(ClientView client, Function<Copy, CompletableFuture<T>> write) {
+    private GuardedWrite(ClientView client, Function<Copy, CompletableFuture<T>> write) {
         this.client = client;
         this.write = write;
         deadlineNs =
@@ -43,8 +43,8 @@ final class FencedWrite<T> {
     }
 
     static <T> CompletableFuture<T> send(ClientView client, Function<Copy, CompletableFuture<T>> write) {
-        FencedWrite<T> fenced = new FencedWrite<>(client, write);
-        return write.apply(new Copy(client.kv(), client.lease(), false)).exceptionallyCompose(fenced::repeat);
+        GuardedWrite<T> guarded = new GuardedWrite<>(client, write);
+        return write.apply(new Copy(client.kv(), client.lease(), false)).exceptionallyCompose(guarded::repeat);
     }
 
     /** For a transaction whose result means the same after an earlier copy. */

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The cache never applies its client's write itself, because it would then show a state that the store has never
  * had.
  */
-final class CacheFollower {
+final class CacheUpdater {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long PROGRESS_MIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long DENIED_RETRY_NS_MAX = TimeUnit.SECONDS.toNanos(30);
@@ -95,17 +95,16 @@ final class CacheFollower {
     private volatile boolean isClosed;
 
     /** The listener and the selector may be null. */
-    CacheFollower(
-            ClientView client, String prefix, @Nullable Consumer<WatchEvent> listener, @Nullable String selector) {
+    CacheUpdater(ClientView client, String prefix, @Nullable Consumer<WatchEvent> listener, @Nullable String selector) {
         this(client, prefix, false, listener, selector);
     }
 
     /** Follows only this key, so that the user needs no permission for the keys that begin with it. */
-    static CacheFollower ofKey(ClientView client, String key, Consumer<WatchEvent> listener) {
-        return new CacheFollower(client, key, true, listener, null);
+    static CacheUpdater ofKey(ClientView client, String key, Consumer<WatchEvent> listener) {
+        return new CacheUpdater(client, key, true, listener, null);
     }
 
-    private CacheFollower(
+    private CacheUpdater(
             ClientView client,
             String prefix,
             boolean isSingleKey,
@@ -540,14 +539,14 @@ final class CacheFollower {
 
         /** A watch that {@link #follow} has discarded must not change the cache. */
         private boolean isCurrent() {
-            synchronized (CacheFollower.this) {
+            synchronized (CacheUpdater.this) {
                 return equals(updates);
             }
         }
 
         @Override
         public void onCreated(long createdAt) {
-            synchronized (CacheFollower.this) {
+            synchronized (CacheUpdater.this) {
                 if (isFailing && isCurrent()) {
                     isFailing = false;
                     deniedPauseNs = 0;
@@ -592,7 +591,7 @@ final class CacheFollower {
 
             staleness.begin();
             switch (end.cause()) {
-                case COMPACTED -> Internals.scheduler(client).execute(CacheFollower.this::reload);
+                case COMPACTED -> Internals.scheduler(client).execute(CacheUpdater.this::reload);
                 case REFUSED -> reloadLater(end.toException());
                 case CANCELED, CLOSED -> close();
             }
