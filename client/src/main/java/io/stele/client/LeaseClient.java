@@ -7,13 +7,12 @@ import io.stele.client.internal.request.Call;
 import io.stele.client.internal.request.CallOptions;
 import io.stele.client.internal.request.ClientCore;
 import io.stele.client.internal.request.Timeline;
+import io.stele.client.internal.request.WithdrawingCall;
 import io.stele.protocol.MessageSequence;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Grants, renews and revokes leases. Keys attached to a lease are deleted when it expires or is revoked. */
 public final class LeaseClient {
@@ -73,14 +72,15 @@ public final class LeaseClient {
 
     /**
      * Grants a lease and keeps it alive. The TTL, in seconds, counts from this call: if the grant takes longer, the
-     * lease is reported lost at once. A {@code get} that times out cancels the call.
+     * lease is reported lost at once. A wait that is given up leaves no renewals: a {@code get} that times out or is
+     * interrupted cancels the call, and so does giving up one of its stages.
      */
     public CompletableFuture<LeaseKeeping> grantAndKeepAlive(long ttl, LeaseListener listener) {
         long sentNs = client.scheduler().nanoTime();
         long restoreCount = client.restoreCount();
         // A cluster that was rolled back hands out its IDs again, and a late revocation would end another's lease.
         byte[] request = client.writer().leaseGrant(client.scheduler().random(1, Long.MAX_VALUE), ttl);
-        Call<LeaseKeeping> call = new Call<>(client, request, true) {
+        Call<LeaseKeeping> call = new WithdrawingCall<>(client, request) {
             /** The renewals begin here, and not in a stage, which would wait for the application's callbacks. */
             @Override
             protected LeaseKeeping decode(ReplyReader reader, MessageSequence reply) {
@@ -95,20 +95,6 @@ public final class LeaseClient {
                     }
                 });
                 return keeping;
-            }
-
-            /** A caller that has stopped waiting would never stop the renewals. */
-            @Override
-            public LeaseKeeping get(long timeout, TimeUnit unit)
-                    throws InterruptedException, ExecutionException, TimeoutException {
-                try {
-                    return super.get(timeout, unit);
-                } catch (TimeoutException e) {
-                    if (cancel(false)) {
-                        throw e;
-                    }
-                    return super.get();
-                }
             }
         };
         return client.start(call, callOptions);

@@ -52,7 +52,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     final ClientCore core;
     final Connections connections;
     final Watches watches;
-    private final LeaseRenewals renewals;
+    final LeaseRenewals renewals;
     private final Shutdown shutdown;
 
     private final KvClient kv;

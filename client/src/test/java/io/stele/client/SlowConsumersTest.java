@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A consumer that falls behind stays within the memory budget, loses nothing, and delays no waiting thread. */
@@ -230,6 +232,29 @@ final class SlowConsumersTest {
         await(() -> server.renewals.get() > 0);
         gate.countDown();
         assertTrue(granted.join().isLive());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,interrupt", "false,timed interrupt", "false,timeout", "true,interrupt", "true,timeout"})
+    void shouldStopRenewingALeaseWhoseGrantWasGivenUp(boolean isStage, String how) throws Exception {
+        connect(1);
+        blockCallbacks();
+        CompletableFuture<LeaseKeeping> granted = client.lease().grantAndKeepAlive(60, why -> {});
+        await(() -> granted.getNumberOfDependents() > 0); // the reply has been decoded
+        assertTrue(client.renewals.anyEndsWithin(Long.MAX_VALUE));
+        CompletableFuture<?> awaited = isStage ? granted.thenApply(LeaseKeeping::leaseId) : granted;
+
+        if (how.equals("timeout")) {
+            assertThrows(TimeoutException.class, () -> awaited.get(0, TimeUnit.SECONDS));
+        } else {
+            Thread.currentThread().interrupt();
+            assertThrows(
+                    InterruptedException.class,
+                    how.equals("interrupt") ? awaited::get : () -> awaited.get(1, TimeUnit.HOURS));
+        }
+
+        assertTrue(granted.isCancelled());
+        assertFalse(client.renewals.anyEndsWithin(Long.MAX_VALUE));
     }
 
     @Test
