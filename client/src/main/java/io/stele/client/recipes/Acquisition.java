@@ -87,12 +87,14 @@ final class Acquisition<R> {
 
     /** A call whose result is empty once it has stopped waiting. */
     static <T> Acquisition<Optional<T>> optional(ClientView client, Predicate<Throwable> mayRetry, Steps<T> steps) {
+        return optionalInto(new WithdrawingFuture<>(), client, mayRetry, steps);
+    }
+
+    /** Like {@link #optional}, and completes the given future. */
+    static <T> Acquisition<Optional<T>> optionalInto(
+            WithdrawingFuture<Optional<T>> result, ClientView client, Predicate<Throwable> mayRetry, Steps<T> steps) {
         return new Acquisition<>(
-                client,
-                mayRetry,
-                attempt -> steps.apply(attempt).thenApply(Optional::of),
-                Optional.empty(),
-                new WithdrawingFuture<>());
+                client, mayRetry, attempt -> steps.apply(attempt).thenApply(Optional::of), Optional.empty(), result);
     }
 
     /** Fails the call when the session ends. */

@@ -3,23 +3,33 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
+import io.stele.client.internal.WithdrawingFuture;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A fair, asynchronous lock, compatible with etcd's. Each acquisition excludes all others, also those of its own
  * session and thread, so the lock is not reentrant. {@link DistributedLock} is.
  *
+ * <p>A thread that has got the lock from {@code join} or {@code get} would wait for itself if it then blocked for
+ * {@link #lock} on the same session. Unless that wait has a timeout, the call fails with {@link
+ * RecipeException.Reason#LOCKED}. If another thread is going to unlock, wait for the future's {@code copy()}.
+ *
  * <p>A holder that is paused for longer than its TTL loses the lock before it can notice. Make writes to Stele
  * conditional on {@link Held#isStillHeld}. Pass {@link Held#revision} to other systems, and have them reject a token
  * lower than one they have seen.
  */
 public final class Mutex {
+    private static final String SELF_WAIT =
+            "this thread holds the lock, and would wait for itself; DistributedLock is reentrant";
+
     private final LeaseSession session;
     private final WaitQueue queue;
 
@@ -134,9 +144,8 @@ public final class Mutex {
      * first. Cancelling the future, or a {@code get} that times out or is interrupted, leaves the queue.
      */
     public CompletableFuture<Held> lock() {
-        return Acquisition.of(session.client(), Acquisition.NO_RETRY, this::acquire)
-                .during(session)
-                .start();
+        return startUnlessHolding(
+                session, () -> session.claims.hasReceived(queue.prefix()) ? SELF_WAIT : null, this::acquire);
     }
 
     /**
@@ -144,8 +153,7 @@ public final class Mutex {
      * undoes the attempt.
      */
     public CompletableFuture<Optional<Held>> tryLock() {
-        Acquisition<Optional<Held>> call = Acquisition.optional(session.client(), Acquisition.NO_RETRY, this::acquire)
-                .during(session);
+        Acquisition<Optional<Held>> call = optional(Acquisition.NO_RETRY);
         call.stopWaiting();
         return call.start();
     }
@@ -157,9 +165,32 @@ public final class Mutex {
      */
     public CompletableFuture<Optional<Held>> tryLock(Duration timeout) {
         Objects.requireNonNull(timeout);
-        return Acquisition.optional(session.client(), Failures::isUnavailable, this::acquire)
-                .during(session)
-                .start(timeout);
+        return optional(Failures::isUnavailable).start(timeout);
+    }
+
+    /**
+     * Starts a call, and notes the thread that receives its result.
+     *
+     * @param refusal says why a thread that blocks for the result would wait for itself, or returns null
+     */
+    static CompletableFuture<Held> startUnlessHolding(
+            LeaseSession session, Supplier<@Nullable String> refusal, Acquisition.Steps<Held> steps) {
+        WithdrawingFuture<Held> result = new WithdrawingFuture<>(
+                call -> {
+                    String why = refusal.get();
+                    if (why != null) {
+                        call.completeExceptionally(new RecipeException(RecipeException.Reason.LOCKED, why));
+                    }
+                },
+                held -> session.claims.onReceived(held.claim));
+        return Acquisition.into(result, session.client(), steps).during(session).start();
+    }
+
+    private Acquisition<Optional<Held>> optional(Predicate<Throwable> mayRetry) {
+        WithdrawingFuture<Optional<Held>> result = new WithdrawingFuture<>(
+                call -> {}, got -> got.ifPresent(held -> session.claims.onReceived(held.claim)));
+        return Acquisition.optionalInto(result, session.client(), mayRetry, this::acquire)
+                .during(session);
     }
 
     private CompletableFuture<Held> acquire(Attempt attempt) {

@@ -2,7 +2,6 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.Op;
-import io.stele.client.internal.WithdrawingFuture;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -11,10 +10,18 @@ import java.util.concurrent.CompletableFuture;
  * for the other. Cancel a future to stop waiting.
  *
  * <p>A thread that has got one side from {@code join} or {@code get} would wait for itself if it then blocked for the
- * other without passing it. Unless that wait has a timeout, the call fails with {@link RecipeException.Reason#LOCKED}.
- * If another thread is going to unlock the first side, wait for the future's {@code copy()}.
+ * other without passing it, or for the write lock again. Unless that wait has a timeout, the call fails with {@link
+ * RecipeException.Reason#LOCKED}. If another thread is going to unlock the first side, wait for the future's {@code
+ * copy()}.
  */
 public final class ReadWriteLock {
+    private static final String DOWNGRADE =
+            "this thread holds the write lock, and would wait for itself; to downgrade, call readLock(write)";
+    private static final String UPGRADE =
+            "this thread holds a read lock, and would wait for itself; to upgrade, call writeLock(read)";
+    private static final String NOT_REENTRANT =
+            "this thread holds the write lock, and would wait for itself; the lock is not reentrant";
+
     private final LeaseSession session;
     private final Bytes readPrefix;
     private final WaitQueue writers;
@@ -30,9 +37,9 @@ public final class ReadWriteLock {
 
     /** Completes when the caller may read. */
     public CompletableFuture<Mutex.Held> readLock() {
-        return startUnlessHolding(
-                writers.prefix(),
-                "this thread holds the write lock, and would wait for itself; to downgrade, call readLock(write)",
+        return Mutex.startUnlessHolding(
+                session,
+                () -> holds(writers.prefix()) ? DOWNGRADE : null,
                 attempt -> writers.acquire(attempt, claim(attempt, readPrefix)).thenApply(Mutex.Held::of));
     }
 
@@ -47,9 +54,9 @@ public final class ReadWriteLock {
 
     /** Completes when the caller may write. */
     public CompletableFuture<Mutex.Held> writeLock() {
-        return startUnlessHolding(
-                readPrefix,
-                "this thread holds a read lock, and would wait for itself; to upgrade, call writeLock(read)",
+        return Mutex.startUnlessHolding(
+                session,
+                () -> holds(writers.prefix()) ? NOT_REENTRANT : holds(readPrefix) ? UPGRADE : null,
                 attempt ->
                         all.acquire(attempt, claim(attempt, writers.prefix())).thenApply(Mutex.Held::of));
     }
@@ -71,21 +78,11 @@ public final class ReadWriteLock {
     }
 
     private CompletableFuture<Mutex.Held> start(Acquisition.Steps<Mutex.Held> steps) {
-        return Acquisition.of(session.client(), Acquisition.NO_RETRY, steps)
-                .during(session)
-                .start();
+        return Mutex.startUnlessHolding(session, () -> null, steps);
     }
 
-    private CompletableFuture<Mutex.Held> startUnlessHolding(
-            Bytes otherSide, String refusal, Acquisition.Steps<Mutex.Held> steps) {
-        WithdrawingFuture<Mutex.Held> result = new WithdrawingFuture<>(
-                call -> {
-                    if (session.claims.hasReceived(otherSide)) {
-                        call.completeExceptionally(new RecipeException(RecipeException.Reason.LOCKED, refusal));
-                    }
-                },
-                held -> session.claims.onReceived(held.claim()));
-        return Acquisition.into(result, session.client(), steps).during(session).start();
+    private boolean holds(Bytes side) {
+        return session.claims.hasReceived(side);
     }
 
     private Claim claim(Attempt attempt, Bytes prefix) {

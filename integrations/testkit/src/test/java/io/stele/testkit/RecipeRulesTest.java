@@ -106,6 +106,7 @@ final class RecipeRulesTest {
         ReadWriteLock lock = new ReadWriteLock(session(client), "sides");
         Mutex.Held write = lock.writeLock().join();
         assertEquals(RecipeException.Reason.LOCKED, reasonOf(lock.readLock()));
+        assertEquals(RecipeException.Reason.LOCKED, reasonOf(lock.writeLock()));
         CompletableFuture<Mutex.Held> queued = lock.readLock();
         write.unlock().join();
 
@@ -121,6 +122,33 @@ final class RecipeRulesTest {
         }
         read.unlock().join();
         assertTrue(ofOtherThread.join().isValid());
+    }
+
+    @Test
+    void shouldRefuseToBlockAThreadForItsOwnMutex(SteleClient client) {
+        LeaseSession session = session(client);
+        Mutex mutex = new Mutex(session, "own");
+        Mutex.Held held = mutex.lock().join();
+        assertEquals(RecipeException.Reason.LOCKED, reasonOf(mutex.lock()));
+        assertEquals(RecipeException.Reason.LOCKED, reasonOf(new Mutex(session, "own").lock()));
+        assertTrue(held.isValid());
+
+        var unusedUnlock = held.unlock(); // the next call need not wait for its reply
+        mutex.lock().join().unlock().join();
+
+        Mutex.Held tried = mutex.tryLock(LONG).join().orElseThrow();
+        assertEquals(RecipeException.Reason.LOCKED, reasonOf(mutex.lock()));
+
+        Thread waiter = Thread.currentThread();
+        CompletableFuture<Mutex.Held> next = mutex.lock().copy();
+        new Thread(() -> {
+                    while (!next.isDone() && waiter.getState() != Thread.State.WAITING) {
+                        Thread.onSpinWait();
+                    }
+                    tried.unlock().join();
+                })
+                .start();
+        assertTrue(next.join().isValid());
     }
 
     private static RecipeException.Reason reasonOf(CompletableFuture<?> call) {
