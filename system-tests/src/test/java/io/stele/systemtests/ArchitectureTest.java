@@ -1,5 +1,6 @@
 package io.stele.systemtests;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -22,9 +23,17 @@ final class ArchitectureTest {
             .withImportOption(location -> !location.contains("-tests.jar") && !location.contains("/shaded/"))
             .importPackages("io.stele");
 
+    /**
+     * The client's internal packages use the value types of its API, whose entry points use them, and neither can leave
+     * {@code io.stele.client}. The client's own {@code ArchitectureTest} finds no cycle with the two told apart.
+     */
     @Test
     void shouldHaveNoCycleBetweenPackages() {
-        slices().matching("io.stele.(**)").should().beFreeOfCycles().check(classes);
+        slices().matching("io.stele.(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(resideInAPackage("io.stele.client.internal.*"), resideInAPackage("io.stele.client"))
+                .check(classes);
     }
 
     /** Any release may reword a message. The exceptions read texts of the system or a library, which give no code. */
