@@ -46,6 +46,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -197,8 +198,11 @@ final class PermissionMatrixTest {
     }
 
     private static List<NativeCase> nativeCases() {
-        RequestWriter out = new RequestWriter();
-        WatchRequest watch = (WatchRequest) V3Calls.request("Watch", "create_request{key:'k/a'}");
+        return Stream.concat(fixedCases().stream(), encodedCases().stream()).toList();
+    }
+
+    /** The requests that the gateway cannot encode. */
+    private static List<NativeCase> fixedCases() {
         return List.of(
                 fixed(Role.ANONYMOUS, Status.Code.OK, PingRequestEncoder.TEMPLATE_ID, PingRequestEncoder.BLOCK_LENGTH),
                 fixed(
@@ -220,7 +224,13 @@ final class PermissionMatrixTest {
                         Role.NO_ROLE,
                         Status.Code.ABORTED,
                         CloseSessionRequestEncoder.TEMPLATE_ID,
-                        CloseSessionRequestEncoder.BLOCK_LENGTH),
+                        CloseSessionRequestEncoder.BLOCK_LENGTH));
+    }
+
+    private static List<NativeCase> encodedCases() {
+        RequestWriter out = new RequestWriter();
+        WatchRequest watch = (WatchRequest) V3Calls.request("Watch", "create_request{key:'k/a'}");
+        return List.of(
                 ok(Role.READER, out.range((RangeRequest) V3Calls.request("Range", "key:'k/a'"))),
                 ok(Role.WRITER, out.putHead((PutRequest) V3Calls.request("Put", "key:'k/a'"))),
                 ok(Role.WRITER, out.deleteRange((DeleteRangeRequest) V3Calls.request("DeleteRange", "key:'k/b'"))),
