@@ -303,6 +303,7 @@
             <validValue name="ISSUE" description="Stores tokenHash for the user; the entry's log index identifies the token">1</validValue>
             <validValue name="RENEW" description="Restarts the TTL of the token issued at logIndex">2</validValue>
             <validValue name="EXPIRE" description="Removes tokens last issued or renewed at or before logIndex">3</validValue>
+            <validValue name="REVOKE" description="From feature level 8: removes the token issued at logIndex">4</validValue>
         </enum>
         <enum name="FollowAction" encodingType="uint8" description="What a FollowRequest does">
             <validValue name="REPORT" description="Records that etcd had the revision `number` at timeMs; with 0 it only asks for the reply">0</validValue>
@@ -585,7 +586,7 @@
     </sbe:message>
     <sbe:message name="TokenRequest" id="29" semanticType="INTERNAL" sinceVersion="2" description="Changes the replicated table of simple tokens">
         <field name="correlationId" id="1" type="int64" description="Chosen by the proposing member"/>
-        <field name="logIndex" id="2" type="int64" description="RENEW, EXPIRE: see TokenAction"/>
+        <field name="logIndex" id="2" type="int64" description="RENEW, EXPIRE, REVOKE: see TokenAction"/>
         <field name="authRevision" id="3" type="int64" description="ISSUE: auth revision at which the password was checked"/>
         <field name="action" id="4" type="TokenAction" description="What to do"/>
         <data name="name" id="5" type="varBytes" description="ISSUE: user"/>
@@ -698,6 +699,9 @@
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <data name="name" id="2" type="varText" description="User"/>
         <data name="password" id="3" type="varText" description="Password"/>
+    </sbe:message>
+    <sbe:message name="LogoutRequest" id="64" semanticType="REQUEST" sinceVersion="6" description="From feature level 8: revokes the connection's simple token on all members; AuthReply once that is committed. A JWT cannot be revoked">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
     </sbe:message>
     <sbe:message name="AccessCheckRequest" id="63" semanticType="REQUEST" sinceVersion="2" description="Tests a permission of the caller against the member's state; AuthReply if it is held or authentication is disabled">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>

@@ -221,6 +221,26 @@ final class CallerTest {
     }
 
     @Test
+    void shouldRevokeTheTokenOfASignOut() throws Exception {
+        String token = secured.login("reader");
+        String get = "key:'k/a' serializable:true";
+        assertEquals(
+                405,
+                secured.http(node.metricsPort(), "DELETE", "/ui/session", token).statusCode());
+        assertEquals(401, secured.http(node.port(), "DELETE", "/ui/session", "").statusCode());
+        for (int i = 0; i < 3; i++) { // the later ones have a permit of the I/O thread
+            assertEquals(Status.Code.OK, secured.calls.grpc(token, "Range", get).getCode());
+        }
+        assertEquals(
+                200, secured.http(node.port(), "DELETE", "/ui/session", token).statusCode());
+        assertEquals(
+                Status.Code.UNAUTHENTICATED,
+                secured.calls.grpc(token, "Range", get).getCode());
+        assertEquals(
+                401, secured.http(node.port(), "DELETE", "/ui/session", token).statusCode());
+    }
+
+    @Test
     void shouldServeMetricsAndPageAssetsWithoutCredentials() throws Exception {
         assertTrue(node.metrics().contains("stele_certificate_expiry_timestamp_seconds{use=\"server\""));
         for (String asset : List.of("status.css", "status.js", "charts.js", "format.js", "uplot.js", "uplot.css")) {

@@ -1,6 +1,7 @@
 package io.stele.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.stele.gateway.SecuredNode.Role;
@@ -35,6 +36,10 @@ final class JwtTest {
                     200, secured.http(port, "POST", "/v3/lease/leases", writer).statusCode());
             assertEquals(
                     401, secured.http(port, "POST", "/v3/lease/leases", forged).statusCode());
+
+            var signOut = secured.http(port, "DELETE", "/ui/session", writer);
+            assertEquals(400, signOut.statusCode());
+            assertTrue(signOut.body().contains("a JWT cannot be revoked"), signOut.body());
 
             secured.asRoot("RoleAdd", "name:'another'");
             assertEquals(

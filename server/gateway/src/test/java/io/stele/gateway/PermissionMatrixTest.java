@@ -124,12 +124,23 @@ final class PermissionMatrixTest {
     void shouldEnforcePermissionsOverTheNativeProtocol() throws Exception {
         for (NativeCase one : nativeCases()) {
             check("native", one.type(), one.least, one.allowed, token -> {
-                try (NativeCalls connection = new NativeCalls(secured.node.port(), token)) {
+                String used = one.type().equals("LogoutRequest") ? anotherLike(token) : token;
+                try (NativeCalls connection = new NativeCalls(secured.node.port(), used)) {
                     return connection.call(one.frame.toByteArray());
                 }
             });
         }
         assertEquals(List.of(), mismatches);
+    }
+
+    /** A new token of the same user, so that a logout leaves the shared one valid. */
+    private static String anotherLike(String token) {
+        for (Role role : Role.values()) {
+            if (role != Role.ANONYMOUS && secured.token(role).equals(token)) {
+                return secured.login(role.user());
+            }
+        }
+        return token;
     }
 
     @Test
@@ -264,6 +275,7 @@ final class PermissionMatrixTest {
                 ok(Role.NO_ROLE, out.status()),
                 ok(Role.ANONYMOUS, out.metrics()),
                 ok(Role.ROOT, out.diagnostics()),
+                ok(Role.NO_ROLE, out.logout()),
                 follow(out),
                 ok(Role.ROOT, out.snapshot()),
                 ok(Role.ROOT, out.defragment()),

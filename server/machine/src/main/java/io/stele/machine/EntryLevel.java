@@ -159,7 +159,10 @@ public final class EntryLevel {
             }
             case TOKEN -> {
                 token.wrapAndApplyHeader(buffer, offset, header);
-                requireKnown("token action", token.actionRaw(), TokenAction.EXPIRE.value());
+                requireKnown("token action", token.actionRaw(), TokenAction.REVOKE.value());
+                if (token.action() == TokenAction.REVOKE) {
+                    return FeatureLevel.LOGOUT;
+                }
             }
             case FOLLOW -> {
                 follow.wrapAndApplyHeader(buffer, offset, header);

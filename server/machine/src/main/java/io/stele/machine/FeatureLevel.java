@@ -52,6 +52,9 @@ public final class FeatureLevel {
     /** The member list tells a standby from a plain replica, and a voter can become a standby. */
     public static final int STANDBYS = 8;
 
+    /** The holder of a simple token can revoke it. */
+    public static final int LOGOUT = 8;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

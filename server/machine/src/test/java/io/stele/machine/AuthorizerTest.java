@@ -65,6 +65,7 @@ class AuthorizerTest {
         open.addAll(List.of(RequestType.STATUS, RequestType.MEMBER_LIST, RequestType.LINEAGE));
         assertEquals(open, allowedTypes(Principal.MONITOR));
         open.addAll(List.of(
+                RequestType.LOGOUT,
                 RequestType.OPEN_SESSION,
                 RequestType.CLOSE_SESSION,
                 RequestType.LEASE_GRANT,

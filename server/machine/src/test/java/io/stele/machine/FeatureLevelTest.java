@@ -34,6 +34,7 @@ import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.NoOperationDecoder;
 import io.stele.protocol.codec.PingRequestDecoder;
 import io.stele.protocol.codec.ProbeRequestDecoder;
+import io.stele.protocol.codec.TokenAction;
 import io.stele.protocol.codec.TokenRequestDecoder;
 import io.stele.storage.file.UnsupportedVersionException;
 import java.util.List;
@@ -103,7 +104,7 @@ class FeatureLevelTest {
                 blank(RequestType.STATUS),
                 with(blank(RequestType.AUTH_CHANGE), AuthChangeRequestDecoder.changeEncodingOffset(), 12),
                 with(blank(RequestType.ALARM), AlarmRequestDecoder.alarmEncodingOffset(), 3),
-                with(blank(RequestType.TOKEN), TokenRequestDecoder.actionEncodingOffset(), 4))) {
+                with(blank(RequestType.TOKEN), TokenRequestDecoder.actionEncodingOffset(), 5))) {
             UnsupportedVersionException e =
                     assertThrows(UnsupportedVersionException.class, () -> fixture.applyAs(null, entry));
             assertEquals(
@@ -139,6 +140,13 @@ class FeatureLevelTest {
         }
         assertTrue(applied > 1000, applied + " entries");
         fixture.check();
+    }
+
+    @Test
+    void shouldRequireLevelEightToRevokeAToken() {
+        DirectBuffer revoke =
+                with(blank(RequestType.TOKEN), TokenRequestDecoder.actionEncodingOffset(), TokenAction.REVOKE.value());
+        assertEquals(8, new EntryLevel().require(StateMachine.COMMAND, revoke, 0, revoke.capacity(), 8));
     }
 
     @Test

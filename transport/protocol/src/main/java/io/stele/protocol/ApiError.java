@@ -93,6 +93,7 @@ public enum ApiError {
     NO_PASSWORD_USER(
             ErrorCode.UNKNOWN, Prefix.ETCD_AUTH, "authentication failed, password was given for no password user"),
     JWT_VERIFY_ONLY(ErrorCode.UNKNOWN, Prefix.ETCD_AUTH, "token signing attempted with verify-only key"),
+    JWT_NOT_REVOCABLE(ErrorCode.FAILED_PRECONDITION, Prefix.STELE, "a JWT cannot be revoked"),
 
     LOGIN_THROTTLED(
             ErrorCode.RESOURCE_EXHAUSTED, Prefix.STELE, "too many failed logins from this address; retry later"),

@@ -38,6 +38,8 @@ final class PageRoutes {
                 || path.startsWith("/readyz/");
         if (!isCheck && !List.of("/version", "/health", "/metrics").contains(path) && !StatusPage.serves(path)) {
             notFound(call);
+        } else if (!isMetricsListener && StatusPage.isSignOut(call)) {
+            new StatusPage(calls.get(), context, call, false).signOut();
         } else if (!call.request().method().equals(HttpMethod.GET)) {
             HttpReplies.notAllowed(call.channel(), call.keepAlive());
             call.onDone().run();

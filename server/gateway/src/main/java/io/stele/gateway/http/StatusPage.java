@@ -6,7 +6,9 @@ import io.grpc.Status;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.stele.gateway.call.Callers;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.frontend.FrontEndContext;
@@ -36,6 +38,20 @@ final class StatusPage {
 
     static boolean serves(String path) {
         return path.equals(DATA) || path.equals(SESSION) || PageFiles.has(path);
+    }
+
+    static boolean isSignOut(HttpCall call) {
+        return call.uri().path().equals(SESSION) && call.request().method().equals(HttpMethod.DELETE);
+    }
+
+    /** Revokes the request's token, for which etcd's API has no call. */
+    void signOut() {
+        String token = call.request().headers().get(HttpHeaderNames.AUTHORIZATION);
+        node.call(
+                Callers.withoutCertificate(call.channel(), token),
+                node.writer().logout(),
+                reply -> reply(HttpResponseStatus.OK, HttpReplies.JSON, "{}"),
+                this::fail);
     }
 
     void answer() {

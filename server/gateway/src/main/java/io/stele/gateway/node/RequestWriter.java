@@ -21,6 +21,7 @@ import io.stele.protocol.codec.AuthQuestion;
 import io.stele.protocol.codec.AuthReadRequestEncoder;
 import io.stele.protocol.codec.CompareResult;
 import io.stele.protocol.codec.CompareTarget;
+import io.stele.protocol.codec.LogoutRequestEncoder;
 import io.stele.protocol.codec.MemberOperation;
 import io.stele.protocol.codec.SortOrder;
 import io.stele.protocol.codec.SortTarget;
@@ -105,6 +106,12 @@ public final class RequestWriter extends RequestEncoder<RequestWriter> {
         AccessCheckRequestEncoder encoder = new AccessCheckRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0).access(access).putKey(new byte[0], 0, 0).putRangeEnd(new byte[0], 0, 0);
         return end(encoder.limit());
+    }
+
+    /** Revokes the caller's token. */
+    public RequestWriter logout() {
+        LogoutRequestEncoder encoder = new LogoutRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return end(encoder.correlationId(0).limit());
     }
 
     /** A change of users and roles. */

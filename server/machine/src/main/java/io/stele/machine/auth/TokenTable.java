@@ -90,6 +90,12 @@ public final class TokenTable implements TokensView {
                 expire(request.logIndex(), evicts() ? Long.MAX_VALUE : EXPIRED_PER_ENTRY_MAX);
                 yield null;
             }
+            case REVOKE -> {
+                if (find(request.logIndex()) != null) {
+                    remove(request.logIndex());
+                }
+                yield null;
+            }
             case NULL_VAL, SBE_UNKNOWN -> ApiError.UNIMPLEMENTED;
         };
         if (reply != null && error != null) {

@@ -31,6 +31,7 @@ import io.stele.protocol.codec.LeaseLeasesRequestDecoder;
 import io.stele.protocol.codec.LeaseRevokeRequestDecoder;
 import io.stele.protocol.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.protocol.codec.LineageRequestDecoder;
+import io.stele.protocol.codec.LogoutRequestDecoder;
 import io.stele.protocol.codec.MemberChangeRequestDecoder;
 import io.stele.protocol.codec.MemberListRequestDecoder;
 import io.stele.protocol.codec.MetricsRequestDecoder;
@@ -242,6 +243,11 @@ public enum RequestType {
             1,
             new Checks(Availability.REPAIR, Validator.LOGIN, Permission.PUBLIC, AuditRule.LOGIN),
             new Execution(RouteRule.READ_INDEX, WaitQueue.LOGINS, Effect.NONE, QuotaCost.NONE)),
+    LOGOUT(
+            LogoutRequestDecoder.TEMPLATE_ID,
+            8,
+            new Checks(Availability.REPAIR, Validator.NONE, Permission.USER, AuditRule.DENIALS),
+            new Execution(RouteRule.READ_INDEX, WaitQueue.READS, Effect.NONE, QuotaCost.NONE)),
     ACCESS_CHECK(
             AccessCheckRequestDecoder.TEMPLATE_ID,
             1,

@@ -1,6 +1,8 @@
 package io.stele.node.auth;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.machine.MachineView;
+import io.stele.machine.auth.AuthTable;
 import io.stele.machine.auth.Principal;
 import io.stele.machine.request.Permission;
 import io.stele.machine.request.Route;
@@ -31,7 +33,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * The pipeline's authentication and authorization step, and the handler of logins.
+ * The pipeline's authentication and authorization step, and the handler of logins and logouts.
  *
  * <p>The member that a client talks to establishes the principal. A request that its own state allows passes at once,
  * and is authorized again where it takes effect. A denied request is checked once more after a read index, so that a
@@ -144,6 +146,20 @@ public final class AccessControl implements AutoCloseable {
                 responder
                         .beginReply()
                         .authenticate(request.correlationId(), state.machine().revision(), token);
+                responder.complete(request);
+            }
+        });
+    }
+
+    public void logout(Envelope request, long nowNs) {
+        request.keepHead().enter(Stage.QUEUE, nowNs);
+        authenticator.logout(request.caller(), nowNs, error -> {
+            if (passOrFail(request, error)) {
+                MachineView machine = state.machine();
+                AuthTable auth = machine.auth();
+                responder
+                        .beginReply()
+                        .auth(request.correlationId(), machine.revision(), auth.revision(), auth.isEnabled(), 0);
                 responder.complete(request);
             }
         });

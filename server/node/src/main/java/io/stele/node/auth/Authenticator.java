@@ -10,6 +10,7 @@ import io.stele.protocol.ApiError;
 import io.stele.settings.AuthConfig;
 import io.stele.transport.server.port.Caller;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -109,6 +110,11 @@ public final class Authenticator {
                 onResult.accept(null, error == null ? ApiError.AUTH_FAILED : error);
             }
         });
+    }
+
+    /** Revokes the caller's token. Call it after a read index, so that this member knows the token. */
+    public void logout(Caller caller, long nowNs, Consumer<ApiError> onResult) {
+        tokens.revoke(caller.token(), nowNs, onResult);
     }
 
     public int doWork(long nowNs) {

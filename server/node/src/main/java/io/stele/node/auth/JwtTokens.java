@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
@@ -76,6 +77,12 @@ final class JwtTokens implements TokenProvider {
         String credential = credential(user);
         workers.runSignatureWork(
                 () -> key.sign(user, authRevision, credential, expiresSeconds), token -> onResult.accept(token, null));
+    }
+
+    /** The members keep no record of a JWT, so there is nothing to remove. */
+    @Override
+    public void revoke(String token, long nowNs, Consumer<ApiError> onResult) {
+        onResult.accept(ApiError.JWT_NOT_REVOCABLE);
     }
 
     @Override

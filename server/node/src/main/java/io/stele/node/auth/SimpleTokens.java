@@ -7,6 +7,7 @@ import io.stele.machine.auth.Principal;
 import io.stele.machine.auth.TokensView;
 import io.stele.machine.record.AuthRecord;
 import io.stele.node.log.IndexAges;
+import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.TokenAction;
 import io.stele.protocol.codec.TokenRequestEncoder;
@@ -14,6 +15,7 @@ import java.security.MessageDigest;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -73,6 +75,22 @@ final class SimpleTokens implements TokenProvider {
                 user.getBytes(UTF_8),
                 Sha256.of(secret),
                 (logIndex, error) -> onResult.accept(error == null ? secret + "." + logIndex : null, error));
+    }
+
+    @Override
+    public void revoke(String token, long nowNs, Consumer<ApiError> onResult) {
+        Known entry = find(token, nowNs);
+        if (entry == null) {
+            onResult.accept(null);
+        } else {
+            propose(
+                    TokenAction.REVOKE,
+                    entry.issuedIndex,
+                    0,
+                    NO_BYTES,
+                    NO_BYTES,
+                    (index, error) -> onResult.accept(error));
+        }
     }
 
     @Override

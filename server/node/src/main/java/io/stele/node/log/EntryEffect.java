@@ -8,7 +8,6 @@ import io.stele.machine.request.RequestType;
 import io.stele.protocol.codec.FollowAction;
 import io.stele.protocol.codec.FollowRequestDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;
-import io.stele.protocol.codec.TokenAction;
 import io.stele.protocol.codec.TokenRequestDecoder;
 import io.stele.storage.wal.EntryView;
 
@@ -16,7 +15,7 @@ import io.stele.storage.wal.EntryView;
 enum EntryEffect {
     /** The voters, the learners or their peer URLs. */
     MEMBERSHIP,
-    /** Users, roles, or whether authentication is enabled. */
+    /** Users, roles, whether authentication is enabled, or a revoked token. */
     ACCESS,
     /** Deletes tokens that the members already refuse for their age. */
     TOKEN_EXPIRY,
@@ -37,7 +36,11 @@ enum EntryEffect {
             case TOKEN -> {
                 TokenRequestDecoder token = new TokenRequestDecoder()
                         .wrapAndApplyHeader(entry.buffer(), entry.offset(), new MessageHeaderDecoder());
-                yield token.action() == TokenAction.EXPIRE ? TOKEN_EXPIRY : NONE;
+                yield switch (token.action()) {
+                    case REVOKE -> ACCESS;
+                    case EXPIRE -> TOKEN_EXPIRY;
+                    case ISSUE, RENEW, NULL_VAL, SBE_UNKNOWN -> NONE;
+                };
             }
             case FOLLOW -> {
                 FollowRequestDecoder follow = new FollowRequestDecoder()

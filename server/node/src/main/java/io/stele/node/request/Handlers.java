@@ -86,6 +86,7 @@ final class Handlers {
             }
             case STATUS -> reports.status(request);
             case AUTHENTICATE -> shared.access.login(request, nowNs);
+            case LOGOUT -> shared.access.logout(request, nowNs);
             case DIAGNOSTICS -> reports.diagnostics(request, shared.usage.accounts(), nowNs);
             case LINEAGE -> shared.lineage.answer(request, nowNs);
             case METRICS -> reports.metrics(request);

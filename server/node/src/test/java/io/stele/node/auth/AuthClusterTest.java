@@ -89,6 +89,39 @@ class AuthClusterTest {
     }
 
     @Test
+    void shouldRevokeOnlyTheCallersTokenOnEveryMemberAndAlsoAfterACrash() {
+        Caller user = loginAt(leader);
+        Caller other = loginAt(leader);
+        Caller forged = user.withToken("x".repeat(43) + other.token().substring(43));
+        cluster.members.forEach(member -> assertNull(ask(member, user, GET)));
+        assertEquals(ApiError.INVALID_AUTH_TOKEN, ask(follower, forged, blank(RequestType.LOGOUT)));
+        assertNull(ask(follower, user, blank(RequestType.LOGOUT)));
+        long revokedIndex = leader.machine().appliedIndex();
+        for (Member member : cluster.members) {
+            cluster.until("the revocation is applied", () -> member.machine().appliedIndex() >= revokedIndex);
+            assertEquals(ApiError.INVALID_AUTH_TOKEN, ask(member, user, GET));
+            assertNull(ask(member, other, GET));
+        }
+
+        cluster.members.forEach(Member::kill);
+        follower.start();
+        assertEquals(ApiError.NO_LEADER, ask(follower, user, blank(RequestType.STATUS)), "before the replay");
+        assertEquals(ApiError.INVALID_AUTH_TOKEN, ask(follower, user, blank(RequestType.STATUS)));
+    }
+
+    @Test
+    void shouldRefuseALogoutWhileAMemberCannotApplyIt() {
+        cluster.close();
+        cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.featureLevelMax = FeatureLevel.LOGOUT - 1);
+        leader = cluster.leader();
+        follower = cluster.follower();
+        enableAuth();
+        Caller user = loginAt(follower);
+        assertEquals(ApiError.FEATURE_LEVEL_TOO_LOW, ask(follower, user, blank(RequestType.LOGOUT)));
+        assertNull(ask(follower, user, PUT));
+    }
+
+    @Test
     void shouldAcceptANewTokenAndANewGrantOnALaggingMemberInOrder() {
         follower.stop();
         admin(grant("r", PermissionType.WRITE, "new", ""));
