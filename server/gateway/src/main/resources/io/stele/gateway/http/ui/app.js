@@ -1,13 +1,13 @@
 // Shows the view that the URL names, or the sign-in form.
 
 import {printable} from './bytes.js';
-import {byId, fill} from './dom.js';
+import {byId, describe, explain, fill} from './dom.js';
 import {onKey} from './keyboard.js';
 import {KeysView} from './keys.js';
 import {LeasesView} from './leases.js';
 import {RETRY_MS} from './live.js';
 import {currentRoute} from './route.js';
-import {connect, connection, events, passwordUser, signIn, signOut, user} from './session.js';
+import {connect, connection, events, forget, passwordUser, signIn, signOut, user} from './session.js';
 import {StatusView, showHealth} from './status.js';
 
 const VIEWS = {
@@ -69,7 +69,7 @@ function navigate() {
 function showLogin(message) {
   stop();
   if (passwordUser()) byId('user').value = passwordUser();
-  signOut();
+  forget();
   for (const id of ['tree', 'detail', 'lease-list']) fill(id);
   byId('dashboard').hidden = true;
   showOnly(connection.acceptsPassword ? 'login' : null);
@@ -85,11 +85,27 @@ async function onLogin(event) {
   event.preventDefault();
   const password = byId('password').value;
   byId('password').value = '';
+  // A second login would replace the token of the first, which nobody could then revoke.
+  byId('login').inert = true;
   try {
-    await signIn(byId('user').value, password);
+    await signIn(byId('user').value, password).finally(() => byId('login').inert = false);
     navigate();
   } catch (error) {
-    showLogin(error.message);
+    showLogin(explain(error));
+  }
+}
+
+async function onSignOut() {
+  stop();
+  showOnly(null);
+  byId('sign-out').hidden = true;
+  showHealth('warn', 'Signing out', []);
+  try {
+    await signOut();
+    location.reload();
+  } catch (error) {
+    showLogin(`This tab has forgotten your token, but could not revoke it (${describe(error)}). `
+      + "The token may stay valid until it expires, or until the user's password changes.");
   }
 }
 
@@ -97,17 +113,14 @@ async function start() {
   try {
     await connect();
   } catch (error) {
-    showHealth('bad', 'Unavailable', [`Cannot reach this member (${error.message}); retrying.`]);
+    showHealth('bad', 'Unavailable', [`Cannot reach this member (${describe(error)}); retrying.`]);
     setTimeout(start, RETRY_MS);
     return;
   }
   byId('views').hidden = !connection.acceptsPassword;
   byId('login').addEventListener('submit', onLogin);
   byId('sign-in').addEventListener('click', () => showLogin());
-  byId('sign-out').addEventListener('click', () => {
-    signOut();
-    location.reload();
-  });
+  byId('sign-out').addEventListener('click', onSignOut);
   events.addEventListener('login', event => view && showLogin(event.detail));
   addEventListener('hashchange', navigate);
   addEventListener('keydown', onKey);

@@ -1,108 +1,104 @@
-// Finds deleted keys. Only a watch does, by scanning the history of all keys, so it begins a limited number of
-// revisions back.
+// Finds deletions. Only a watch does, by scanning the history of all keys from a revision on. So a search begins with
+// the newest revisions, and goes further back only while it has found too little.
 
-import {compare, printable} from './bytes.js';
-import {code, element, failure, note, pager, table} from './dom.js';
-import {count} from './format.js';
+import {compare} from './bytes.js';
+import {describe, element, failure, note, pager} from './dom.js';
 import {RETRY_MS, sleep} from './live.js';
 import {integer, link} from './route.js';
 
-const DEPTH_DEFAULT = 10_000n;
-const LISTED_KEYS_MAX = 200;
+const DEPTH_FACTOR = 10n;
 
 const newestFirst = (a, b) => compare(b.modified, a.modified) || compare(a.key, b.key);
 
-/** Searches the route's `depth` of revisions before `revision`, and keeps the newest deletions up to its `until`. */
+/** A watch that is opened again repeats its events. */
+const merge = (known, events) => [...known, ...events].sort(newestFirst)
+  .filter((event, i, all) => i === 0 || newestFirst(all[i - 1], event) !== 0);
+
+/**
+ * Counts all deletions since a revision, and keeps those around one place. The route's `until` and `start` are the
+ * revision and the key of that place, and its `since` is the revision at which the search begins.
+ */
 export class DeletionSearch {
-  /** Newest first. */
+  /** From the place on, newest first. */
   found = [];
+  /** Just before the place, newest first. */
+  newer = [];
+  /** Null until a watch has sent its history. */
+  counts = null;
+  /** The oldest revision that is searched. */
+  since;
+  isDone = false;
   #route;
-  #depth;
-  #since;
-  #isDone = false;
+  #revision;
   #isCompacted = false;
   #error = null;
 
-  constructor(store, ranges, route, revision, limit, onChange) {
+  /**
+   * `revision` is the store's. Without a `since`, the search begins `depth` revisions before it. It keeps `limit`
+   * deletions on each side, and goes further back while `wantsMore` says so of those found.
+   */
+  constructor(store, ranges, route, {revision, depth, limit, wantsMore}, onChange) {
     this.#route = route;
-    this.#depth = integer(route, 'depth') || DEPTH_DEFAULT;
-    this.#since = revision > this.#depth ? revision - this.#depth : 1n;
-    this.#run(store, ranges, integer(route, 'until'), limit, onChange);
+    this.#revision = revision;
+    const since = integer(route, 'since');
+    this.since = since && since <= revision ? since : this.#before(depth);
+    const until = integer(route, 'until');
+    const isNewer = event => until > 0n && newestFirst(event, {modified: until, key: route.start ?? ''}) < 0;
+    this.#run(store, onChange, () => {
+      const counts = {total: 0, newer: 0};
+      return store.watch(ranges, {start_revision: this.since, filters: ['NOPUT'], fragment: true}, (events, isLast) => {
+        const newer = events.filter(isNewer);
+        this.newer = merge(this.newer, newer).slice(-limit);
+        this.found = merge(this.found, events.filter(event => !isNewer(event))).slice(0, limit);
+        counts.total += events.length;
+        counts.newer += newer.length;
+        this.#error = null;
+        const goesOn = isLast && this.#hasOlderHistory && wantsMore(this.found);
+        if (isLast) [this.counts, this.isDone] = [counts, !goesOn];
+        if (goesOn) this.since = this.#furtherBack;
+        onChange();
+        return goesOn;
+      });
+    });
   }
 
-  async #run(store, ranges, until, limit, onChange) {
-    const onEvents = (events, isCaughtUp) => {
-      this.#error = null;
-      this.#isDone ||= isCaughtUp;
-      // A watch that is opened again repeats its events.
-      this.found = [...this.found, ...events.filter(event => !until || event.modified <= until)].sort(newestFirst)
-        .filter((event, i, all) => i === 0 || newestFirst(all[i - 1], event) !== 0).slice(0, limit);
-      onChange();
-    };
+  async #run(store, onChange, watch) {
     while (!store.signal.aborted) {
       try {
-        await store.watch(ranges, {start_revision: this.#since, filters: ['NOPUT'], fragment: true}, onEvents);
+        await watch();
       } catch (error) {
-        if (error.compactRevision > this.#since) {
-          [this.#since, this.#isCompacted] = [error.compactRevision, true];
+        if (error.compactRevision > this.since) {
+          [this.since, this.#isCompacted] = [error.compactRevision, true];
+          [this.found, this.newer] = [this.found, this.newer].map(all => all.filter(old => old.modified >= this.since));
         } else {
           this.#error = error;
+          onChange();
           await sleep(RETRY_MS);
         }
       }
     }
   }
 
-  get isDone() {
-    return this.#isDone;
+  #before(depth) {
+    return this.#revision > depth ? this.#revision - depth : 1n;
+  }
+
+  get #hasOlderHistory() {
+    return this.since > 1n && !this.#isCompacted;
+  }
+
+  get #furtherBack() {
+    return this.#before((this.#revision - this.since + 1n) * DEPTH_FACTOR);
   }
 
   /** Says how far the search has come, or what it has covered. */
   renderState() {
-    if (this.#error) return failure(new Error(`Cannot look for deletions (${this.#error.message}).`));
-    if (!this.#isDone) return element('p', {className: 'muted', role: 'status'}, 'Searching for deletions…');
+    if (this.#error) return failure(new Error(`Cannot look for deletions (${describe(this.#error)}).`));
+    if (!this.isDone) return element('p', {className: 'muted', role: 'status'}, 'Searching for deletions…');
     if (this.#isCompacted) return note('Older history has been compacted.');
-    return this.#since > 1n && [
-      note(`Deletions are listed for the last ${count(this.#depth)} revisions.`),
-      pager(link({...this.#route, depth: this.#depth * 10n}, 'Search further back')),
-    ];
-  }
-}
-
-/** The keys that were deleted under a prefix. Each opens at its last version. */
-export class DeletedKeys {
-  #store;
-  #route;
-  #onChange;
-  #search = null;
-
-  constructor(store, route, onChange) {
-    this.#store = store;
-    this.#route = route;
-    this.#onChange = onChange;
-  }
-
-  async render() {
-    const {prefix = ''} = this.#route;
-    const title = element('h2', {}, 'Deleted keys', prefix && code(printable(prefix, 1000)));
-    const ranges = await this.#store.readable(prefix);
-    if (ranges.length === 0) return [title, note('Your roles may read no keys here.')];
-    const {revision} = await this.#store.get(ranges[0][0] || '\0', 0n);
-    this.#search ??=
-      new DeletionSearch(this.#store, ranges, this.#route, revision, LISTED_KEYS_MAX + 1, this.#onChange);
-    const {found, isDone} = this.#search;
-    const rows = found.slice(0, LISTED_KEYS_MAX).map(({key, modified}) =>
-      [String(modified), link({view: 'keys', key, rev: modified - 1n}, code(printable(key, 120)))]);
-    return [
-      title,
-      rows.length > 0 && [
-        note('To bring keys back, run ', code('stelectl undelete PREFIX --rev N'),
-          ', where N is the revision before the deletion.'),
-        element('div', {id: 'deleted', className: 'grid rows'}, table(['Deleted at revision', 'Key'], rows)),
-      ],
-      rows.length === 0 && isDone && note('No deleted key was found.'),
-      found.length > rows.length && note(`These are the newest ${rows.length}. A longer prefix finds the others.`),
-      this.#search.renderState(),
+    return this.#hasOlderHistory && [
+      note(`Deletions before revision ${this.since} are not included.`),
+      pager(link({...this.#route, since: this.#furtherBack}, 'Search further back')),
     ];
   }
 }

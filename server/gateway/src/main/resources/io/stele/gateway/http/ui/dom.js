@@ -14,8 +14,18 @@ export const muted = (...text) => element('span', {className: 'muted'}, text);
 export const note = (...text) => element('p', {className: 'muted'}, text);
 export const code = text => element('code', {}, text);
 export const pager = (...links) => element('p', {className: 'pager'}, links);
-export const describe = error => error.name === 'TimeoutError' ? 'the member does not answer' : error.message;
-export const failure = error => element('p', {className: 'bad', role: 'alert'}, describe(error));
+
+/** An error as part of a sentence. */
+export function describe(error) {
+  if (error.needsLeader) return 'this member has no leader';
+  return error.name === 'TimeoutError' ? 'the member does not answer' : error.message;
+}
+
+/** An error that stands alone. */
+export const explain = error => error.needsLeader
+  ? 'This member has no leader. This request needs one, so a majority of the members must run and reach each other.'
+  : describe(error);
+export const failure = error => element('p', {className: 'bad', role: 'alert'}, explain(error));
 
 export function table(headings, rows) {
   const row = (tag, cells) => element('tr', {}, cells.map(cell => element(tag, {}, cell)));

@@ -7,6 +7,8 @@ import {DeletionSearch} from './deletions.js';
 import {integer} from './route.js';
 
 const PAGE_VERSIONS = 15;
+/** About a minute of a very busy cluster. Most keys were never deleted, so a search of all history would be wasted. */
+const SEARCH_DEPTH = 1_000_000n;
 
 export class History {
   #store;
@@ -27,9 +29,15 @@ export class History {
 
   /**
    * Returns {versions} and why they end: `next`, `isCompacted`, or the `search` that has found no earlier deletion.
-   * A version has the last revision `at` which it was current. A deletion has version 0.
+   * A version has the last revision `at` which it was current. A deletion has version 0. `since` is for the links to
+   * other versions, so that they search as far back.
    */
   async page(latest) {
+    const page = await this.#readPage(latest);
+    return {...page, since: this.#search?.since ?? this.#route.since};
+  }
+
+  async #readPage(latest) {
     const known = await this.#uncompactedReads();
     known.set(latest.revision, latest.pair);
     this.#reads = new Map();
@@ -40,7 +48,7 @@ export class History {
         const pair = known.has(at) ? known.get(at) : (await this.#store.get(this.#key, at)).pair;
         this.#reads.set(at, pair);
         if (versions.length === PAGE_VERSIONS) return {versions, next: at};
-        const found = pair ?? this.#deletions(latest.revision).find(deletion => deletion.modified <= at);
+        const found = pair ?? this.#deletions(latest).find(deletion => deletion.modified <= at);
         if (!found) return {versions, search: this.#search};
         versions.push({...found, at});
         at = found.modified - 1n;
@@ -62,9 +70,11 @@ export class History {
     }
   }
 
-  #deletions(revision) {
+  /** For a key that does not exist, the search goes on until it has found a deletion. */
+  #deletions({pair, revision}) {
     const ranges = [[this.#key, `${this.#key}\0`]];
-    this.#search ??= new DeletionSearch(this.#store, ranges, this.#route, revision, PAGE_VERSIONS, this.#onChange);
+    const extent = {revision, depth: SEARCH_DEPTH, limit: PAGE_VERSIONS, wantsMore: found => !pair && !found.length};
+    this.#search ??= new DeletionSearch(this.#store, ranges, this.#route, extent, this.#onChange);
     return this.#search.found;
   }
 }

@@ -5,7 +5,7 @@ import {renderDiff} from './diff.js';
 import {badge, code, element, facts, muted, note, pager} from './dom.js';
 import {bytes} from './format.js';
 import {History} from './history.js';
-import {isLockKey, readQueue, renderQueue, timeLeft} from './locks.js';
+import {isLockKey, readQueue, renderLocks, renderQueue, timeLeft} from './locks.js';
 import {choice, integer, leaseLink, link} from './route.js';
 import {downloadUrl, formatOf, renderValue} from './value.js';
 
@@ -44,11 +44,21 @@ export class KeyDetail {
         'Size': bytes(pair.value.length),
         'Lease': pair.lease ? [leaseLink(pair.lease), ' ', muted(await timeLeft(this.#store, pair.lease))] : 'none',
       }),
-      queue && await renderQueue(this.#store, queue),
+      queue ? await renderQueue(this.#store, queue) : await this.#renderLocks(),
       element('div', {className: 'versioned'},
         element('div', {}, content.cloneNode(true)),
         this.#renderVersions(await this.#history.page(latest), latest, revision || latest.revision)),
     ];
+  }
+
+  /** The locks with this key's name. Without a leader, a user's roles are unknown, but the key is still readable. */
+  async #renderLocks() {
+    try {
+      return await renderLocks(this.#store, [`${this.#route.key}/`]);
+    } catch (error) {
+      if (!error.needsLeader) throw error;
+      return note('Locks are not shown, because this member has no leader.');
+    }
   }
 
   async #read(revision) {
@@ -78,8 +88,8 @@ export class KeyDetail {
     return {pair, content};
   }
 
-  #renderVersions({versions, next, isCompacted, search}, latest, selected) {
-    const route = this.#route;
+  #renderVersions({versions, next, isCompacted, search, since}, latest, selected) {
+    const route = {...this.#route, since};
     const rows = versions.map(({version, modified, at}, i) => {
       // The oldest version outlives the compaction of its own revision.
       const readable = isCompacted && i === versions.length - 1 ? at : modified;

@@ -1,12 +1,12 @@
 // The Keys view: the tree, and beside it the selected key or else the changes under the prefix.
 
 import {directoryOf, parsePrintable, printable} from './bytes.js';
-import {DeletedKeys} from './deletions.js';
+import {DeletedKeys} from './deleted.js';
 import {badge, byId, code, describe, element, failure, fill, note, pager, table} from './dom.js';
 import {clock} from './format.js';
 import {KeyDetail} from './key.js';
 import {follow, keepCurrent} from './live.js';
-import {isLockKey, likeliestContender, readQueue, renderQueue} from './locks.js';
+import {renderLocks} from './locks.js';
 import {link, url} from './route.js';
 import {user} from './session.js';
 import {Store} from './store.js';
@@ -126,13 +126,10 @@ export class KeysView {
 
   async #renderPrefix() {
     const [first] = await this.#store.keys(this.#prefix, this.#prefix, 1);
-    // The first key may belong to a subdirectory, or be no contender.
-    const key = likeliestContender(this.#tree?.rows.map(row => row.path) ?? []) ?? first?.key;
-    const [pair] = key ? (await this.#store.keysWithLeases([key, `${key}\0`], 1)).pairs : [];
-    const queue = pair && isLockKey(pair) && await readQueue(this.#store, pair.key);
     return [
       element('h2', {}, this.#prefix ? code(printable(this.#prefix, 1000)) : 'All keys'),
-      queue && this.#prefix.startsWith(queue.prefix) && await renderQueue(this.#store, queue),
+      // The prefix may be a lock's name, its directory, or the start of a contender's key.
+      this.#prefix && await renderLocks(this.#store, [`${this.#prefix}/`, this.#prefix]),
       element('h3', {}, 'Latest changes'),
       this.#changes.length === 0
         ? note('Changes under this prefix appear here as they happen. Select a key to see its value and versions.')

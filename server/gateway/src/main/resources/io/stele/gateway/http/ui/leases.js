@@ -1,10 +1,10 @@
 // The Leases view: a page of leases with their keys, or one lease.
 
-import {compare, directoryOf, fromText, parsePrintable, printable} from './bytes.js';
-import {byId, code, element, facts, failure, fill, muted, note, pager, table} from './dom.js';
+import {compare, fromText, parsePrintable, printable} from './bytes.js';
+import {byId, code, describe, element, facts, failure, fill, muted, note, pager, table} from './dom.js';
 import {count, ttl} from './format.js';
 import {keepCurrent} from './live.js';
-import {isLockKey, lockPrefix, placeBadge, readQueue, renderQueue} from './locks.js';
+import {isLockKey, lockId, placeBadge, readQueue, renderQueue} from './locks.js';
 import {integer, keyLink, leaseLink, leaseText, link, parseLease, url} from './route.js';
 import {showHealth} from './status.js';
 import {Store} from './store.js';
@@ -43,7 +43,7 @@ export class LeasesView {
       },
       show,
       fail: error => show(failure(error)),
-      onSilence: error => showHealth('bad', '', [`May be stale (${error.message}).`]),
+      onSilence: error => showHealth('bad', '', [`May be stale (${describe(error)}).`]),
       intervalMs: INTERVAL_MS,
     });
   }
@@ -62,8 +62,7 @@ export class LeasesView {
 
   async #renderKey(key, lease) {
     if (!isLockKey({key, lease})) return element('div', {}, keyLink(key));
-    // A lock and a read-write lock can have the same prefix.
-    const lock = `${lockPrefix(key) === directoryOf(key)} ${lockPrefix(key)}`;
+    const lock = lockId(key);
     if (!this.#queues.has(lock)) this.#queues.set(lock, readQueue(this.#store, key));
     const contender = (await this.#queues.get(lock)).contenders.find(other => other.key === key);
     return element('div', {}, keyLink(key), ' ', contender && placeBadge(contender));

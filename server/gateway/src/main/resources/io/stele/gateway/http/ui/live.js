@@ -1,7 +1,9 @@
 // Keeps a view current, at a cost that does not depend on the rate of writes.
 
+import {REQUIRE_LEADER, silenceCause} from './request.js';
+
 export const RETRY_MS = 3000;
-const SILENCE_MS_MAX = 2000;
+const SILENCE_MS_MAX = 1000;
 const PAUSE_MS_MIN = 500;
 const PAUSE_MS_MAX = 5000;
 const WATCH_WINDOW_MS = 3000;
@@ -10,12 +12,22 @@ const WATCH_WINDOW_EVENTS_MAX = 500;
 
 export const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
 
+/** Reports each second why a load takes so long. A member that is only slow gets one more second. */
+async function reportSilence(isLoading, onSilence) {
+  for (let isFirst = true; ; isFirst = false) {
+    await sleep(SILENCE_MS_MAX);
+    const cause = isLoading() && await silenceCause();
+    if (!isLoading()) return;
+    if (cause || !isFirst) onSilence(cause ?? new Error('the answer is late'));
+  }
+}
+
 /**
  * Loads and shows a view: now, after a failure, after `intervalMs` if given, and when the returned function is called.
  * Loads never overlap, and a slow one is followed by a longer pause.
  *
- * A hung member accepts a request and says nothing. `onSilence` gets an error long before the request times out, and a
- * late answer is still shown.
+ * A member that hangs, or has just lost its leader, accepts a request and says nothing. `onSilence` gets the cause long
+ * before the request times out, and a late answer is still shown.
  */
 export function keepCurrent(signal, {load, show, fail, onSilence, intervalMs}) {
   let wake;
@@ -25,8 +37,8 @@ export function keepCurrent(signal, {load, show, fail, onSilence, intervalMs}) {
       const woken = new Promise(resolve => wake = resolve);
       const startMs = performance.now();
       let waitMs = intervalMs;
-      const silence = setTimeout(
-        () => signal.aborted || onSilence?.(new Error('the member does not answer')), SILENCE_MS_MAX);
+      let isLoading = true;
+      if (onSilence) reportSilence(() => isLoading && !signal.aborted, onSilence);
       try {
         const loaded = await load();
         if (!signal.aborted) show(loaded);
@@ -34,7 +46,7 @@ export function keepCurrent(signal, {load, show, fail, onSilence, intervalMs}) {
         if (!signal.aborted) fail(error);
         waitMs = RETRY_MS;
       }
-      clearTimeout(silence);
+      isLoading = false;
       const timer = waitMs && setTimeout(wake, waitMs);
       await sleep(Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, 3 * (performance.now() - startMs))));
       await woken;
@@ -60,10 +72,11 @@ export async function follow(store, prefix, onChange) {
     try {
       const ranges = await store.readable(prefix);
       if (ranges.length === 0) return;
+      const admits = bytes => (byteCount += bytes) <= WATCH_WINDOW_BYTES_MAX && eventCount <= WATCH_WINDOW_EVENTS_MAX;
       await store.watch(ranges, {}, events => {
         eventCount += events.length;
         onChange({events, isBusy});
-      }, length => (byteCount += length) <= WATCH_WINDOW_BYTES_MAX && eventCount <= WATCH_WINDOW_EVENTS_MAX);
+      }, {admits, headers: REQUIRE_LEADER});
       isBusy = true;
     } catch (cause) {
       error = cause;

@@ -2,32 +2,35 @@
 // that lease, and the oldest key holds. A read-write lock has NAME/read/LEASE and NAME/write/LEASE.
 
 import {compare, directoryOf, prefixEnd, printable} from './bytes.js';
-import {badge, code, element, muted, note, table} from './dom.js';
+import {badge, code, describe, element, muted, note, table} from './dom.js';
 import {count, ttl} from './format.js';
 import {keyLink, leaseLink, link} from './route.js';
 
 const CONTENDERS_MAX = 1000;
+/** So many keys of a longer directory are enough to say that its lock is too long to show. */
+const SAMPLE_KEYS = 50;
 const ROWS_MAX = 20;
 const PREVIEWS_MAX = 200;
 
 const previews = new Map();
+/** The versions of the keys that were last found to look like contenders without being any. */
+let lookalikes = '';
 
 /** The lease that a contender with this key would have, in hexadecimal. */
 const leaseName = key => /\/(-?[\da-f]{1,16})(-[\da-f]+)?$/.exec(key)?.[1];
-
-/** Names such as `1` and `2026-12` are hexadecimal too, but shorter than the lease IDs that a server chooses. */
-export const likeliestContender = keys =>
-  keys.filter(leaseName).sort((a, b) => leaseName(b).length - leaseName(a).length)[0];
 
 export function isLockKey({key, lease}) {
   const name = leaseName(key);
   return lease !== 0n && [lease, BigInt.asUintN(64, lease)].some(id => id.toString(16) === name);
 }
 
-export const lockPrefix = key => directoryOf(key).replace(/\/(read|write)\/$/, '/');
+const lockPrefix = key => directoryOf(key).replace(/\/(read|write)\/$/, '/');
+
+/** The same for all contenders of one lock. A lock and a read-write lock can have the same prefix. */
+export const lockId = key => `${lockPrefix(key) === directoryOf(key)} ${lockPrefix(key)}`;
 
 /** Only the leader knows. Without it, the rest of a view is still worth showing. */
-export const timeLeft = (store, id) => store.lease(id).then(ttl, error => `unknown (${error.message})`);
+export const timeLeft = (store, id) => store.lease(id).then(ttl, error => `unknown (${describe(error)})`);
 
 /** The contenders for the lock that a key belongs to, oldest first, or the `problem` that hides their order. */
 export async function readQueue(store, key) {
@@ -51,6 +54,29 @@ export async function readQueue(store, key) {
     if (!error.isDenied) throw error;
     return hidden('Your roles may not read all of its keys.');
   }
+}
+
+/** The keys under a prefix that contend for a lock whose keys that prefix covers, and not for a nested lock. */
+async function findContenders(store, prefix) {
+  const total = await store.count(prefix);
+  if (total === 0) return [];
+  const pairs = await store.keys(prefix, prefix, total > CONTENDERS_MAX ? SAMPLE_KEYS : CONTENDERS_MAX);
+  const isNamed = ({key}) => leaseName(key) && prefix.startsWith(lockPrefix(key));
+  if (!pairs.some(isNamed)) return [];
+  // Names such as `1` and `2026-12` are hexadecimal too. Only the lease tells, for which the member reads the values.
+  const span = pairs.slice(pairs.findIndex(isNamed), pairs.findLastIndex(isNamed) + 1);
+  const versions = span.map(({modified, key}) => `${modified} ${key}`).join();
+  if (versions === lookalikes) return [];
+  const found = (await store.keys(prefix, span[0].key, span.length, true)).filter(isNamed).filter(isLockKey);
+  if (found.length === 0) lookalikes = versions;
+  return found.map(pair => pair.key);
+}
+
+/** The tables of the locks whose contenders are under one of these prefixes. */
+export async function renderLocks(store, prefixes) {
+  const keys = (await Promise.all(prefixes.map(prefix => findContenders(store, prefix)))).flat();
+  const oneOfEach = new Map(keys.sort(compare).map(key => [lockId(key), key])).values();
+  return Promise.all([...oneOfEach].map(async key => renderQueue(store, await readQueue(store, key))));
 }
 
 /** A key without a place is no contender. */

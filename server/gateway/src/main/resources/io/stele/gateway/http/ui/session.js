@@ -1,17 +1,7 @@
 // Sends requests as the signed-in user. The tab stores its token. The password stays in memory, to renew that token.
 
 import {fromText} from './bytes.js';
-
-const TIMEOUT_MS = 15_000;
-const NEEDS_LOGIN =
-  /user name is empty|invalid auth token|revision of auth store is old|CommonName of client|authentication failed/;
-
-/** A request that the member has refused. The patterns match etcd's error texts, which are fixed. */
-export class ApiError extends Error {
-  get needsLogin() { return NEEDS_LOGIN.test(this.message); }
-  get isDenied() { return /permission denied|user name not found/.test(this.message); }
-  get isCompacted() { return this.compactRevision > 0n || this.message.includes('required revision has been compacted'); }
-}
+import {request, withLeader, withTimeout} from './request.js';
 
 let password = null;
 let renewal = null;
@@ -24,42 +14,47 @@ export const events = new EventTarget();
 
 export const passwordUser = () => sessionStorage.getItem('user');
 export const user = () => passwordUser() ?? connection.certificateUser;
-export const withTimeout = (...signals) => AbortSignal.any([...signals, AbortSignal.timeout(TIMEOUT_MS)]);
-
-/** Returns a successful response, and throws for any other. */
-export async function request(path, options) {
-  // No other site can send this header, so the member recognizes its page behind any proxy.
-  const headers = {...options?.headers, 'Stele-Page': '1'};
-  const response = await fetch(path, {cache: 'no-store', ...options, headers});
-  if (response.ok) return response;
-  if (!response.headers.get('content-type')?.includes('json')) throw new Error(`HTTP status ${response.status}`);
-  const body = await response.json();
-  throw new ApiError(body.message ?? body.error.message);
-}
 
 export async function connect() {
   Object.assign(connection, await (await request('/ui/session', {signal: withTimeout()})).json());
 }
 
 function credentials() {
-  // Without the JSON API there are no tokens, but /ui/data takes a password.
+  // Without the JSON API the page gets no token, but /ui/data takes a password.
   return sessionStorage.getItem('token') ?? (password && `Basic ${btoa(fromText(`${user()}:${password}`))}`);
 }
 
 export async function signIn(name, secret) {
   if (connection.servesKeys) {
     const body = JSON.stringify({name, password: secret});
-    const response = await request('/v3/auth/authenticate', {method: 'POST', body, signal: withTimeout()});
+    const response = await withLeader(headers =>
+      request('/v3/auth/authenticate', {method: 'POST', headers, body, signal: withTimeout()}));
     sessionStorage.setItem('token', (await response.json()).token);
   }
   sessionStorage.setItem('user', name);
   password = secret;
 }
 
-export function signOut() {
+/** For credentials that the member has refused. */
+export function forget() {
   sessionStorage.removeItem('token');
   sessionStorage.removeItem('user');
   password = null;
+}
+
+/** Forgets the user, and has the cluster revoke the token. Throws if the token may still be valid. */
+export async function signOut() {
+  await Promise.allSettled([renewal]);
+  const token = sessionStorage.getItem('token');
+  forget();
+  if (token === null) return;
+  try {
+    // With keepalive, the request outlives the tab.
+    const headers = {authorization: token};
+    await request('/ui/session', {method: 'DELETE', headers, keepalive: true, signal: withTimeout()});
+  } catch (error) {
+    if (!error.needsLogin) throw error; // otherwise the token has ended before
+  }
 }
 
 /** Runs an action with the user's headers, and once more if its token has expired. */

@@ -4,7 +4,8 @@ import {Charts, STAGE_COLORS} from './charts.js';
 import {badge, byId, describe, element, fill, muted, table as grid} from './dom.js';
 import {age, bytes, clock, count, duration} from './format.js';
 import {keepCurrent} from './live.js';
-import {asUser, connection, request, withTimeout} from './session.js';
+import {request, withTimeout} from './request.js';
+import {asUser, connection} from './session.js';
 
 const POLL_MS = 1000;
 const TOP_ROWS = 5;

@@ -4,10 +4,13 @@
 // older revision, in descending order or with a filter, it may have to scan the whole range.
 
 import {END, compare, prefixEnd} from './bytes.js';
-import {ApiError, asUser, request, user, withTimeout} from './session.js';
+import {ApiError, metric, request, withLeader, withTimeout} from './request.js';
+import {asUser, user} from './session.js';
 
 const ALL_KEYS = [['\0', END]];
 const LIST_BYTES_MAX = 512 * 1024;
+/** The routes that need a leader. The member answers all others from its own state. */
+const LEADER_ROUTES = /^(auth\/|lease\/timetolive)/;
 
 const toJson = message => JSON.stringify(message, (_, value) => typeof value === 'bigint' ? String(value) : value);
 
@@ -53,7 +56,7 @@ export class Store {
 
   /** The request ends when `read` returns, even if the response goes on. */
   #post(route, messages, signal, read, extraHeaders = {}) {
-    return asUser(async headers => {
+    const send = async headers => {
       const done = new AbortController();
       try {
         return await read(await request(`/v3/${route}`, {
@@ -68,7 +71,8 @@ export class Store {
       } finally {
         done.abort();
       }
-    });
+    };
+    return asUser(LEADER_ROUTES.test(route) ? headers => withLeader(more => send({...headers, ...more})) : send);
   }
 
   #call(route, message) {
@@ -121,12 +125,14 @@ export class Store {
     return parts.reduce((sum, part) => sum + part.count, 0);
   }
 
-  /** The first keys of a prefix from `start` on, without values and leases. */
-  async keys(prefix, start, limit) {
+  /** The first keys of a prefix from `start` on, without values, and without leases unless they are asked for. */
+  async keys(prefix, start, limit, withLeases = false) {
     const pairs = [];
     for (const range of await this.readable(prefix, start)) {
       if (pairs.length === limit) break;
-      pairs.push(...(await this.#range(range, {keys_only: true, limit: limit - pairs.length})).pairs);
+      const rest = limit - pairs.length;
+      const reply = withLeases ? this.keysWithLeases(range, rest) : this.#range(range, {keys_only: true, limit: rest});
+      pairs.push(...(await reply).pairs);
     }
     return pairs;
   }
@@ -145,9 +151,8 @@ export class Store {
     return {pair: reply.pairs[0], revision: reply.revision};
   }
 
-  async leaseCount() {
-    const metrics = await (await request('/metrics', {signal: withTimeout(this.signal)})).text();
-    return Number(/^stele_leases (\S+)$/m.exec(metrics)[1]);
+  leaseCount() {
+    return metric('stele_leases', withTimeout(this.signal));
   }
 
   async leaseIds() {
@@ -163,10 +168,10 @@ export class Store {
 
   /**
    * Calls `onEvents` for each response, also for the empty one that confirms a watch. With a start revision, its second
-   * argument tells when the history has been sent. Returns when `admits` refuses the length of a chunk, and throws at
-   * any other end, such as the loss of the leader.
+   * argument tells when the history has been sent. Returns when `onEvents` returns true or `admits` refuses the length
+   * of a chunk, and throws at any other end.
    */
-  watch(ranges, options, onEvents, admits = () => true) {
+  watch(ranges, options, onEvents, {admits = () => true, headers} = {}) {
     const messages = ranges.map(range => ({create_request: {...bounds(range), ...options}}));
     if (options.start_revision) messages.push({progress_request: {}});
     return this.#post('watch', messages, this.signal, async response => {
@@ -180,10 +185,11 @@ export class Store {
             const reason = error?.message ?? result.cancel_reason ?? 'the revision has been compacted';
             throw Object.assign(new ApiError(reason), {compactRevision: BigInt(result?.compact_revision ?? 0)});
           }
-          onEvents((result.events ?? []).map(event => parsePair({...event.kv, value: ''})), result.watch_id === '-1');
+          const events = (result.events ?? []).map(event => parsePair({...event.kv, value: ''}));
+          if (onEvents(events, result.watch_id === '-1')) return;
         }
       }
       throw new Error('the member has ended the watch');
-    }, {'grpc-metadata-hasleader': 'true'});
+    }, headers);
   }
 }
