@@ -4,7 +4,10 @@
 maven() { MAVEN_OPTS=-XX:TieredStopAtLevel=1 mvn -B -ntp -q -Dmaven.repo.local="$work/repository" "$@"; }
 
 # install_privately MAVEN_ARGUMENT...: builds a copy of the checkout in $work/source and installs it in $work/repository
-install_privately() {
+install_privately() { build_privately "$@" -am install; }
+
+# build_privately MAVEN_ARGUMENT...: runs Maven in such a copy
+build_privately() {
     local group name
     # The private repository shares everything except io.stele with the user's.
     mkdir -p "$work/repository/io" "$work/source"
@@ -14,5 +17,5 @@ install_privately() {
     done
     # A copy, because the class paths that a build records for bin/ would point into the private repository.
     git -C "$home" ls-files -z | tar -C "$home" --null -T - -c | tar -C "$work/source" -x
-    (cd "$work/source" && maven "$@" -am install)
+    (cd "$work/source" && maven "$@")
 }

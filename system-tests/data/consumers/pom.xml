@@ -11,6 +11,13 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
+  <repositories>
+    <repository>
+      <id>stele</id>
+      <url>${stele.repository}</url>
+    </repository>
+  </repositories>
+
   <dependencies>
     <dependency>
       <groupId>io.stele</groupId>

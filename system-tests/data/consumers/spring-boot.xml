@@ -13,6 +13,13 @@
   <artifactId>consumer</artifactId>
   <version>1</version>
 
+  <repositories>
+    <repository>
+      <id>stele</id>
+      <url>${stele.repository}</url>
+    </repository>
+  </repositories>
+
   <dependencies>
     <dependency>
       <groupId>io.stele</groupId>

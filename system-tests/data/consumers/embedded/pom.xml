@@ -11,6 +11,13 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
+  <repositories>
+    <repository>
+      <id>stele</id>
+      <url>${stele.repository}</url>
+    </repository>
+  </repositories>
+
   <dependencies>
     <!-- First, so that its exclusions win. -->
     <dependency>
