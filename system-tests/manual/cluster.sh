@@ -151,7 +151,6 @@ page docs/recovery.md#the-voters-site-is-lost
 omit '^stele recover' 'needs a second site; the script "replicas" runs it'
 
 page docs/recovery.md
-omit '^stele continue' 'needs old disks on most members; the script "survivors" runs it'
 interrupt
 run 'stele check' 'no damage found'
 run 'mv /var/lib/stele/data'
@@ -174,12 +173,15 @@ run_when_allowed id_of_m2
 run_when_allowed id_of_m3
 await_members 1 12 13
 
+run 'stelectl usage' app/
+eventually "a suspect is added" stelectl member add suspect --learner --peer-urls https://10.0.0.4:2380
+id=$(stelectl member list | awk -F', ' '$4 == "https://10.0.0.4:2380" { print $1 }')
+run_when_allowed 'member remove'
+
+page docs/recovery.md#recover-from-quorum-loss
 for i in 2 3; do stop_member $i; done
-run 'stele recover' Accepted
+run 'stele recover --dry-run' 'stele recover --lost m[23],m[23]'
+run 'stele recover --lost' Accepted
 systemctl restart stele
 prints '^blue$' stelectl get app/colour
 prints '^1$' eval 'stelectl member list | wc -l'
-
-run 'stelectl usage' app/
-id=$(stelectl member add suspect --learner --peer-urls https://10.0.0.4:2380 | awk '$1 == "Member" { print $2 }')
-run 'member remove' removed

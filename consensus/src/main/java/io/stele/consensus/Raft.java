@@ -213,18 +213,6 @@ public final class Raft implements Leadership, Proposer {
         }
     }
 
-    /**
-     * Appends an entry of the current term, as if this member had led that term and been deposed at once. Returns its
-     * index. Safe only if every member has durably given up its vote in this term for this one purpose, and then had
-     * no newer log.
-     */
-    public long appendUnelected(byte type, DirectBuffer payload, int offset, int length) {
-        assert !readyTaken && state.leaderId() == 0 && log.lastTerm() < state.term();
-        long logIndex = log.append(state.term(), type, payload, offset, length);
-        trace.onAppend(config.memberId(), logIndex, state.term());
-        return logIndex;
-    }
-
     /** Whether a vote floor is in force. */
     public boolean hasVoteFloor() {
         return state.hasVoteFloor();

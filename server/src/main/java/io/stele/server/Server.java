@@ -17,7 +17,6 @@ import io.stele.node.backup.BackupContext;
 import io.stele.node.diagnostics.RequestTraces;
 import io.stele.node.platform.PeerBuffers;
 import io.stele.node.platform.ThreadUsage;
-import io.stele.node.snapshot.RevisionJump;
 import io.stele.node.state.NodeIdentity;
 import io.stele.node.watch.WatchLimits;
 import io.stele.server.config.LaunchSettings;
@@ -26,7 +25,6 @@ import io.stele.server.directory.EtcdRestore;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.join.ClusterInquiry;
 import io.stele.server.join.LineageInquiry;
-import io.stele.server.lifecycle.ContinueRequests;
 import io.stele.server.lifecycle.KnownRevision;
 import io.stele.server.network.ClientListeners;
 import io.stele.server.network.NodeSleep;
@@ -93,7 +91,6 @@ public final class Server implements AutoCloseable {
     private final ServerConfig config;
     private final Node node;
     private final NodeThreads threads;
-    private final ContinueRequests continueRequests;
     private final ClientListeners listeners;
     private final NettyClientLink link;
     private final PeerNetwork peers;
@@ -114,13 +111,6 @@ public final class Server implements AutoCloseable {
         tls = launch.tls;
         spans = launch.spans;
         threadUsage = launch.threadUsage;
-        continueRequests =
-                new ContinueRequests(config.dataDirectory(), node.nodeAgent().continuation(), this::revisionJump);
-    }
-
-    private long revisionJump(long bump) {
-        long known = KnownRevision.find(config, peers.dialer(), node.others());
-        return RevisionJump.amount(node.status().revision(), known, bump);
     }
 
     /** Starts a node and returns when it serves. When it cannot, throws with one clear line and leaves nothing open. */
@@ -227,7 +217,6 @@ public final class Server implements AutoCloseable {
             return;
         }
         isClosed = true;
-        CloseHelper.close(continueRequests);
         transferLeadership();
         warmUp.close();
         listeners.close();
@@ -242,7 +231,7 @@ public final class Server implements AutoCloseable {
 
     /** Closes everything without a leadership transfer or a checkpoint. */
     void abandon() {
-        CloseHelper.closeAll(warmUp, listeners, continueRequests, threads, node, peers, tls, spans, threadUsage);
+        CloseHelper.closeAll(warmUp, listeners, threads, node, peers, tls, spans, threadUsage);
     }
 
     private static final class Launch {
@@ -306,7 +295,7 @@ public final class Server implements AutoCloseable {
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
                     .lineageQuery(isScratch ? null : new LineageInquiry(peers.dialer()))
                     .recovers(settings.recovers() && !isScratch)
-                    .keptReplicas(settings.keptReplicas())
+                    .keptMembers(settings.keptMembers())
                     .knownRevision(others -> KnownRevision.find(config, peers.dialer(), others))
                     .leaderPriority(config.leaderPriority())
                     .hasClusterKeys(settings.hasClusterKeys())
@@ -372,6 +361,7 @@ public final class Server implements AutoCloseable {
             boolean dedicated = config.threadingMode() == ThreadingMode.DEDICATED;
             Node node = openNode();
             opened = node;
+            settings.onOpened().accept(node);
             if (warmUpTimeoutNs > 0 && !node.others().isEmpty()) {
                 link.listenPorts().closeClientPorts(); // the cluster may have grown since its flags were written
             }

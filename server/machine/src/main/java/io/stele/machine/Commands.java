@@ -279,10 +279,9 @@ final class Commands {
         }
     }
 
-    /** Raises the revision as {@link MachineRestore} does in a stopped state, but keeps the members. */
+    /** Raises the revision as {@link MachineRestore} does in a stopped state. Only releases up to 0.10.0 write this. */
     private void jumpRevision() {
         space.jump(sequence.decode(new RevisionJumpRequestDecoder()).amount());
-        metadata.timelineStart(0, space.revision());
         ApiError refusal = compactor.compact(space.revision());
         assert refusal == null : refusal;
         tokens.removeAll();

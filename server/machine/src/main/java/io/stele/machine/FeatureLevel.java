@@ -22,12 +22,6 @@ public final class FeatureLevel {
     /** Learners that the leader promotes by itself, and replacing a member in one change. */
     public static final int AUTO_PROMOTION = 3;
 
-    /**
-     * Log surveys and the revision jump. They are used while there is no leader to raise the level, so all members must
-     * offer it.
-     */
-    public static final int CONTINUE = 5;
-
     /** The tables of sessions and tokens hold a fleet, and only entries that the leader has found idle leave them. */
     public static final int NO_EVICTION = MachineMetadata.NO_EVICTION_LEVEL;
 

@@ -40,13 +40,18 @@ public final class MachineRestore {
             system.remove(new UnsafeBuffer(key), 0, key.length);
         }
         bump(store, revisionBump, marksCompacted);
+        revokeTokens(store);
+        MemberTable.in(store).begin(members);
+        new MachineMetadata(store.userMetadata()).installed();
+    }
+
+    /** Revokes all simple tokens, as a lost write may have. A state machine that has the store open does not notice. */
+    public static void revokeTokens(PageStore store) {
         MachineMetadata metadata = new MachineMetadata(store.userMetadata());
         StateDigest digest = new StateDigest();
         digest.load(metadata.digestLow(), metadata.digestHigh());
         new TokenTable(new AuthTable(store, digest), new MachineLimits()).removeAll();
         metadata.digest(digest.low(), digest.high());
-        MemberTable.in(store).begin(members);
-        metadata.installed();
     }
 
     /** Makes the cluster follow etcd from its start. A running cluster cannot begin to: its clients have seen it. */

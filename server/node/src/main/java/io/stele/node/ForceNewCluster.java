@@ -1,11 +1,11 @@
 package io.stele.node;
 
+import io.stele.machine.FeatureLevel;
 import io.stele.machine.MachineRestore;
 import io.stele.machine.StateMachine;
-import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
-import io.stele.node.lineage.Lineage;
+import io.stele.node.lineage.KeptMember;
 import io.stele.node.lineage.LineageFile;
 import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.MemberTimeline;
@@ -20,16 +20,15 @@ import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Wal;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@code --force-new-cluster} before the node starts: after permanent quorum loss, this member continues
- * as the only voter, with all its data. The replicas that {@code stele recover} has compared with it stay members.
+ * Implements {@code stele recover} and {@code --force-new-cluster} before the node starts: this member begins a new
+ * timeline as its only voter, with all its data. The members whose logs the command has compared with it stay, as
+ * learners. Those that were voters are promoted when they have copied the data.
  *
  * <p>Whether the last entries of its log were committed is unknown. They are applied, because clients may have had them
  * acknowledged. Only then are the other members removed, whatever membership changes were in progress.
@@ -37,11 +36,8 @@ import org.slf4j.LoggerFactory;
  * <p>The lost members may have acknowledged further writes. As after a restore, the revision therefore jumps ahead and
  * is marked as compacted, see {@link RevisionJump}.
  */
-public final class ForceNewCluster {
+final class ForceNewCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
-
-    /** With the recovered member, the fewest voters that tolerate a fault. */
-    private static final int PROMOTED_COUNT = 2;
 
     private final MemberMetadata metadata;
     private final LineageFile lineage;
@@ -90,15 +86,18 @@ public final class ForceNewCluster {
         long revisionBump = revisionBump(context);
         if (!isInterrupted(context.files, metadata)) {
             supersede(context);
-            metadata.saveOrigin(origin); // before the state, so that no crash leaves that under the old origin
+            metadata.beginTimeline(origin); // before the state, so that no crash leaves that under the old origin
         }
-        clearVoteFloor(); // before the state too, because a sole voter with a vote floor never leads
+        metadata.clearVoteFloor(); // of a WAL that was cut after such a crash: a sole voter with a floor never leads
         if (membership.memberIds().length > 1) {
             machine.members().keepOnly(memberId, learners(context.files));
+            MachineRestore.revokeTokens(store);
             StateMachine.markInstalled(store); // the log does not lead to this state, so a backup must not continue
             LOG.warn(
-                    "--force-new-cluster removed members {}; move their data directories away before they start again",
-                    others(membership));
+                    "beginning a new timeline after index {}; members that follow it: {}; members declared lost: {}",
+                    machine.appliedIndex(),
+                    others(membership, true),
+                    others(membership, false));
         }
         config.cluster().movedMembers().stream()
                 .filter(moved -> moved.name().equals(config.name()))
@@ -113,6 +112,11 @@ public final class ForceNewCluster {
                     revision);
         }
         store.checkpoint(); // makes the applied state durable before the WAL is released
+        if (machine.installedIndex() == machine.appliedIndex()) {
+            // A member that replayed the old entries would not arrive at this state, so each needs a snapshot.
+            wal.reset(machine.appliedIndex(), machine.appliedTerm());
+            wal.sync();
+        }
     }
 
     private long revisionBump(NodeContext context) {
@@ -126,12 +130,13 @@ public final class ForceNewCluster {
     /** Before the origin changes, because a crash would then lose the one that is superseded. */
     private void supersede(NodeContext context) {
         MemberTimeline former = OwnTimeline.of(context.config.cluster(), metadata, machine, List.of());
-        List<MemberRecord> kept = context.keptReplicas.stream()
-                .filter(id -> machine.members().isReplica(id) && !former.isCopy())
-                .map(machine.members()::member)
+        List<KeptMember> kept = context.keptMembers.stream()
+                .filter(member -> machine.members().member(member.memberId()) != null)
                 .toList();
-        LineageFile.save(context.files, LineageFile.RECOVERY, new LineageReport(former.with(kept), Lineage.NONE));
-        lineage.save(new LineageReport(former, lineage.read().after(former, metadata.hasUnboundedVoteFloor())));
+        LineageReport report =
+                new LineageReport(former, lineage.read().after(former, metadata.hasUnboundedVoteFloor(), kept));
+        LineageFile.save(context.files, LineageFile.RECOVERY, report);
+        lineage.save(report);
         if (former.isCopy() && former.members().size() > 1) {
             LOG.warn(
                     "--force-new-cluster runs at {}, which is not this member's listed address, so it is taken for a"
@@ -140,21 +145,19 @@ public final class ForceNewCluster {
         }
     }
 
-    /** The kept replicas. After a recovery from a replica the first two become voters, once they have started again. */
+    /** The kept members, each marked for the role that it is to have. */
     private List<MemberRecord> learners(FileStore files) {
-        MemberTable members = machine.members();
-        List<MemberRecord> kept = LineageFile.read(files, LineageFile.RECOVERY).member().members().stream()
-                .map(member -> members.member(member.memberId()))
-                .collect(Collectors.toCollection(ArrayList::new));
-        for (int i = 0; i < promotedCount(members.isReplica(memberId), kept.size()); i++) {
-            kept.set(i, new MemberRecord(kept.get(i).memberId(), "", kept.get(i).peerUrls(), List.of(), true));
-        }
-        return kept;
+        return LineageFile.read(files, LineageFile.RECOVERY).lineage().kept().stream()
+                .map(this::learner)
+                .toList();
     }
 
-    /** How many of the kept replicas become voters. Two voters would tolerate no fault, and have two ways to fail. */
-    public static int promotedCount(boolean isReplica, int keptCount) {
-        return isReplica && keptCount >= PROMOTED_COUNT ? PROMOTED_COUNT : 0;
+    private MemberRecord learner(KeptMember kept) {
+        MemberRecord member = machine.members().member(kept.memberId());
+        boolean votes = kept.replacesVoter() || machine.members().membership().isVoter(kept.memberId());
+        return votes && machine.featureLevel() >= FeatureLevel.AUTO_PROMOTION
+                ? member.withMark(MemberRecord.Mark.AUTO_PROMOTED)
+                : member;
     }
 
     /** In the same checkpoint as the removals: at its new address, a copy must never know its original's peers. */
@@ -166,18 +169,10 @@ public final class ForceNewCluster {
         LOG.warn("--force-new-cluster lists this member at {}, as --moved-members requests", peerUrls);
     }
 
-    /** Clears the vote floor: the lost entries could only have come from the removed members. */
-    private void clearVoteFloor() {
-        if (metadata.hasVoteFloor()) {
-            LOG.error("the WAL was damaged earlier: acknowledged entries after index {} are lost", wal.lastIndex());
-            metadata.clearVoteFloor();
-        }
-    }
-
-    private String others(Membership membership) {
-        return Arrays.stream(membership.memberIds())
-                .filter(id -> !machine.members().membership().contains(id))
+    private List<String> others(Membership former, boolean areKept) {
+        return Arrays.stream(former.memberIds())
+                .filter(id -> id != memberId && machine.members().membership().contains(id) == areKept)
                 .mapToObj(Long::toHexString)
-                .collect(Collectors.joining(", "));
+                .toList();
     }
 }

@@ -125,7 +125,7 @@ public final class Node implements AutoCloseable {
         Diagnostics diagnostics = new Diagnostics(
                 config, log, state, peers, backup::status, context.threadUsage, context.requestTraces, time.nanoTime());
         counters = diagnostics.counters();
-        lineage = lineageCheck(context, storage, diagnostics);
+        lineage = lineageCheck(context, storage, log, diagnostics);
         pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics, lineage);
         nodeAgent = new NodeAgent(
                 new Owners(config, time, log, state, peers, pipeline, diagnostics, backup, lineage),
@@ -135,7 +135,8 @@ public final class Node implements AutoCloseable {
                 context.cpuClock);
     }
 
-    private LineageCheck lineageCheck(NodeContext context, StorageRecovery.Recovered storage, Diagnostics diagnostics) {
+    private LineageCheck lineageCheck(
+            NodeContext context, StorageRecovery.Recovered storage, ReplicatedLog log, Diagnostics diagnostics) {
 
         ClusterConfig cluster = context.config.cluster();
         List<MemberRecord> seedMembers = storage.seedMembers();
@@ -151,7 +152,7 @@ public final class Node implements AutoCloseable {
                 peers,
                 memberId -> diagnostics.peerMonitor().isActive(memberId, time.nanoTime()),
                 new LineageCheck.Consequences(
-                        state.integrity(), new RemovalCheck(metadata, raft, state, peers, time.nanoTime())),
+                        state.integrity(), new RemovalCheck(metadata, raft, state, peers, time.nanoTime()), log),
                 time.nanoTime());
     }
 
@@ -291,6 +292,11 @@ public final class Node implements AutoCloseable {
         return peers.others();
     }
 
+    /** The running members of this timeline that the applied state lacks, without their names; any thread. */
+    public List<MemberRecord> unlisted() {
+        return nodeAgent.unlisted();
+    }
+
     /** Whether the last checkpoint covers the current member list. */
     public boolean areMembersDurable() {
         return state.durableMemberChanges() == state.machine().members().changeCount();
@@ -301,7 +307,7 @@ public final class Node implements AutoCloseable {
         return state.lostReason() != null;
     }
 
-    /** Whether a recovery has kept this replica, which must be closed and opened again to follow it; any thread. */
+    /** Whether a recovery has kept this member, which must be closed and opened again to follow it; any thread. */
     public boolean isKept() {
         return lineage.successor() != null;
     }

@@ -3,12 +3,12 @@ package io.stele.node;
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
+import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
 import io.stele.node.agent.CycleTime;
 import io.stele.node.agent.TickSchedule;
 import io.stele.node.agent.Wakeable;
 import io.stele.node.backup.BackupHooks;
-import io.stele.node.continuation.Continuation;
 import io.stele.node.diagnostics.Diagnostics;
 import io.stele.node.diagnostics.PhaseTimes.Phase;
 import io.stele.node.integrity.CorruptionCheck;
@@ -97,7 +97,6 @@ public final class NodeAgent implements Agent {
     private final CorruptionCheck corruptionCheck;
     private final NodeConfig config;
     private final StateRecovery recovery;
-    private final Continuation continuation;
     private final DiskHealth disk;
     private final LeaderHealth health;
     private final LeadershipTransfer transfer;
@@ -154,12 +153,11 @@ public final class NodeAgent implements Agent {
         handshake = new IncarnationHandshake(config, metadata, log, state, peers, provisionalPeers, nowNs);
         corruptionCheck = new CorruptionCheck(raft, state, state.integrity(), state.digests(), peers, tickNs, nowNs);
         recovery = new StateRecovery(log, state, peers, snapshots, pipeline::onFenced);
-        continuation = new Continuation(config, log, state, peers, handshake, diagnostics::onSurvey, nowNs);
         traffic = new PeerTraffic(
                 sender,
                 snapshots,
                 receiver,
-                new PeerTraffic.Repairs(corruptionCheck, recovery, continuation.survey()),
+                new PeerTraffic.Repairs(corruptionCheck, recovery),
                 handshake,
                 provisionalPeers,
                 owners);
@@ -242,7 +240,6 @@ public final class NodeAgent implements Agent {
     }
 
     private int replicate(long nowNs) {
-        continuation.doWork(nowNs);
         int workCount = handshake.doWork(nowNs);
         reportHealth(nowNs);
         views.publishState();
@@ -444,9 +441,8 @@ public final class NodeAgent implements Agent {
         return stopQueue;
     }
 
-    /** Takes the operator's command to continue after lost writes; any thread. */
-    public Continuation continuation() {
-        return continuation;
+    List<MemberRecord> unlisted() {
+        return provisionalPeers.members();
     }
 
     void inviteMember(String peerUrls) {

@@ -10,6 +10,7 @@ import io.stele.node.agent.CycleQuota;
 import io.stele.node.agent.SpaceListener;
 import io.stele.node.backup.BackupContext;
 import io.stele.node.diagnostics.RequestTraces;
+import io.stele.node.lineage.KeptMember;
 import io.stele.node.lineage.LineageQuery;
 import io.stele.node.platform.ThreadUsage;
 import io.stele.node.settings.NodeConfig;
@@ -47,7 +48,7 @@ public final class NodeContext {
     };
     LineageQuery lineageQuery;
     boolean recovers;
-    List<Long> keptReplicas = List.of();
+    List<KeptMember> keptMembers = List.of();
     ToLongFunction<List<MemberRecord>> knownRevision = others -> RevisionJump.UNKNOWN;
     NanoClock clock;
     NanoClock cpuClock = () -> 0;
@@ -136,9 +137,9 @@ public final class NodeContext {
         return this;
     }
 
-    /** The IDs of the read replicas that such a new cluster keeps, in the order in which they may become voters. */
-    public NodeContext keptReplicas(List<Long> value) {
-        keptReplicas = value;
+    /** The other members that such a new cluster keeps. */
+    public NodeContext keptMembers(List<KeptMember> value) {
+        keptMembers = value;
         return this;
     }
 

@@ -3,7 +3,6 @@ package io.stele.node;
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
-import io.stele.node.continuation.LogSurvey;
 import io.stele.node.counters.RoundTrips;
 import io.stele.node.diagnostics.Diagnostics;
 import io.stele.node.diagnostics.LeadershipLog;
@@ -31,7 +30,6 @@ import io.stele.transport.peer.codec.ForwardedRequestDecoder;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.LeaderDigestDecoder;
 import io.stele.transport.peer.codec.LogQueryDecoder;
-import io.stele.transport.peer.codec.LogReportDecoder;
 import io.stele.transport.peer.codec.ProvisionalPeerDecoder;
 import io.stele.transport.peer.codec.SnapshotAckDecoder;
 import io.stele.transport.peer.codec.SnapshotChunkDecoder;
@@ -63,14 +61,13 @@ final class PeerTraffic implements PeerHandler {
     private static final long REPEATED_LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
     /** The parts that find and repair wrong or lost data. */
-    record Repairs(CorruptionCheck corruptionCheck, StateRecovery recovery, LogSurvey survey) {}
+    record Repairs(CorruptionCheck corruptionCheck, StateRecovery recovery) {}
 
     private final RaftSender sender;
     private final SnapshotSenders snapshots;
     private final SnapshotReceiver receiver;
     private final CorruptionCheck corruptionCheck;
     private final StateRecovery recovery;
-    private final LogSurvey survey;
     private final IncarnationHandshake handshake;
     private final OriginCheck origins;
     private final ProvisionalPeers provisionalPeers;
@@ -109,7 +106,6 @@ final class PeerTraffic implements PeerHandler {
         this.receiver = receiver;
         corruptionCheck = repairs.corruptionCheck();
         recovery = repairs.recovery();
-        survey = repairs.survey();
         this.handshake = handshake;
         origins = handshake.origins();
         this.provisionalPeers = provisionalPeers;
@@ -209,8 +205,7 @@ final class PeerTraffic implements PeerHandler {
             case DigestVerdictDecoder.TEMPLATE_ID -> corruptionCheck.onVerdict(from, buffer, offset, length);
             case IntroductionDecoder.TEMPLATE_ID -> handshake.onHandshake(from, buffer, offset, length, nowNs);
             case ProvisionalPeerDecoder.TEMPLATE_ID -> provisionalPeers.onAnnouncement(from, buffer, offset, length);
-            case LogQueryDecoder.TEMPLATE_ID -> survey.onQuery(from, buffer, offset, length);
-            case LogReportDecoder.TEMPLATE_ID -> survey.onReport(from, buffer, offset, length);
+            case LogQueryDecoder.TEMPLATE_ID -> {} // a member of release 0.10.0 without a leader, which needs no answer
             case StateRequestDecoder.TEMPLATE_ID -> recovery.onRequest(from, buffer, offset, length);
             default -> throw new MalformedMessageException("unknown message type");
         }

@@ -6,10 +6,10 @@ import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MemberRecord;
 import io.stele.node.agent.SpaceGuard;
 import io.stele.node.identity.OriginRules;
+import io.stele.node.legacy.SetAsideRequest;
 import io.stele.node.lineage.LineageFile;
 import io.stele.node.lineage.LineageReport;
 import io.stele.node.log.RaftSetup;
-import io.stele.node.log.ReplicatedLog;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.node.state.NodeIdentity;
 import io.stele.node.state.OpenState;
@@ -32,7 +32,6 @@ import io.stele.storage.wal.WalContext;
 import io.stele.storage.wal.WalSalvage;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,9 +133,7 @@ final class StorageRecovery implements AutoCloseable {
         metadata.saveOrigin(origin());
         if (forcesNew) {
             resetBackupBookmark();
-            if (wal.lastIndex() > 0 && !config.cluster().existing()) {
-                bootstrap(); // a member that began alone has no member list in its pages before its first checkpoint
-            }
+            bootstrapForReplay();
             new ForceNewCluster(metadata, lineage, wal, state).begin(context, drawOrigin(ClusterOrigin.Status.SETTLED));
             state.close();
             state = exchange.open();
@@ -151,27 +148,24 @@ final class StorageRecovery implements AutoCloseable {
         return new Recovered(identity, metadata, lineage, wal, exchange, state, space, seedMembers, appliedIndex());
     }
 
-    /** A later recovery cancels the request. Releases up to 0.9.0 wrote theirs without an operator's command. */
     private void followSetAsideRequest(SetAsideStates setAside, boolean forcesNew) {
-        List<String> requests = Stream.of(ReplicatedLog.SET_ASIDE_REQUEST, "forked")
-                .filter(files::exists)
-                .toList();
-        boolean hasBegun = !requests.isEmpty() && metadata.isFenced();
-        if (hasBegun || (requests.contains(ReplicatedLog.SET_ASIDE_REQUEST) && !forcesNew)) {
-            setForkAside(setAside);
+        if (SetAsideRequest.isDue(files, metadata.isFenced(), forcesNew)) {
+            setDataAside(setAside);
         }
-        requests.forEach(files::delete);
+        SetAsideRequest.FILES.forEach(this::deleteIfExists);
     }
 
-    /** Moves a replica into the timeline of the recovery that has kept it, unless it is itself being recovered. */
+    /** Moves this member into the timeline of the recovery that has kept it, unless it is itself being recovered. */
     private void followSuccessor(SetAsideStates setAside, LineageFile lineage, boolean forcesNew) {
         LineageReport successor = LineageFile.read(files, LineageFile.SUCCESSOR);
         if (successor != null && (metadata.isFenced() || !forcesNew)) {
             LOG.warn(
-                    "the recovery at {} has kept this replica; setting its data aside, and copying the new cluster's",
+                    "following the recovery, as the member at {} reports it: this member sets its data aside and copies"
+                            + " the new timeline's, and needs no command",
                     PrintableText.of(String.join(",", successor.member().peerUrls())));
-            setForkAside(setAside);
-            metadata.changeTimeline(successor.member().origin());
+            setDataAside(setAside);
+            resetBackupBookmark();
+            metadata.joinTimeline(successor.member().origin());
             lineage.save(successor);
             seedMembers = successor.member().members();
         }
@@ -185,13 +179,13 @@ final class StorageRecovery implements AutoCloseable {
     }
 
     /**
-     * Keeps all that a rolled-back sole voter or a kept replica has in its log as a diverged state, and leaves the
-     * member empty and fenced. A start after a crash continues with the steps that remain.
+     * Keeps all that the member has in its log as a diverged state, and leaves it empty and fenced. A start after a
+     * crash continues with the steps that remain.
      */
-    private void setForkAside(SetAsideStates setAside) {
+    private void setDataAside(SetAsideStates setAside) {
         if (!metadata.isFenced()) {
             openLogAndState();
-            bootstrap();
+            bootstrapForReplay();
             if (!metadata.isFenced()) {
                 LogReplay.applyAll(wal, state);
                 state.store().checkpoint();
@@ -267,6 +261,13 @@ final class StorageRecovery implements AutoCloseable {
         state.machine().members().begin(identity.initialMembers(config.cluster()));
         if (config.cluster().hasPeers()) {
             state.store().checkpoint();
+        }
+    }
+
+    /** A member that began alone has no member list in its pages before its first checkpoint. */
+    private void bootstrapForReplay() {
+        if (wal.lastIndex() > 0 && !config.cluster().existing()) {
+            bootstrap();
         }
     }
 

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.node.SimCluster.Member;
+import io.stele.node.lineage.KeptMember;
 import io.stele.node.lineage.LineageQuery;
 import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.member.RollbackDetectedException;
 import io.stele.node.state.SetAsideStates;
+import io.stele.node.survivor.LogEnd;
 import io.stele.protocol.codec.MemberOperation;
 import io.stele.settings.MemberRules;
 import io.stele.storage.file.FileStore;
@@ -46,7 +46,7 @@ final class OldMemberListTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldRepairASoleVoterOnAnOldImageOnlyOnCommand(boolean isEncrypted) {
+    void shouldRepairASoleVoterOnAnOldImageOnlyOnceItsDataIsMovedAway(boolean isEncrypted) {
         begin(1, isEncrypted);
         SimDisk image = m1.host.image();
         add("m2");
@@ -55,8 +55,7 @@ final class OldMemberListTest {
 
         cutOffId = 0;
         assertWaitsWithItsData();
-        setAside();
-        m1.killAndStart();
+        moveDataAway();
 
         assertRepaired();
     }
@@ -73,8 +72,7 @@ final class OldMemberListTest {
 
         cutOffId = 0;
         assertWaitsWithItsData();
-        setAside();
-        m1.killAndStart();
+        moveDataAway();
 
         assertRepaired();
     }
@@ -92,8 +90,7 @@ final class OldMemberListTest {
 
         cutOffId = 0;
         assertWaitsWithItsData();
-        setAside();
-        m1.killAndStart();
+        moveDataAway();
 
         assertRepaired();
     }
@@ -112,14 +109,13 @@ final class OldMemberListTest {
 
         cutOffId = 0;
         assertWaitsWithItsData();
-        setAside();
-        m1.killAndStart();
+        moveDataAway();
 
         assertRepaired();
     }
 
     @Test
-    void shouldKeepTheWritesIfThePowerFailsWhileTheyAreSetAside() {
+    void shouldFollowARequestOfTheLastReleaseIfThePowerFailsAtAnyStep() {
         begin(1, false);
         SimDisk image = m1.host.image();
         add("m2");
@@ -127,8 +123,7 @@ final class OldMemberListTest {
         revertAndServeAlone(image);
         cutOffId = 0;
         cluster.until("the rollback is found", () -> m1.node.raft().hasVoteFloor());
-        setAside();
-        m1.kill();
+        killWithSetAsideRequest();
         SimDisk marked = m1.host.image();
 
         int step = 0;
@@ -148,7 +143,7 @@ final class OldMemberListTest {
 
     /** The other voter cannot elect a leader. The old image has the higher term and the longer log. */
     @Test
-    void shouldWaitWithOneOtherVoterAndNeverContinueFromTheOldImage() {
+    void shouldWaitWithOneOtherVoterAndNeverFollowFromTheOldImage() {
         begin(1, false);
         SimDisk image = m1.host.image();
         Member m2 = add("m2");
@@ -164,15 +159,14 @@ final class OldMemberListTest {
         cluster.rounds(QUERIED_ROUNDS);
         assertFalse(m1.node.raft().isLeader() || m2.node.raft().isLeader());
         assertWaitsWithItsData();
-        assertTrue(refusalOf(m2).contains("needs the vote of m1"));
 
-        setAside();
-        m1.killAndStart();
+        // Its log counts as empty, and so a recovery has not compared it.
+        m2.stop();
+        m2.keptMembers = List.of(new KeptMember(m1Id, m1.node.superblock().origin(), LogEnd.EMPTY, false));
+        m2.start();
         cluster.rounds(QUERIED_ROUNDS);
-        var granted = m2.node.nodeAgent().continuation().request(1000);
-        cluster.until("an outcome", granted::isDone);
-        assertTrue(granted.join().isContinued(), granted.join().text());
-        assertRepaired();
+        assertFalse(m1.node.isKept());
+        assertEquals("real", m2.getNow("k", false));
     }
 
     @Test
@@ -185,7 +179,7 @@ final class OldMemberListTest {
         cluster.until("the rollback is found", () -> m1.node.raft().hasVoteFloor());
         m2.kill();
         cluster.rounds(2 * QUERIED_ROUNDS);
-        assertTrue(refusalOf(m1).contains("run 'stele recover' here"));
+        assertTrue(m1.errors().contains("run 'stele recover' here"));
 
         recover();
         m2.start();
@@ -228,7 +222,7 @@ final class OldMemberListTest {
         staging.forEach(Member::start);
         assertWaitsWithItsData();
         assertTrue(staging.stream().anyMatch(Member::isLeader));
-        String text = refusalOf(m1);
+        String text = m1.errors();
         assertTrue(
                 text.contains("learner")
                         && text.contains(Long.toHexString(staging.get(0).id())),
@@ -254,27 +248,15 @@ final class OldMemberListTest {
     }
 
     @Test
-    void shouldFollowARecoveryThatComesAfterTheOtherCommand() {
+    void shouldFollowARecoveryThatComesAfterARequestOfTheLastRelease() {
         stopInDoubt();
-        setAside();
-        m1.kill();
+        killWithSetAsideRequest();
         cluster.forcesNew = true;
         m1.start();
         cluster.forcesNew = false;
         m1.restart();
         cluster.untilReady(m1);
         assertEquals(STRAY, m1.getNow("stray", false));
-    }
-
-    @Test
-    void shouldNotSetAsideTheDataOfAMemberThatServes() {
-        begin(1, false);
-        var refused = m1.node.nodeAgent().continuation().requestSetAside();
-        cluster.until("an outcome", refused::isDone);
-        assertFalse(refused.join().isContinued());
-        m1.restart();
-        cluster.untilReady(m1);
-        assertEquals("old", m1.getNow("k", false));
     }
 
     /** Release 0.7.0 gives no URL in its queries. */
@@ -475,22 +457,22 @@ final class OldMemberListTest {
         assertEquals(lastIndex, m1.node.raft().lastIndex());
         assertFalse(m1.node.isFenced() || m1.node.status().ready());
         assertTrue(m1.disk.names().stream().noneMatch(name -> name.startsWith("set-aside")));
-        String text = refusalOf(m1);
-        assertTrue(text.contains("'stele continue --set-aside'") && text.contains("'stele recover --lost "), text);
+        String text = m1.errors();
+        assertTrue(text.contains("move its data away") && text.contains("'stele recover --lost "), text);
     }
 
-    /** The answer to {@code stele continue}, which repeats what the member logs. */
-    private String refusalOf(Member member) {
-        var refused = member.node.nodeAgent().continuation().request(1000);
-        cluster.until("an outcome", refused::isDone);
-        assertFalse(refused.join().isContinued());
-        return refused.join().text();
+    /** And starts it as a member of an existing cluster. */
+    private void moveDataAway() {
+        m1.kill();
+        m1 = cluster.join("m1", m1Id);
     }
 
-    private void setAside() {
-        var accepted = m1.node.nodeAgent().continuation().requestSetAside();
-        assertThrows(RollbackDetectedException.class, () -> cluster.rounds(3 * QUERIED_ROUNDS));
-        assertTrue(accepted.join().isContinued());
+    /** As {@code stele continue --set-aside} of release 0.10.0 has left it. */
+    private void killWithSetAsideRequest() {
+        m1.kill();
+        try (FileStore files = m1.disk.mount()) {
+            files.create("set-aside-request", 0).close();
+        }
     }
 
     private void recover() {
@@ -528,7 +510,6 @@ final class OldMemberListTest {
             }
         }
         assertEquals("ok", m1.putNow("k", "later"));
-        assertTrue(hasStrayWrite());
         assertFalse(m1.disk.names().contains("set-aside-request"));
     }
 }

@@ -11,7 +11,6 @@ import io.stele.machine.model.RequestCodec;
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.MembershipChange;
 import io.stele.node.SimCluster.Member;
-import io.stele.node.continuation.Continuation.Outcome;
 import io.stele.node.watch.Received;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.MemberOperation;
@@ -26,11 +25,11 @@ import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.server.port.Caller;
 import io.stele.transport.server.sim.SimClient;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
@@ -280,7 +279,7 @@ final class ReplicaTest {
     }
 
     @Test
-    void shouldContinueWithoutAReplicaThatThenKeepsTheLostWrites() {
+    void shouldRecoverWithoutAReplicaThatThenKeepsTheLostWrites() {
         cluster = new SimCluster(3, network);
         List<Member> voters = List.copyOf(cluster.members);
         Member replica = addReplica("r1");
@@ -302,20 +301,14 @@ final class ReplicaTest {
         cluster.rounds(7_000);
 
         Member newest = voters.get(2);
-        Outcome refused = continueFrom(newest);
-        assertTrue(
-                !refused.isContinued() && refused.text().matches(".*'stele recover' on the host of r1.*"),
-                refused.text());
-
         replica.stop();
-        Outcome outcome = continueFrom(newest);
-        assertTrue(outcome.isContinued(), outcome.text());
+        newest.recover(voters.subList(0, 2));
+        voters.subList(0, 2).forEach(Member::follow);
         assertEquals("ok", cluster.leader().putNow("after", "yes"));
 
         replica.start();
-        cluster.rounds(10_000);
-        assertEquals(BEHIND, replica.getNow("lost", false));
-        assertEquals("yes", replica.getNow("lost", true));
+        cluster.until("it is lost", replica.node::isLost);
+        assertTrue(new String(replica.disk.bytes("pages"), StandardCharsets.ISO_8859_1).contains("lost"));
         assertEquals("none", cluster.leader().getNow("lost", false));
     }
 
@@ -420,13 +413,6 @@ final class ReplicaTest {
         cluster.until(
                 replica.name + " is current",
                 () -> replica.machine().members().isReplica(replica.id()) && !replica.node.isBehind());
-    }
-
-    private Outcome continueFrom(Member member) {
-        CompletableFuture<Outcome> outcome =
-                member.node.nodeAgent().continuation().request(1_000_000);
-        cluster.until("the command has ended", outcome::isDone);
-        return outcome.join();
     }
 
     private StatusReplyDecoder status(Member member) {

@@ -15,6 +15,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.node.agent.BackgroundBudget.Task;
 import io.stele.node.backup.BackupContext;
 import io.stele.node.diagnostics.RequestTraces;
+import io.stele.node.lineage.KeptMember;
 import io.stele.node.lineage.LineageQuery;
 import io.stele.node.sim.SimHost;
 import io.stele.node.sim.SimThread;
@@ -28,6 +29,7 @@ import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.MetricsReplyDecoder;
 import io.stele.protocol.codec.MetricsRequestEncoder;
 import io.stele.protocol.codec.RangeReplyDecoder;
+import io.stele.protocol.codec.StatusReplyDecoder;
 import io.stele.settings.AutoCompaction;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.InitialMember;
@@ -149,8 +151,8 @@ public final class SimCluster implements AutoCloseable {
         /** Whether the node runs only at its own deadlines, as an idle one does. No input wakes it. */
         public boolean sleepsAsPlanned;
 
-        /** Unless null, its starts follow a request of {@code stele recover} that keeps these replicas. */
-        List<Long> keptReplicas;
+        /** Unless null, its starts follow a request of {@code stele recover} that keeps these members. */
+        List<KeptMember> keptMembers;
 
         /** Whether the sweep has always used up its share of the time. That share applies unless the node is idle. */
         boolean isSweepShareSpent;
@@ -208,8 +210,8 @@ public final class SimCluster implements AutoCloseable {
             return new NodeContext()
                     .config(config(name, peerHost, host.flags(forcesNew)).withFeatureLevelMax(featureLevelMax))
                     .featureLevel(featureLevel)
-                    .recovers(keptReplicas != null)
-                    .keptReplicas(keptReplicas == null ? List.of() : keptReplicas)
+                    .recovers(keptMembers != null)
+                    .keptMembers(keptMembers == null ? List.of() : keptMembers)
                     .machine(limits)
                     .leaseCheckpointMs(leaseCheckpointMs)
                     .hasClusterKeys(hasClusterKeys)
@@ -290,6 +292,36 @@ public final class SimCluster implements AutoCloseable {
         public void restart() {
             stop();
             start();
+        }
+
+        /** Restarts as after {@code stele recover}, which has compared the logs of these running members. */
+        public void recover(List<Member> kept, Member... promoted) {
+            if (node != null) {
+                stop();
+            }
+            keptMembers = kept.stream()
+                    .map(each -> each.host.compare(List.of(promoted).contains(each)))
+                    .toList();
+            start();
+            keptMembers = null;
+        }
+
+        /** Waits until a recovery has kept this member, and restarts it as its process does. */
+        public void follow() {
+            until(name + " is kept", () -> node.isKept() && node.status().removed());
+            restart();
+        }
+
+        /** The lines of its status, as /health asks. A member that may have lost a change of access refuses others. */
+        public String errors() {
+            SimClient probe = connect();
+            probe.caller(Caller.PROBE);
+            probe.send(requests.buffer(), 0, requests.status().withId(++lastCorrelationId));
+            StatusReplyDecoder reply =
+                    new StatusReplyDecoder().wrapAndApplyHeader(next(probe), 0, new MessageHeaderDecoder());
+            reply.skipServerVersion();
+            reply.skipStorageVersion();
+            return reply.errors();
         }
 
         /** Kills the process and starts it again. */

@@ -2,8 +2,8 @@ package io.stele.server.cli;
 
 import io.stele.server.lifecycle.KnownRevision;
 import io.stele.server.lifecycle.PodStop;
-import io.stele.server.lifecycle.ReplicaProgress;
 import io.stele.server.lifecycle.Volume;
+import io.stele.server.lifecycle.rules.RecoveryReport;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
 import io.stele.server.lifecycle.rules.Survey;
@@ -24,6 +24,11 @@ import picocli.CommandLine.Spec;
 /** The {@code stele cluster} commands that run in a member's pod, beside {@code stele cluster start}. */
 final class ClusterPodCommands {
     private ClusterPodCommands() {}
+
+    private static List<String> notes(PodSettings pod) throws IOException {
+        return RecoveryNotes.of(
+                pod.config(), pod.surveyor().roster().replicaPods().contains(pod.self()));
+    }
 
     /** Which pod this is. */
     static final class Place {
@@ -56,19 +61,23 @@ final class ClusterPodCommands {
                         + " until they reach the new cluster.")
         private final List<String> lost = new ArrayList<>();
 
-        /** Throws unless the request would be followed now. */
-        RecoveryRequest check(PodSettings pod, RecoveryRequest.Kind kind) throws IOException {
+        RecoveryReport survey(PodSettings pod, RecoveryRequest.Kind kind) {
             Survey survey = pod.surveyor().surveyVolumes();
             lost.stream()
                     .filter(name -> !survey.listsName(name))
                     .forEach(name -> pod.surveyor().roster().numberOf("--lost", name));
-            RecoveryRequest request = new RecoveryRequest(kind, lost, false);
-            String refusal =
-                    RecoveryRule.refusal(request, pod.self(), pod.volume().hasData(), survey);
+            return new RecoveryReport(survey, pod.self(), new RecoveryRequest(kind, lost, false), replica -> true);
+        }
+
+        /** Throws unless the request would be followed now. */
+        RecoveryReport check(PodSettings pod, RecoveryRequest.Kind kind) throws IOException {
+            RecoveryReport report = survey(pod, kind);
+            String refusal = RecoveryRule.refusal(
+                    report.request(), pod.self(), pod.volume().hasData(), report.survey());
             if (refusal != null) {
                 throw new IllegalStateException("refusing to begin a new cluster: " + refusal);
             }
-            return request;
+            return report;
         }
 
         /** For a request that needs no preparation. */
@@ -81,13 +90,14 @@ final class ClusterPodCommands {
         }
 
         void submit(PodSettings pod, RecoveryRequest.Kind kind, PrintWriter out) throws IOException {
-            pod.volume().submit(check(pod, kind));
-            if (kind == RecoveryRequest.Kind.RECOVER
-                    && pod.surveyor().roster().replicaPods().contains(pod.self())) {
-                out.println(new ReplicaProgress(pod.volume().data()).describe());
+            RecoveryReport report = check(pod, kind);
+            if (kind == RecoveryRequest.Kind.RECOVER) {
+                report.consequences().forEach(out::println);
+                notes(pod).forEach(out::println);
             }
+            pod.volume().submit(report.request());
             out.println("accepted: " + pod.surveyor().roster().name(pod.self())
-                    + " now starts as the only member, and adds the other pods, which need no command");
+                    + " now begins a new timeline, and adds the other pods, which need no command");
             out.flush();
         }
     }
@@ -133,9 +143,12 @@ final class ClusterPodCommands {
             name = "recover",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description = "After the loss of a majority: continue the cluster from this pod's data, and add the other"
-                    + " pods again. Writes that this member never received are lost. Refuses while a quorum may run.")
+            description = "Bring back a cluster that cannot elect a leader, from this pod's data. Writes that this"
+                    + " member lacks are lost. The other pods follow by themselves. Refuses while a quorum may run.")
     static final class Recover implements Callable<Integer> {
+        @Option(names = "--dry-run", description = RecoveryNotes.DRY_RUN)
+        private boolean isDryRun;
+
         @Mixin
         private NewCluster cluster;
 
@@ -144,7 +157,16 @@ final class ClusterPodCommands {
 
         @Override
         public Integer call() throws IOException {
-            cluster.submit(RecoveryRequest.Kind.RECOVER, spec.commandLine().getOut());
+            PrintWriter out = spec.commandLine().getOut();
+            if (isDryRun) {
+                PodSettings pod = cluster.place.read();
+                cluster.survey(pod, RecoveryRequest.Kind.RECOVER)
+                        .dryRun(pod.volume().hasData(), notes(pod))
+                        .forEach(out::println);
+                out.flush();
+            } else {
+                cluster.submit(RecoveryRequest.Kind.RECOVER, out);
+            }
             return 0;
         }
     }

@@ -50,8 +50,9 @@ final class ClusterStartCommand implements Callable<Integer> {
         PodSettings pod = PodSettings.read(roster.roster(), volume, serverFlags);
         volume.saveServerFlags(serverFlags);
         List<String> flags = new ArrayList<>(serverFlags);
-        flags.addAll(new PodStart(pod.self(), volume, pod.surveyor(), pod.config(), job).awaitFlags());
-        RunningPod running = new RunningPod(pod.self(), volume, pod.surveyor());
+        PodStart start = new PodStart(pod.self(), volume, pod.surveyor(), pod.config(), job);
+        flags.addAll(start.awaitFlags());
+        RunningPod running = new RunningPod(pod.self(), volume, pod.surveyor(), start.keptMembers());
         running.watchRequests(() -> System.exit(0));
         running.watchReplacement(() -> System.exit(0));
         return Main.run(flags.toArray(String[]::new), running);

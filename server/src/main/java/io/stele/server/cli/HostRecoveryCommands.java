@@ -1,7 +1,5 @@
 package io.stele.server.cli;
 
-import io.stele.node.ForceNewCluster;
-import io.stele.server.host.FileAccess;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostChange;
 import io.stele.server.host.HostLifecycle;
@@ -14,7 +12,7 @@ import io.stele.server.host.SettingsChange;
 import io.stele.server.host.SystemdUnit;
 import io.stele.server.host.TokenStore;
 import io.stele.server.lifecycle.KnownRevision;
-import io.stele.server.lifecycle.ReplicaProgress;
+import io.stele.server.lifecycle.rules.RecoveryReport;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import java.io.Closeable;
 import java.io.IOException;
@@ -22,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,13 +45,16 @@ final class HostRecoveryCommands {
         @Mixin
         private UnitOptions unit;
 
-        void start(HostFile file, Host host, int otherCount, int keptCount) throws IOException, InterruptedException {
+        /** {@code isUnchanged} tells whether the member has started in its former timeline. */
+        void start(HostFile file, Host host, int otherCount, int keptCount, BooleanSupplier isUnchanged)
+                throws IOException, InterruptedException {
             if (host.hasCa()) {
                 new TokenStore(host.directory()).revokeAll();
             }
             if (unit.of(file).start(host)) {
                 LocalAdmin admin = new LocalAdmin(host);
-                if ((host.hasCa() ? admin.list() : MemberLists.own(host)).size() > 1 + keptCount) {
+                if ((host.hasCa() ? admin.list() : MemberLists.own(host)).size() > 1 + keptCount
+                        || isUnchanged.getAsBoolean()) {
                     throw new IllegalStateException("the old cluster has a quorum again, so no new one was begun");
                 }
                 if (host.hasCa() && !admin.isAuthenticationEnabled()) {
@@ -60,12 +62,15 @@ final class HostRecoveryCommands {
                             + " create the user root, and run 'stelectl auth enable'");
                 }
             }
+            if (otherCount == keptCount && keptCount > 0) {
+                return;
+            }
             if (!host.hasCa()) {
                 file.print("To add another host, run 'stele reset' on it, and then 'stelectl member add'.");
                 return;
             }
-            file.printJoinCommands(host, otherCount);
-            if (otherCount > 0) {
+            file.printJoinCommands(host, otherCount - keptCount);
+            if (otherCount > keptCount) {
                 file.print("Add --set-aside on a host that still has its old data.");
             }
         }
@@ -76,9 +81,15 @@ final class HostRecoveryCommands {
             name = "recover",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description = "After the loss of a majority: continue the cluster from this host's or pod's data."
-                    + " Writes that this member never received are lost. The read replicas that answer follow it.")
+            description = "Bring back a cluster that cannot elect a leader, from this host's or pod's data."
+                    + " Writes that this member lacks are lost. Every member that answers follows by itself.")
     static final class Recover implements Callable<Integer> {
+        private RecoveryReport report;
+        private int keptCount;
+
+        @Option(names = "--dry-run", description = RecoveryNotes.DRY_RUN)
+        private boolean isDryRun;
+
         @Mixin
         private NewCluster cluster;
 
@@ -88,6 +99,11 @@ final class HostRecoveryCommands {
         @Override
         public Integer call() throws IOException, InterruptedException {
             Host host = file.member();
+            if (isDryRun) {
+                HostLifecycle lifecycle = new HostLifecycle(host);
+                lifecycle.dryRun(cluster.lost, notes(host, lifecycle)).forEach(file::print);
+                return 0;
+            }
             Closeable lock = file.lock(host);
             try (lock) {
                 if (host.isSetUp() || host.hasData()) {
@@ -95,45 +111,40 @@ final class HostRecoveryCommands {
                 }
                 HostLifecycle lifecycle = new HostLifecycle(host);
                 int otherCount = lifecycle.members().size() - 1;
-
                 SystemdUnit service = cluster.unit.of(file);
-                List<String> kept = new ArrayList<>();
-                HostChange.Step change = () -> {
-                    if (service.isManaged() && lifecycle.needsStopForCheck()) {
-                        service.stop();
-                    }
-                    lifecycle.check(RecoveryRequest.Kind.RECOVER, cluster.lost).forEach(pod -> kept.add(pod.name()));
-                    boolean isReplica = lifecycle.isReplica();
-                    if (isReplica) {
-                        file.print(FileAccess.use(
-                                host.config().dataDirectory(), data -> new ReplicaProgress(data).describe()));
-                    }
-                    service.stop();
-                    lifecycle.requestRecovery(cluster.lost);
-                    service.keepStopped();
-                    file.print("Accepted: when " + host.config().name()
-                            + " is restarted within ten minutes, it becomes the only "
-                            + (kept.isEmpty() ? "member." : "voter."));
-                    printKept(kept, ForceNewCluster.promotedCount(isReplica, kept.size()));
-                };
                 new HostChange(
                                 () -> file.tryEdits(host, service),
-                                change,
-                                () -> cluster.start(file, host, otherCount - kept.size(), kept.size()),
+                                () -> request(host, lifecycle, service),
+                                () -> cluster.start(
+                                        file,
+                                        host,
+                                        otherCount,
+                                        keptCount,
+                                        () -> lifecycle.isInTimelineOf(report.survey())),
                                 service::undoStop)
                         .run();
             }
             return 0;
         }
 
-        private void printKept(List<String> kept, int promotedCount) {
-            if (!kept.isEmpty()) {
-                file.print("These replicas then follow it, and need no command: " + String.join(", ", kept) + ".");
+        private void request(Host host, HostLifecycle lifecycle, SystemdUnit service)
+                throws IOException, InterruptedException {
+            if (service.isManaged() && lifecycle.needsStopForCheck()) {
+                service.stop();
             }
-            if (promotedCount > 0) {
-                file.print(String.join(" and ", kept.subList(0, promotedCount))
-                        + " become voters once they have copied the data.");
-            }
+            report = lifecycle.check(RecoveryRequest.Kind.RECOVER, cluster.lost);
+            keptCount = report.keptCount();
+            report.consequences().forEach(file::print);
+            notes(host, lifecycle).forEach(file::print);
+            service.stop();
+            lifecycle.requestRecovery(cluster.lost);
+            service.keepStopped();
+            file.print("Accepted: when " + host.config().name()
+                    + " is restarted within ten minutes, it begins the new timeline.");
+        }
+
+        private static List<String> notes(Host host, HostLifecycle lifecycle) throws IOException {
+            return RecoveryNotes.of(host.config(), lifecycle.isReplica());
         }
     }
 
@@ -195,7 +206,7 @@ final class HostRecoveryCommands {
                 };
                 HostChange.Step verification = () -> {
                     if (exitCode == 0) {
-                        cluster.start(file, host, otherCount, 0);
+                        cluster.start(file, host, otherCount, 0, () -> false);
                     } else {
                         service.undoStop(); // the restore has printed its error
                     }

@@ -350,6 +350,7 @@ public final class Main implements Callable<Integer> {
         try {
             DefaultDataDirectory.claim(config.name(), config.dataDirectory());
             settings.recovers(pod != null && config.cluster().forcesNew()); // a pod has the flag only for a request
+            settings.keptMembers(pod == null ? List.of() : pod.keptMembers());
             while (true) {
                 int code = options.host().directory() == null
                         ? serve(config, withRequest(config, settings), onLaunched, ended)
@@ -463,7 +464,7 @@ public final class Main implements Callable<Integer> {
         }
         try (RunningHost running = new RunningHost(host)) {
             HostLifecycle lifecycle = new HostLifecycle(host);
-            lifecycle.takeRecoveryRequest(settings);
+            lifecycle.takeRecoveryRequest(settings.onOpened(running::onOpened));
             settings.hasClusterKeys(!host.isKeyless());
             command.findOption("--initial-cluster").setValue(lifecycle.awaitStart());
             command.findOption("--initial-cluster-state").setValue("existing");
@@ -518,7 +519,7 @@ public final class Main implements Callable<Integer> {
             exitCode = server.isClone() ? REMOVED_OR_DUPLICATE : 0;
             isKept = server.node().isKept() && stopRequested.getCount() > 0;
             if (isKept) {
-                log().info("restarting the member: the cluster was recovered, and has kept this replica");
+                log().info("restarting the member: the cluster was recovered, and has kept this member");
                 Runtime.getRuntime().removeShutdownHook(hook);
                 return exitCode;
             }

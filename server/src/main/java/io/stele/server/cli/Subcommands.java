@@ -17,7 +17,6 @@ final class Subcommands {
             Map.entry("certificate", HostCredentialCommands.ClientCertificate.class),
             Map.entry("replace-ca", ReplaceCaCommand.class),
             Map.entry("reset", ResetCommand.class),
-            Map.entry("continue", ContinueCommand.class),
             Map.entry("recover", HostRecoveryCommands.Recover.class),
             Map.entry("restore", HostRecoveryCommands.Restore.class));
 

@@ -1,7 +1,10 @@
 package io.stele.server.config;
 
+import io.stele.node.Node;
+import io.stele.node.lineage.KeptMember;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** What the {@code stele} command adds to one start of a member. An embedded server has none of it. */
 public final class LaunchSettings {
@@ -9,9 +12,10 @@ public final class LaunchSettings {
     private BooleanSupplier inviting = () -> false;
     private Runnable onCatchingUp = () -> {};
     private boolean hasClusterKeys = true;
+    private Consumer<Node> onOpened = node -> {};
     private boolean recreatesDirectory;
     private boolean recovers;
-    private List<Long> keptReplicas = List.of();
+    private List<KeptMember> keptMembers = List.of();
 
     /** How long a member with peers may warm up; by default not at all. */
     public LaunchSettings warmUpTimeoutNs(long value) {
@@ -41,6 +45,16 @@ public final class LaunchSettings {
 
     public boolean hasClusterKeys() {
         return hasClusterKeys;
+    }
+
+    /** Runs once the node is open, which may be long before it is ready. It must not block. */
+    public LaunchSettings onOpened(Consumer<Node> value) {
+        onOpened = value;
+        return this;
+    }
+
+    public Consumer<Node> onOpened() {
+        return onOpened;
     }
 
     /** Runs repeatedly during the launch, while the member knows a leader. It must not block. */
@@ -77,13 +91,13 @@ public final class LaunchSettings {
         return recovers;
     }
 
-    /** The IDs of the read replicas that the new cluster keeps, in the order in which they may become voters. */
-    public LaunchSettings keptReplicas(List<Long> value) {
-        keptReplicas = value;
+    /** The other members that the new cluster keeps. */
+    public LaunchSettings keptMembers(List<KeptMember> value) {
+        keptMembers = value;
         return this;
     }
 
-    public List<Long> keptReplicas() {
-        return keptReplicas;
+    public List<KeptMember> keptMembers() {
+        return keptMembers;
     }
 }

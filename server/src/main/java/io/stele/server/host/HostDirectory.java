@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  *  setup                    what set this host up: "init", "adoption", or the hash of the join token
  *  role                     the {@link JoinRole} with which this host has joined, until it begins a cluster
  *  members                  the last known members, as for --initial-cluster; written last, so it completes the set-up
+ *  unlisted                 running members that the last known ones lack, for a start after the data is moved away
  *  history                  the member's timeline, which a restore supersedes even if the data disk is gone
  *  recover-request          the names of the lost members, while 'stele recover' waits for the member's next start
  *  served-with              the hash of the last settings with which the member was ready
@@ -191,13 +192,15 @@ public record HostDirectory(Path path) {
         Owner.delete(path.resolve("members"));
         Owner.delete(recoverRequest());
         Owner.delete(lineage());
+        saveUnlisted(List.of());
         new TokenStore(this).revokeAll();
         owner().write(path.resolve("setup"), by + "\n", Owner.PRIVATE);
     }
 
     /** Ends the set-up. Returns the subdirectory that keeps its files, or null if there were none. */
     public Path setAside() throws IOException {
-        List<String> records = List.of("context", "tokens", "clients", "host-id", "role", "history", "recover-request");
+        List<String> records =
+                List.of("context", "tokens", "clients", "host-id", "role", "unlisted", "history", "recover-request");
         List<Path> files = Stream.of(List.of("members", "setup"), CREDENTIALS, records)
                 .flatMap(List::stream)
                 .map(path::resolve)
@@ -278,6 +281,21 @@ public record HostDirectory(Path path) {
 
     public void saveMembers(List<InitialMember> members) throws IOException {
         owner().update(path.resolve("members"), MemberLists.format(members) + "\n", Owner.PUBLIC);
+    }
+
+    List<InitialMember> unlisted() throws IOException {
+        String text = read("unlisted");
+        return text.isEmpty()
+                ? List.of()
+                : InitialMember.parseList(path.resolve("unlisted").toString(), text);
+    }
+
+    void saveUnlisted(List<InitialMember> members) throws IOException {
+        if (members.isEmpty()) {
+            Owner.delete(path.resolve("unlisted"));
+        } else {
+            owner().update(path.resolve("unlisted"), MemberLists.format(members) + "\n", Owner.PUBLIC);
+        }
     }
 
     void saveLineage(String text) throws IOException {

@@ -1,6 +1,7 @@
 package io.stele.server.host;
 
 import io.stele.machine.record.MemberRecord;
+import io.stele.node.survivor.Survivor;
 import io.stele.server.config.LaunchSettings;
 import io.stele.server.directory.SetAside;
 import io.stele.server.lifecycle.HostStop;
@@ -8,6 +9,8 @@ import io.stele.server.lifecycle.Roster;
 import io.stele.server.lifecycle.StoredMember;
 import io.stele.server.lifecycle.Surveyor;
 import io.stele.server.lifecycle.rules.PodStatus;
+import io.stele.server.lifecycle.rules.RecoveryPlan;
+import io.stele.server.lifecycle.rules.RecoveryReport;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
 import io.stele.server.lifecycle.rules.StartRule;
@@ -20,13 +23,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -37,6 +39,10 @@ public final class HostLifecycle implements HostStop.Site {
     private static final Logger LOG = LoggerFactory.getLogger(HostLifecycle.class);
     private static final int SELF = 0;
     private static final String NOUN = "host";
+    private static final String KEYLESS =
+            "this host does not have the CA's key, so the new cluster would have no root and"
+                    + " admit no host; use a voter or a standby, or first run 'stele replace-ca --offline' here, with"
+                    + " a voter's files in --ca-cert and --ca-key, or without them for a new CA";
     private static final long POLL_MS = 2_000;
     private static final long REQUEST_AGE_MS_MAX = TimeUnit.MINUTES.toMillis(10);
 
@@ -60,7 +66,8 @@ public final class HostLifecycle implements HostStop.Site {
     public String awaitStart() throws IOException, InterruptedException {
         String logged = "";
         while (!host.hasData()) {
-            Survey survey = survey();
+            List<InitialMember> known = membersAndUnlisted();
+            Survey survey = surveyor(host, known).survey();
             StartRule.Decision decision =
                     StartRule.decide(SELF, new VolumeState(VolumeState.Data.NONE, false, null), survey);
             if (decision.action() == StartRule.Action.JOIN) {
@@ -70,9 +77,9 @@ public final class HostLifecycle implements HostStop.Site {
                     SetAside.all(host.config().dataDirectory(), wal);
                 }
                 // A member without a quorum could name an earlier member at this address.
-                List<InitialMember> asked = IntStream.range(0, members.size())
+                List<InitialMember> asked = IntStream.range(0, known.size())
                         .filter(i -> i == SELF || survey.pod(i).state() == PodStatus.State.QUORUM)
-                        .mapToObj(members::get)
+                        .mapToObj(known::get)
                         .toList();
                 return MemberLists.format(asked);
             }
@@ -87,6 +94,15 @@ public final class HostLifecycle implements HostStop.Site {
             Thread.sleep(POLL_MS);
         }
         return MemberLists.format(members);
+    }
+
+    /** After a rollback, the last known members may be none of the present ones. */
+    private List<InitialMember> membersAndUnlisted() throws IOException {
+        Stream<InitialMember> others = host.records().unlisted().stream()
+                .filter(other -> members.stream()
+                        .noneMatch(member -> member.peerUrls().equals(other.peerUrls())
+                                || member.name().equals(other.name())));
+        return Stream.concat(members.stream(), others).toList();
     }
 
     /** The last known members, with this one first. */
@@ -131,14 +147,38 @@ public final class HostLifecycle implements HostStop.Site {
         return surveyor(host, host.isSetUp() ? host.directory().members() : members);
     }
 
-    /** Throws unless this host may begin a new cluster now. Returns the replicas that a recovery would keep. */
-    public List<PodStatus> check(RecoveryRequest.Kind kind, List<String> lost) {
+    /** Throws unless this host may begin a new cluster now. */
+    public RecoveryReport check(RecoveryRequest.Kind kind, List<String> lost) {
         if (host.isKeyless()) {
-            throw new ConfigException("this host does not have the CA's key, so the new cluster would have no root and"
-                    + " admit no host; use a voter or a standby, or first run 'stele replace-ca --offline' here, with"
-                    + " a voter's files in --ca-cert and --ca-key, or without them for a new CA");
+            throw new ConfigException(KEYLESS);
         }
-        Survey survey = kind == RecoveryRequest.Kind.RECOVER ? surveyWithOwnLog() : survey();
+        RecoveryReport report =
+                report(kind, lost, kind == RecoveryRequest.Kind.RECOVER ? surveyWithOwnLog() : survey());
+        String refusal = RecoveryRule.refusal(report.request(), SELF, host.hasData(), report.survey());
+        if (refusal != null) {
+            throw new IllegalStateException("refusing to begin a new cluster: " + refusal);
+        }
+        return report;
+    }
+
+    /** See {@link RecoveryReport#dryRun}. It stops no member, so one that has moved does not answer. */
+    public List<String> dryRun(List<String> lost, List<String> notes) throws IOException {
+        List<String> all = new ArrayList<>(notes);
+        if (host.isKeyless()) {
+            all.add("But " + KEYLESS + ".");
+        }
+        return report(RecoveryRequest.Kind.RECOVER, lost, host.isRunning() ? survey() : surveyWithOwnLog())
+                .dryRun(host.hasData(), all);
+    }
+
+    /** Whether this host's running member is still in the timeline in which the survey has found it. */
+    public boolean isInTimelineOf(Survey before) {
+        Survivor former = before.pod(SELF).survivor();
+        Survivor present = survey().pod(SELF).survivor();
+        return former != null && present != null && former.origin().matches(present.origin());
+    }
+
+    private RecoveryReport report(RecoveryRequest.Kind kind, List<String> lost, Survey survey) {
         Set<String> others = new TreeSet<>();
         members.forEach(member -> others.add(member.name()));
         survey.pods().forEach(list -> list.members().forEach(member -> others.add(member.name())));
@@ -149,25 +189,13 @@ public final class HostLifecycle implements HostStop.Site {
                 throw new ConfigException("--lost: '" + name + "' is none of the other members, " + others);
             }
         }
-        RecoveryRequest request = new RecoveryRequest(kind, lost, false, NOUN);
-        String refusal = RecoveryRule.refusal(request, SELF, host.hasData(), survey);
-        if (refusal != null) {
-            throw new IllegalStateException("refusing to begin a new cluster: " + refusal);
-        }
-        return keptReplicas(lost, survey);
+        return new RecoveryReport(survey, SELF, new RecoveryRequest(kind, lost, false, NOUN), this::isStandby);
     }
 
-    /** Standbys come first, because the first ones may become voters. */
-    private List<PodStatus> keptReplicas(List<String> lost, Survey survey) {
-        Map<Boolean, List<PodStatus>> byKeyless = RecoveryRule.keptReplicas(lost, SELF, survey).stream()
-                .collect(Collectors.partitioningBy(pod -> host.hasCa()
-                        && Departure.isKeyless(
-                                host,
-                                members.get(survey.pods().indexOf(pod))
-                                        .peerUrls()
-                                        .get(0),
-                                true)));
-        return Stream.of(false, true).map(byKeyless::get).flatMap(List::stream).toList();
+    /** For the replica at this place of the roster. Without a CA on the hosts, the operator gives each its keys. */
+    private boolean isStandby(int pod) {
+        return !host.hasCa()
+                || !Departure.isKeyless(host, members.get(pod).peerUrls().get(0), true);
     }
 
     /** Whether this host's member is a read replica, by its own list. */
@@ -203,13 +231,12 @@ public final class HostLifecycle implements HostStop.Site {
         VolumeState.Data data = host.hasData() ? VolumeState.Data.UNREADABLE : VolumeState.Data.NONE;
         Survey survey = surveyWithOwnLog();
         StartRule.Decision decision = StartRule.decide(SELF, new VolumeState(data, false, request), survey);
-        List<PodStatus> kept = keptReplicas(request.lostPods(), survey);
         Owner.delete(file);
         LOG.warn("stele recover: {}", decision.reason());
         if (decision.action() == StartRule.Action.RECOVER) {
             Owner.delete(host.records().role()); // a replica becomes the voter
             settings.recovers(true)
-                    .keptReplicas(kept.stream().map(PodStatus::memberId).toList());
+                    .keptMembers(new RecoveryPlan(survey, SELF, request.lostPods()).kept(this::isStandby));
         }
     }
 

@@ -5,6 +5,7 @@ import io.stele.node.Node;
 import io.stele.node.lineage.MemberTimeline;
 import io.stele.server.directory.FormerLineage;
 import io.stele.settings.ConfigException;
+import io.stele.settings.InitialMember;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ public final class RunningHost implements AutoCloseable {
     private JoinListener listener;
     private List<String> differences = List.of();
     private boolean isPublished;
+    private volatile Node opened;
 
     /** Null until the member has been ready. */
     private Node recorded;
@@ -64,6 +66,15 @@ public final class RunningHost implements AutoCloseable {
         }
     }
 
+    /** Before the member has a leader, and again if it follows a recovery meanwhile. */
+    public void onOpened(Node node) {
+        boolean isFirst = opened == null;
+        opened = node;
+        if (isFirst) {
+            repeat(timer, "record the unlisted members", INTERVAL_MS, this::recordUnlisted);
+        }
+    }
+
     public void onLaunched(Node node) {
         attempt("record the member list", () -> record(node));
         repeat(timer, "record the member list", INTERVAL_MS, () -> record(node));
@@ -78,8 +89,18 @@ public final class RunningHost implements AutoCloseable {
             recorded = node;
             recordMembers();
             host.directory().saveLineage(FormerLineage.text(node.lineage()));
+            host.directory().saveUnlisted(List.of());
         }
         MemberStatus.of(node).save(host.directory());
+    }
+
+    /** A member on an old disk may never get ready, and then only these members can tell its host of the cluster. */
+    private synchronized void recordUnlisted() throws IOException {
+        Node node = opened;
+        List<InitialMember> named = MemberLists.of(host.self(), node.unlisted());
+        if (named.size() > 1 && !node.status().ready() && !timer.isShutdown()) {
+            host.directory().saveUnlisted(named.subList(1, named.size()));
+        }
     }
 
     private void recordMembers() throws IOException {

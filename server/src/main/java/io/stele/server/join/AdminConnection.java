@@ -31,6 +31,7 @@ import io.stele.protocol.codec.MemberItemDecoder;
 import io.stele.protocol.codec.MemberListReplyDecoder;
 import io.stele.protocol.codec.MemberListRequestEncoder;
 import io.stele.protocol.codec.MemberOperation;
+import io.stele.protocol.codec.MemberProblem;
 import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.PermissionType;
@@ -169,7 +170,8 @@ public final class AdminConnection implements AutoCloseable {
                 origin(reply.originId(), reply.originStatus()),
                 new LogEnd(reply.durableTerm(), reply.durableIndex()),
                 reply.fenced() != 0);
-        return new Status(survivor, reply.flags().more(), reply.lostWritesLine() != 0, reply.revision());
+        boolean abstains = reply.lostWritesLine() != 0 || reply.problem() == MemberProblem.DECLARED_LOST;
+        return new Status(survivor, reply.flags().more(), abstains, reply.revision());
     }
 
     /** The origin that another process has reported. */
@@ -181,7 +183,7 @@ public final class AdminConnection implements AutoCloseable {
         }
     }
 
-    /** The part of a member's status that a survey needs. */
+    /** The part of a member's status that a survey needs. A member that was declared lost awaits lost writes too. */
     public record Status(Survivor survivor, boolean isInviting, boolean awaitsLostWrites, long revision) {}
 
     /** With {@code linearizable}, a quorum must confirm the list. */

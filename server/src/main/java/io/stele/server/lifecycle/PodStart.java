@@ -1,11 +1,13 @@
 package io.stele.server.lifecycle;
 
+import io.stele.node.lineage.KeptMember;
 import io.stele.node.lineage.MemberTimeline;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.protocol.PrintableText;
 import io.stele.server.directory.FormerLineage;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.rules.PodStatus;
+import io.stele.server.lifecycle.rules.RecoveryPlan;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.StartRule;
 import io.stele.server.lifecycle.rules.StartRule.Action;
@@ -49,6 +51,7 @@ public final class PodStart {
     private Map<Path, FileTime> dataFiles = Map.of();
     private Data data = Data.NONE;
     private VolumeReports reports;
+    private List<KeptMember> keptMembers = List.of();
 
     /** With a null {@code bootstrapJob}, the pod never gets a permit. */
     public PodStart(int self, Volume volume, Surveyor surveyor, ServerConfig config, ListenUrl bootstrapJob) {
@@ -71,7 +74,12 @@ public final class PodStart {
                 Survey survey = surveyor.surveyWithout(self, state.request() != null);
                 if (volume.dataFiles().equals(dataFiles)
                         && Objects.equals(state.request(), volume.request(System.currentTimeMillis()))) {
-                    Decision decision = StartRule.decide(self, state, withOwnLog(survey, state.request()));
+                    Survey complete = withOwnLog(survey, state.request());
+                    Decision decision = StartRule.decide(self, state, complete);
+                    if (decision.action() == Action.RECOVER) {
+                        keptMembers =
+                                new RecoveryPlan(complete, self, state.request().lostPods()).kept(pod -> true);
+                    }
                     flags = take(decision.action() == Action.SET_ASIDE ? verified(decision, survey) : decision, survey);
                 }
             }
@@ -79,6 +87,11 @@ public final class PodStart {
             CloseHelper.close(reports);
         }
         return flags;
+    }
+
+    /** The other members that the recovery of this start keeps; none without a recovery. */
+    public List<KeptMember> keptMembers() {
+        return keptMembers;
     }
 
     /**
@@ -199,8 +212,8 @@ public final class PodStart {
 
     private List<String> flags(String state, IntPredicate isPeer, boolean forces) {
         IntStream pods = IntStream.range(0, roster.pods().size()).filter(isPeer.or(pod -> pod == self));
-        // All invited voters are learners at once.
-        int invitedCount = volume.hasInvitations() ? roster.replicas() - (self < roster.replicas() ? 1 : 0) : 0;
+        // All invited voters are learners at once, and so are the members that a recovery has kept.
+        int invitedCount = volume.hasInvitations() ? roster.pods().size() - 1 : 0;
         return List.of(
                 "--max-learners="
                         + Math.max(invitedCount, config.cluster().rules().learnersMax()),

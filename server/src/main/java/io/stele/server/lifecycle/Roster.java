@@ -1,5 +1,7 @@
 package io.stele.server.lifecycle;
 
+import io.stele.machine.record.MemberRecord;
+import io.stele.protocol.PrintableText;
 import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.ReplicaPods;
 import io.stele.settings.ConfigException;
@@ -70,6 +72,17 @@ public record Roster(List<InitialMember> pods, int replicas, ReplicaPods replica
                 .filter(pod -> addresses.contains(address(url(pod).toString())))
                 .findFirst()
                 .orElse(ListedMember.NO_POD);
+    }
+
+    /** A member's row in a list, with its place in this roster. */
+    ListedMember listed(MemberRecord member, boolean isVoter) {
+        return new ListedMember(
+                member.memberId(),
+                podOf(member.peerUrls()),
+                isVoter,
+                !member.name().isEmpty(),
+                PrintableText.of(member.name()),
+                member.isReplica());
     }
 
     /** Without the scheme, which changes while a cluster is converted to TLS. */

@@ -1,6 +1,7 @@
 package io.stele.server.lifecycle;
 
 import io.stele.node.Node;
+import io.stele.node.lineage.KeptMember;
 import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
@@ -25,16 +26,23 @@ public final class RunningPod {
     private final Volume volume;
     private final Surveyor surveyor;
     private final Roster roster;
+    private final List<KeptMember> keptMembers;
     private final StopRequests stopRequests = new StopRequests();
     private volatile boolean isInviting;
     private volatile Node launched;
 
-    public RunningPod(int self, Volume volume, Surveyor surveyor) {
+    public RunningPod(int self, Volume volume, Surveyor surveyor, List<KeptMember> keptMembers) {
+        this.keptMembers = keptMembers;
         this.self = self;
         this.volume = volume;
         this.surveyor = surveyor;
         roster = surveyor.roster();
         isInviting = volume.hasInvitations();
+    }
+
+    /** See {@link PodStart#keptMembers}. */
+    public List<KeptMember> keptMembers() {
+        return keptMembers;
     }
 
     /** Whether the member may still add pods on its own authority; any thread. */
@@ -119,10 +127,12 @@ public final class RunningPod {
                         Level.WARN,
                         "cannot add the read replicas, which need feature level 6; the next resize tries again");
             }
-            // No pod joins before the invitations end. So if another member has started, the mark is left from a failed
-            // recovery.
+            // No pod joins before the invitations end. So if a member has started that no recovery has kept, the mark
+            // is left from a failed recovery.
             if (missing.isEmpty()
-                    || node.others().stream().anyMatch(member -> !member.name().isEmpty())) {
+                    || node.others().stream()
+                            .anyMatch(member -> !member.name().isEmpty()
+                                    && !node.lineage().lineage().hasKept(member.memberId()))) {
                 volume.endInvitations();
                 isInviting = false;
                 return true;

@@ -6,6 +6,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.node.DirectoryVersions;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.node.state.SetAsideStates;
+import io.stele.node.survivor.DiskSpace;
 import io.stele.node.survivor.LogEnd;
 import io.stele.node.survivor.Survivor;
 import io.stele.protocol.PrintableText;
@@ -109,28 +110,36 @@ public final class StoredMember {
         }
     }
 
-    /** For a recovery: adds the log on this pod's disk to a survey in which its member is stopped and others run. */
+    /** For a recovery: adds what this pod's disk has to a survey in which its member is stopped and others run. */
     public static Survey addTo(Survey survey, int self, Path directory, Path walDirectory, Roster roster) {
         if (survey.pod(self).state() != PodStatus.State.NO_MEMBER || !survey.hasMember()) {
             return survey;
         }
-        long clusterId = read(directory, walDirectory, roster, peerUrls -> true).clusterId();
-        if (clusterId == 0) {
+        Data data = read(directory, walDirectory, roster, peerUrls -> true);
+        if (data.clusterId() == 0) {
             return survey;
         }
-
-        List<PodStatus> pods = new ArrayList<>(survey.pods());
-        pods.set(
-                self,
-                survey.pod(self).withStored(clusterId, survivor(directory, walDirectory), hasVoteFloor(directory)));
-        return new Survey(pods, survey.replicas(), survey.replicaPods());
-    }
-
-    private static boolean hasVoteFloor(Path directory) {
+        Survivor survivor = survivor(directory, walDirectory);
+        List<ListedMember> listed = List.of();
+        boolean hasVoteFloor;
         try (FileStore files = DiskFileStore.openExisting(directory);
                 MemberMetadata metadata = MemberMetadata.open(files)) {
-            return metadata.hasVoteFloor();
+            hasVoteFloor = metadata.hasVoteFloor();
+            if (data.hasMembers()) {
+                try (PageStore store =
+                        PageStore.open(files, new PageStoreContext().fileName(SetAsideStates.pageFile(files)))) {
+                    MemberTable table = MemberTable.in(store);
+                    listed = table.members().stream()
+                            .map(member ->
+                                    roster.listed(member, table.membership().isVoter(member.memberId())))
+                            .toList();
+                    survivor = survivor.with(new DiskSpace(store.spaceUsed(), 0));
+                }
+            }
         }
+        List<PodStatus> pods = new ArrayList<>(survey.pods());
+        pods.set(self, survey.pod(self).withStored(data.clusterId(), data.memberId(), survivor, hasVoteFloor, listed));
+        return new Survey(pods, survey.replicas(), survey.replicaPods());
     }
 
     private static Survivor survivor(Path directory, Path walDirectory) {

@@ -113,7 +113,7 @@ public final class StoredRevision {
         }
     }
 
-    /** An entry takes at most one revision, except the jump of {@code stele continue}. */
+    /** An entry takes at most one revision, except the revision jump that releases up to 0.10.0 may have logged. */
     private void readLog(Path walDirectory) {
         try (FileStore files = DiskFileStore.openUnlocked(walDirectory)) {
             WalSalvage.forEachEntry(files, this::onEntry);

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Asks the peer port of every pod for its member list, which needs no user. An open port proves nothing: a service mesh
  * accepts every connection, and a stale name may lead to another cluster. So only a member that answers under the pod's
- * name counts.
+ * name counts. A host's roster has the ID of a member whose name it does not know.
  */
 public final class Surveyor {
     private static final Logger LOG = LoggerFactory.getLogger(Surveyor.class);
@@ -192,25 +192,18 @@ public final class Surveyor {
         AdminConnection.Status status = member.status();
         MemberList list = listOrNull(member, false);
         boolean isLeaderless = list != null && list.leaderId() == 0;
-        MemberFacts facts = list == null ? null : member.lineage(NO_MEMBER).facts();
+        MemberFacts facts = member.lineage(NO_MEMBER).facts();
         LostWrites lostWrites = new LostWrites(
                 status.awaitsLostWrites(), isLeaderless && facts != null ? facts.unlistedIds() : List.of());
         MemberList confirmed = list == null || isLeaderless ? null : listOrNull(member, true);
         list = confirmed == null ? list : confirmed;
-        boolean isOwn = member.memberName().equals(name);
+        boolean isOwn = name.equals(member.memberName()) || name.equals(Long.toHexString(member.memberId()));
         List<ListedMember> listed = new ArrayList<>();
         for (MemberRecord record : list == null ? List.<MemberRecord>of() : list.members()) {
             long id = record.memberId();
-            int listedPod = roster.podOf(record.peerUrls());
-            listed.add(new ListedMember(
-                    id,
-                    listedPod,
-                    list.voterIds().contains(id),
-                    !record.name().isEmpty(),
-                    PrintableText.of(record.name()),
-                    record.isReplica()));
+            listed.add(roster.listed(record, list.voterIds().contains(id)));
             if (id == member.memberId()) {
-                isOwn &= listedPod == pod;
+                isOwn &= roster.podOf(record.peerUrls()) == pod;
                 clientUrls.put(id, record.clientUrls());
             }
         }
@@ -225,7 +218,7 @@ public final class Surveyor {
                 state,
                 member.clusterId(),
                 member.memberId(),
-                status.survivor(),
+                status.survivor().with(facts == null ? null : facts.space()),
                 listed,
                 "",
                 null,

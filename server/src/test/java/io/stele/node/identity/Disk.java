@@ -47,6 +47,9 @@ final class Disk {
     final int[] rememberedPeriod = new int[World.SIZE_MAX];
     Lineage lineage = Lineage.NONE;
 
+    /** Whether it is in the timeline of a recovery or a restore that the search does not follow any further. */
+    boolean hasLeft;
+
     Disk(ClusterOrigin origin) {
         this.origin = origin;
     }
@@ -66,6 +69,7 @@ final class Disk {
         copy.rememberedProvisional = rememberedProvisional;
         copy.period = period;
         copy.lineage = lineage;
+        copy.hasLeft = hasLeft;
         System.arraycopy(remembered, 0, copy.remembered, 0, World.SIZE_MAX);
         System.arraycopy(rememberedPeriod, 0, copy.rememberedPeriod, 0, World.SIZE_MAX);
         return copy;
@@ -103,11 +107,6 @@ final class Disk {
             floorIndex = index;
             floorTerm = indexTerm;
         }
-    }
-
-    /** Whether it was recovered or restored as a cluster of its own. */
-    boolean isAlone() {
-        return !lineage.superseded().isEmpty();
     }
 
     boolean isLost() {

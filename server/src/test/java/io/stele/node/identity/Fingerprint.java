@@ -1,5 +1,6 @@
 package io.stele.node.identity;
 
+import io.stele.node.lineage.KeptMember;
 import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.WalSalvage;
 
@@ -111,7 +112,7 @@ record Fingerprint(World world, boolean mayFail) {
     private static long incarnation(Host host) {
         long hash = mix(mix(host.disk.incarnation, host.usedIncarnation), host.periodCount << 8 | host.disk.period);
         hash = mix(mix(mix(hash, host.isRiseDue), host.isAcknowledged), host.hasPeriod);
-        return mix(mix(mix(hash, host.forgot), host.isUnwitnessed), host.hasContinued);
+        return mix(mix(hash, host.forgot), host.isUnwitnessed);
     }
 
     private long disk(Disk disk) {
@@ -121,13 +122,19 @@ record Fingerprint(World world, boolean mayFail) {
         for (Disk.Logged entry : disk.log) {
             hash = mix(hash, entry(entry));
         }
-        return mix(mix(hash, disk.isAlone()), disk.isLost());
+        return mix(mix(hash, disk.hasLeft), disk.isLost());
     }
 
     private static long memory(Disk disk, Host about, boolean withIncarnation) {
         long hash = mix(disk.remembered[about.id], disk.rememberedPeriod[about.id]);
         hash = mix(hash, disk.rememberedProvisional >> about.id & 1);
-        return mix(withIncarnation ? mix(hash, disk.rememberedProcesses >> about.id & 1) : 0, disk.vote == about.id);
+        hash = mix(withIncarnation ? mix(hash, disk.rememberedProcesses >> about.id & 1) : 0, disk.vote == about.id);
+        for (KeptMember kept : disk.lineage.kept()) {
+            hash += kept.memberId() == about.id + 1L
+                    ? mix(kept.log().term(), kept.log().index())
+                    : 0;
+        }
+        return hash;
     }
 
     private long origin(ClusterOrigin origin) {

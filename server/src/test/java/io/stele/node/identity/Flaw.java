@@ -41,18 +41,13 @@ enum Flaw {
     RECOVERY_COMPARES_COMMIT_INDEXES("Compare survivors by the ends of their logs", Scenario.RECOVERIES),
     FORKED_LOG_COUNTS_AS_NEWEST("Compare survivors by the ends of their logs", Scenario.GROWTH),
     RECOVERY_EXPECTS_AN_ELECTION("Compare survivors by the ends of their logs", Scenario.GROWTH),
-    CONTINUES_FROM_ANY_MEMBER("Continue only by a unanimous election", Scenario.LOST_DISKS),
-    CONTINUE_IGNORES_A_RUNNING_REPLICA("Continue only by a unanimous election", Scenario.REPLICA_OF_TWO),
-    CONTINUE_AWAITS_A_REPLICA("Continue only by a unanimous election", Scenario.REPLICA_OF_TWO),
-    CONTINUES_WITHOUT_UNLISTED_MEMBERS("Ask unlisted members too before giving up writes", Scenario.GROWTH),
-    RECOVERS_WITHOUT_UNLISTED_MEMBERS("Ask unlisted members too before giving up writes", Scenario.GROWTH),
-    CONTINUE_KEEPS_INCARNATIONS("Leave the numbers of given-up disks behind", Scenario.GIVEN_UP_DISKS),
+    RECOVERS_WITHOUT_UNLISTED_MEMBERS("Compare survivors by the ends of their logs", Scenario.GROWTH),
     STOPS_IF_A_LIST_LACKS_IT("Stop only on a record of the removal or recovery", Scenario.GROWTH),
     BELIEVES_THE_REMOVAL_OF_AN_OLD_DISK("Stop only on a record of the removal or recovery", Scenario.PROMOTION),
     LOST_MEMBER_SERVES("Stop only on a record of the removal or recovery", Scenario.RECOVERIES),
     COPY_PASSES_FOR_ITS_ORIGINAL("Stop only on a record of the removal or recovery", Scenario.RECOVERIES),
-    KEEPS_A_SILENT_REPLICA("Keep only the replicas whose logs were compared", Scenario.KEPT_REPLICA),
-    BELIEVES_ANY_LIST_OF_THE_NEW_TIMELINE("Keep only the replicas whose logs were compared", Scenario.KEPT_REPLICA);
+    KEEPS_A_SILENT_MEMBER("Follow a recovery only with the log that it has compared", Scenario.KEPT_MEMBERS),
+    FOLLOWS_WITH_ANY_LOG("Follow a recovery only with the log that it has compared", Scenario.RECOVERIES);
 
     /** The rule's title on the page. */
     final String rule;
@@ -81,7 +76,7 @@ enum Flaw {
     boolean concernsCommands() {
         return this == RECOVERY_EXPECTS_AN_ELECTION
                 || this == RECOVERS_WITHOUT_UNLISTED_MEMBERS
-                || this == CONTINUE_AWAITS_A_REPLICA;
+                || this == FORKED_LOG_COUNTS_AS_NEWEST;
     }
 
     /** {@code flaw} is null for none. */

@@ -252,8 +252,7 @@ final class Handshakes {
     }
 
     private void onRollback(World world, Host self, Host peer) {
-        world.require(
-                !self.hasContinued && !isKnownFromAnAbandonedBootstrap(world, self, peer), Property.NO_FALSE_ROLLBACK);
+        world.require(!isKnownFromAnAbandonedBootstrap(world, self, peer), Property.NO_FALSE_ROLLBACK);
         abstain(world, self, peer);
         ClusterOrigin origin = peer.report().origin();
         if (!origin.isProvisional() && OriginRules.mayAdopt(self, origin)) {

@@ -48,9 +48,6 @@ final class Host implements LocalMember {
     /** Whether it has elected itself as the sole voter of an old disk. No rule can prevent that. */
     boolean isStray;
 
-    /** Whether it still has the disk with which it took part in {@code stele continue}. */
-    boolean hasContinued;
-
     Host(int id) {
         this.id = id;
     }
@@ -76,7 +73,6 @@ final class Host implements LocalMember {
         copy.awaitsProof = awaitsProof;
         copy.vouchedBy = vouchedBy;
         copy.isStray = isStray;
-        copy.hasContinued = hasContinued;
         return copy;
     }
 

@@ -23,7 +23,15 @@ final class IdentityModelTest {
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(
-            names = {"BOOTSTRAPS_FROM_A_BACKUP", "LOST_DISKS", "RECOVERIES", "GROWTH", "REPLACEMENT", "KEPT_REPLICA"})
+            names = {
+                "BOOTSTRAPS_FROM_A_BACKUP",
+                "LOST_DISKS",
+                "RECOVERIES",
+                "GROWTH",
+                "REPLACEMENT",
+                "KEPT_MEMBERS",
+                "FOLLOWING_AGAIN"
+            })
     void shouldKeepAllPropertiesInSmallScenarios(Scenario scenario) {
         assertTrue(new Search(scenario, null).exhaust(scenario.faultCount));
     }

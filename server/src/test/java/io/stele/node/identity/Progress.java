@@ -7,7 +7,7 @@ import org.agrona.collections.LongHashSet;
 /**
  * Checks that a state is no dead end. If the faults end, each intact majority of the current voters elects a leader by
  * itself. If the other voters are connected too, that leader repairs them, and a replica that waits for their word.
- * A sole voter on an old disk first gets the command that it names for that.
+ * A sole voter on an old disk first has its data moved away, as it asks.
  *
  * <p>A change takes effect when a member learns of its commit. So the majority must also be one of the newest
  * configuration that one of its members knows.
@@ -77,7 +77,7 @@ final class Progress {
         }
         for (int round = 0; round < ROUNDS_MAX; round++) {
             steps.meetAll(world, hosts);
-            hosts.stream().filter(Host::isForked).forEach(host -> steps.setAside(world, host));
+            hosts.stream().filter(Host::isForked).forEach(host -> steps.moveDataAway(world, host));
             hosts.forEach(leader -> hosts.forEach(follower -> steps.replicateIfListed(world, leader, follower)));
             // A repaired member counts as rolled back again if it meets a peer that remembers an even higher number.
             boolean isIntact = hosts(world, majority).stream().noneMatch(host -> host.disk.hasFloor());

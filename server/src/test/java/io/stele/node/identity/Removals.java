@@ -40,7 +40,7 @@ final class Removals {
     }
 
     private boolean believesAnswer(Host member, Host peer, boolean hasRemoved) {
-        MemberFacts facts = new MemberFacts(hasRemoved, peer.disk.incarnation, List.of(), List.of());
+        MemberFacts facts = new MemberFacts(hasRemoved, peer.disk.incarnation, List.of(), List.of(), null);
         return LineageRule.provesRemoval(
                 Recoveries.timeline(member),
                 peer.id + 1L,

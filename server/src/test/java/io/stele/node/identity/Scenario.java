@@ -19,7 +19,8 @@ enum Scenario {
     ANY_FAULT(Start.IMAGED, 1, 2, 2, Fault.general()),
     ANY_TWO_FAULTS(Start.SERVING, 2, 1, 1, Fault.general()),
     ANY_TWO_FAULTS_IN_A_BOOTSTRAP(Start.EMPTY, 2, 2, 0, Fault.general()),
-    GIVEN_UP_DISKS(Start.TWO_REVERTED, 1, 2, 0, Fault.REVERT),
+    /** Its first two elections are those of the start. */
+    FOLLOWING_AGAIN(Start.RECOVERED, 2, 3, 1, Fault.REVERT),
     /** Its election comes after the fault. {@link #PROMOTION} has those between the changes. */
     GROWTH(Start.ALONE_AND_IMAGED, 1, 1, 1, Fault.REVERT),
     /** Only the check of progress holds elections. */
@@ -30,8 +31,8 @@ enum Scenario {
     REPLICA(Start.THREE_AND_A_REPLICA, 1, 1, 1, Fault.general()),
     /** Two lost disks leave no intact voter, and the replica may have the only copy of a write. */
     REPLICA_OF_TWO(Start.TWO_AND_A_REPLICA, 2, 1, 1, Fault.CRASH, Fault.CUT_WAL, Fault.EMPTY_DISK, Fault.IMAGE),
-    /** A recovery from any one or two members, while the replica may have a write that they lack. */
-    KEPT_REPLICA(Start.THREE_AND_A_REPLICA, 1, 0, 1, Fault.RECOVERY),
+    /** A recovery that compares one, two or all members, while the others may have or take a write that it lacks. */
+    KEPT_MEMBERS(Start.THREE_AND_A_REPLICA, 1, 0, 1, Fault.RECOVERY),
     /** The replica may return to a disk from before its promotion. */
     PROMOTED_REPLICA(Start.TWO_AND_A_FUTURE_VOTER, 1, 1, 1, Fault.REVERT, Fault.EMPTY_DISK),
     /** A standby may return to a disk from before its demotion, or from after it. */
@@ -56,8 +57,8 @@ enum Scenario {
         LEGACY(true),
         /** Each member of a serving cluster has an image of a minute ago. */
         IMAGED(true),
-        /** Two members have returned to such images, and can get their current disks back. */
-        TWO_REVERTED(true),
+        /** Two members have followed a recovery from the third, and have images of the disks that it has compared. */
+        RECOVERED(true),
         /** A sole voter, which then adds two more. */
         ALONE(true),
         /** It has an image of this moment. */
@@ -163,13 +164,9 @@ enum Scenario {
         return (changesMembers() || hasReplica()) && this != COPY_WITH_A_NEW_VOTER;
     }
 
-    /** The largest searches combine the faults that the others have one by one. Those of demotions check no command. */
+    /** The largest searches combine the faults that the others have one by one. */
     boolean checksCommands() {
-        return start.isServing
-                && start != Start.BEFORE_TWO_DEMOTIONS
-                && keepsAssumptions()
-                && this != ANY_FAULT
-                && this != ANY_TWO_FAULTS;
+        return start.isServing && keepsAssumptions() && this != ANY_FAULT && this != ANY_TWO_FAULTS;
     }
 
     boolean keepsAssumptions() {

@@ -5,6 +5,7 @@ import io.stele.storage.wal.ClusterOrigin.Status;
 import io.stele.storage.wal.WalSalvage;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 
 /** All that can happen in a scenario. */
@@ -40,8 +41,9 @@ final class Steps {
         handshakes = new Handshakes(flaw, copies);
         raft = new Replication(flaw, Flaw.admissionWith(flaw), handshakes);
         progress = new Progress(this, handshakes);
-        recoveries = new Recoveries(flaw);
-        waits = new Waits(flaw, this, handshakes, recoveries);
+        Surveys surveys = new Surveys(flaw, handshakes);
+        recoveries = new Recoveries(flaw, surveys, handshakes);
+        waits = new Waits(this, surveys, recoveries);
         addOrdinarySteps();
         if (scenario.changesMembers()) {
             addChanges();
@@ -68,7 +70,7 @@ final class Steps {
         Host first = world.hosts[0];
         switch (scenario.start) {
             case IMAGED, THREE_AND_A_REPLICA, TWO_AND_A_REPLICA, TWO_AND_A_FUTURE_VOTER -> imageAll(world);
-            case TWO_REVERTED -> revertTwo(world);
+            case RECOVERED -> recoverAndServe(world);
             case ALONE_AND_IMAGED -> first.image = first.disk.copy();
             case WITH_LEARNER_AND_IMAGED -> {
                 proposeNext(world, first);
@@ -115,20 +117,23 @@ final class Steps {
         meetAll(world);
     }
 
-    /** The third member is away for some minutes before that, so it remembers lower numbers than the two have used. */
-    private void revertTwo(World world) {
-        imageAll(world);
-        List<Host> two = List.of(world.hosts[0], world.hosts[1]);
+    /** The old timeline has served for some minutes, so its numbers are above those of the new one. */
+    private void recoverAndServe(World world) {
+        List<Host> all = running(world);
         for (int minute = 0; minute < 3; minute++) {
-            two.forEach(host -> host.isRiseDue = true);
-            meetAll(world, two);
+            all.forEach(host -> host.isRiseDue = true);
+            meetAll(world);
         }
-        for (Host host : two) {
-            Disk current = host.disk;
-            replace(world, host, host.image);
-            host.image = current;
+        Host leader = world.hosts[0];
+        recoveries.recover(world, leader, all);
+        handshakes.start(world, leader);
+        for (Host member : all.subList(1, all.size())) {
+            member.image = member.disk.copy();
+            recoveries.query(world, member, leader);
         }
-        world.hosts[2].image = null;
+        campaign(world, leader, all);
+        all.forEach(member -> replicateIfListed(world, leader, member));
+        all.forEach(member -> replicateIfListed(world, leader, member));
     }
 
     static List<Host> running(World world) {
@@ -179,11 +184,7 @@ final class Steps {
                 "A elects itself",
                 (world, a, b) -> a.isSoleVoter() && !a.leads && (a.forgot != 0 || mayCampaign(world, a, a)),
                 (world, a, b) -> raft.campaign(world, a, List.of()));
-        add(
-                null,
-                "A is told to set its data aside",
-                (world, a, b) -> a.isForked(),
-                (world, a, b) -> setAside(world, a));
+        add(null, "A has its data moved away", (world, a, b) -> a.isForked(), (world, a, b) -> moveDataAway(world, a));
         add(
                 null,
                 "A asks all but B for their votes",
@@ -200,13 +201,11 @@ final class Steps {
         });
     }
 
-    /** {@code stele continue --set-aside}, and the start that follows it. */
-    void setAside(World world, Host host) {
-        host.disk.keep(0);
-        host.disk.checkpoint = 0;
-        host.disk.initial = Members.NONE;
-        host.isStray = false;
-        handshakes.start(world, host);
+    /** The member then starts as one of an existing cluster. */
+    void moveDataAway(World world, Host host) {
+        Disk empty = new Disk(world.draw(Status.PROVISIONAL));
+        empty.initial = Members.NONE;
+        replace(world, host, empty);
     }
 
     /** These steps change nothing unless they break a property. */
@@ -232,7 +231,7 @@ final class Steps {
 
     private void addDiskFaults() {
         Condition always = (world, a, b) -> true;
-        Condition hasEntries = (world, a, b) -> a.lastIndex() >= a.firstIndex() && !a.disk.isAlone();
+        Condition hasEntries = (world, a, b) -> a.lastIndex() >= a.firstIndex() && !a.disk.hasLeft;
         add(Fault.CRASH, "A crashes or fails to start", always, (world, a, b) -> handshakes.start(world, a));
         add(
                 Fault.CRASH,
@@ -315,9 +314,22 @@ final class Steps {
                 Fault.RECOVERY,
                 "the newer of A and B is recovered",
                 (world, a, b) -> areOneCluster(a, b),
-                recoveries::recover);
-        if (scenario == Scenario.KEPT_REPLICA) {
-            add(Fault.RECOVERY, "A is recovered alone", (world, a, b) -> areOneCluster(a, a), recoveries::recover);
+                (world, a, b) -> recoveries.recoverNewest(world, List.of(a, b)));
+        add(
+                Fault.RECOVERY,
+                "A is recovered, or a newer one of all",
+                (world, a, b) -> running(world).stream().allMatch(host -> areOneCluster(a, host)),
+                (world, a, b) -> recoveries.recoverNewest(
+                        world,
+                        running(world).stream()
+                                .sorted(Comparator.comparing(host -> host.id != a.id))
+                                .toList()));
+        if (scenario == Scenario.KEPT_MEMBERS) {
+            add(
+                    Fault.RECOVERY,
+                    "A is recovered alone",
+                    (world, a, b) -> areOneCluster(a, a),
+                    (world, a, b) -> recoveries.recoverNewest(world, List.of(a)));
         }
         add(
                 Fault.RECOVERY,
@@ -325,26 +337,13 @@ final class Steps {
                 (world, a, b) -> areOneCluster(a, a),
                 (world, a, b) -> recoveries.restore(world, a));
         add(Fault.COPY, "A queries a recovered copy of B", (world, a, b) -> areServing(a, b), recoveries::queryCopy);
-        add(null, "A queries B", (world, a, b) -> areServing(a, a) && !areServing(b, b), recoveries::query);
-        add(null, "the cluster continues from A", (world, a, b) -> mayContinue(world), (world, a, b) -> {
-            meetAll(world);
-            if (world.isRunning(a)) {
-                recoveries.continueFrom(world, a, running(world));
-            }
-        });
-        if (scenario.hasReplica()) {
-            add(
-                    null,
-                    "the cluster continues from A without its replica",
-                    (world, a, b) -> mayContinue(world) && !scenario.isReplica(a),
-                    (world, a, b) -> {
-                        List<Host> voters = running(world).stream()
-                                .filter(host -> !scenario.isReplica(host))
-                                .toList();
-                        meetAll(world, voters);
-                        recoveries.continueFrom(world, a, voters);
-                    });
-        }
+        add(null, "A queries B", (world, a, b) -> !a.disk.hasLeft && knowsOfARecovery(b, a), recoveries::query);
+    }
+
+    /** In the timeline of a recovery, only the members of another need to ask for it. */
+    private static boolean knowsOfARecovery(Host peer, Host member) {
+        return !areServing(peer, peer)
+                || (!peer.disk.lineage.superseded().isEmpty() && !peer.origin().matches(member.origin()));
     }
 
     /** Adds the step for each member A, and for each other member B if its name has one. */
@@ -374,7 +373,7 @@ final class Steps {
     }
 
     static boolean areServing(Host a, Host b) {
-        return !a.disk.isAlone() && !a.disk.isLost() && !b.disk.isAlone() && !b.disk.isLost();
+        return !a.disk.hasLeft && !a.disk.isLost() && !b.disk.hasLeft && !b.disk.isLost();
     }
 
     private static boolean areOneCluster(Host a, Host b) {
@@ -388,20 +387,6 @@ final class Steps {
     private boolean mayCampaign(World world, Host a, Host b) {
         boolean isDue = scenario != Scenario.GROWTH || world.hasLostDisk;
         return isDue && world.elections.size() < scenario.electionCount && !a.disk.hasFloor() && areServing(a, b);
-    }
-
-    private boolean mayContinue(World world) {
-        boolean hasFloor = false;
-        for (Host host : world.hosts) {
-            if (!world.isRunning(host)) {
-                continue;
-            }
-            if (host.leads || !areOneCluster(host, world.hosts[0])) {
-                return false;
-            }
-            hasFloor |= host.disk.hasFloor();
-        }
-        return hasFloor && world.elections.size() < scenario.electionCount;
     }
 
     private void campaign(World world, Host candidate, Host voter) {
@@ -498,7 +483,6 @@ final class Steps {
         host.forgot = host.tookPartIn;
         host.isUnwitnessed = false;
         host.isStray = false;
-        host.hasContinued = false;
         handshakes.start(world, host);
     }
 }

@@ -1,36 +1,33 @@
 package io.stele.node.identity;
 
-import io.stele.node.survivor.ContinueRule;
-import io.stele.node.survivor.LogEnd;
-import io.stele.node.survivor.Remedy;
-import io.stele.node.survivor.Survivor;
-import io.stele.server.lifecycle.rules.ListedMember;
-import io.stele.server.lifecycle.rules.LostWrites;
-import io.stele.server.lifecycle.rules.PodStatus;
+import io.stele.server.lifecycle.rules.RecoveryAdvice;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
 import io.stele.server.lifecycle.rules.Survey;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.agrona.collections.LongHashSet;
 
 /**
  * Checks that a waiting cluster has a way out. If the faults end and any of the members stay away, the others elect a
- * leader, or each of them names a command that makes them serve. The real rules choose the command and accept it.
+ * leader, or {@code stele recover --dry-run} on any of their hosts leads to a command that makes them serve. The real
+ * rules choose the command and accept it.
  */
 final class Waits {
-    private final Flaw flaw;
+    /** The operator may go to each host once for its newer list, and once more for its newer log. */
+    private static final int HOPS_MAX = 2 * World.SIZE_MAX;
+
     private final Steps steps;
-    private final Handshakes handshakes;
+    private final Surveys surveys;
     private final Recoveries recoveries;
     private final LongHashSet checked = new LongHashSet();
 
-    Waits(Flaw flaw, Steps steps, Handshakes handshakes, Recoveries recoveries) {
-        this.flaw = flaw;
+    Waits(Steps steps, Surveys surveys, Recoveries recoveries) {
         this.steps = steps;
-        this.handshakes = handshakes;
+        this.surveys = surveys;
         this.recoveries = recoveries;
     }
 
@@ -45,7 +42,7 @@ final class Waits {
             world.trace = new World.Trace("only the members " + Integer.toBinaryString(set) + " run", from.trace);
             List<Host> hosts = Progress.hosts(world, set);
             if (stayTogether(hosts) && waits(world, set)) {
-                hosts.forEach(host -> followMessage(world, host, hosts));
+                hosts.forEach(host -> checkCommands(world, host, hosts));
             }
             if (world.violated != null) {
                 return world;
@@ -91,162 +88,89 @@ final class Waits {
         return hosts.stream().anyMatch(host -> host.leads);
     }
 
-    private void followMessage(World world, Host reader, List<Host> hosts) {
-        ContinueRule rule = survey(world, reader, hosts);
-        if (reader.isForked()) { // the check of progress follows its other command
-            Stream<String> printed = rule.memberIds()
-                    .filter(id -> id != reader.id + 1L)
-                    .mapToObj(id -> reader.members().membership().contains(id) ? name(id) : Long.toHexString(id));
-            // Only the command sees the lists of the member's learners, and its refusal names their other members.
-            Stream<String> askedFor = hosts.stream()
-                    .filter(reader::lists)
-                    .flatMap(learner -> Arrays.stream(world.hosts).filter(learner.members()::contains))
-                    .filter(each -> !reader.lists(each))
-                    .map(each -> name(each.id + 1L));
-            List<String> others = Stream.concat(printed, askedFor).toList();
-            world.require(
-                    accepts(world, RecoveryRequest.Kind.RECOVER, others, reader, hosts), Property.NAMED_COMMAND_WORKS);
-            checkRecoveryFrom(world, reader, hosts);
-            return;
-        }
-        boolean lacksOnlyReplicas =
-                Arrays.stream(world.hosts).allMatch(host -> hosts.contains(host) || world.scenario.isReplica(host));
-        world.require(
-                !(world.scenario.hasReplica() && lacksOnlyReplicas && rule.finding() == ContinueRule.Finding.SILENT),
-                Property.NAMED_COMMAND_WORKS);
-        Remedy remedy = rule.remedy();
-        if (remedy == null) {
-            boolean hasData = !reader.origin().isProvisional() && reader.lastIndex() > 0;
-            world.require(!hasData, Property.NAMED_COMMAND_WORKS);
-            return;
-        }
-        Host named = world.hosts[(int) remedy.memberId() - 1];
-        List<String> lost = remedy.lostIds().stream().map(Waits::name).toList();
-        world.trace = new World.Trace("m" + reader.id + " names " + remedy, world.trace);
-        switch (remedy.command()) {
-            case ASK -> {
-                Remedy own = survey(world, named, hosts).remedy(); // which is followed in its turn
-                world.require(own != null && own.command() != Remedy.Command.ASK, Property.NAMED_COMMAND_WORKS);
-            }
-            case CONTINUE -> world.require(continues(world, named, hosts), Property.NAMED_COMMAND_WORKS);
-            case RESTORE ->
-                world.require(
-                        accepts(world, RecoveryRequest.Kind.RESTORE, lost, named, hosts), Property.NAMED_COMMAND_WORKS);
-            case RECOVER ->
-                world.require(
-                        accepts(world, RecoveryRequest.Kind.RECOVER, lost, named, hosts), Property.NAMED_COMMAND_WORKS);
+    private void checkCommands(World world, Host reader, List<Host> hosts) {
+        followDryRun(world, reader, hosts);
+        if (reader.isForked()) { // the check of progress follows the other remedy in its message
+            List<String> others = Arrays.stream(world.hosts)
+                    .filter(each -> each.id != reader.id)
+                    .flatMap(each -> Stream.of(Surveys.name(each), Long.toHexString(each.id + 1L)))
+                    .toList();
+            world.require(accepts(world, others, reader, hosts), Property.NAMED_COMMAND_WORKS);
         }
         if (world.scenario.changesMembers()) {
             checkRecoveryFrom(world, reader, hosts);
         }
     }
 
+    /** The operator goes to the hosts that it names, until one prints a command for itself. */
+    private void followDryRun(World world, Host reader, List<Host> hosts) {
+        Set<Host> visited = new HashSet<>();
+        Host host = reader;
+        for (int hop = 0; hop < HOPS_MAX; hop++) {
+            visited.add(host);
+            List<Host> roster = Surveys.roster(world, host);
+            Survey survey = surveys.of(world, host, hosts, false);
+            RecoveryAdvice advice = RecoveryAdvice.of(survey, roster.indexOf(host), true, List.of());
+            Host next = hosts.stream()
+                    .filter(each ->
+                            !visited.contains(each) && survey.unlistedNames().contains(Long.toHexString(each.id + 1L)))
+                    .findFirst()
+                    .orElse(advice == null ? null : roster.get(advice.pod()));
+            if (next == null) { // it names the restore
+                world.require(host.origin().isProvisional() || host.lastIndex() == 0, Property.NAMED_COMMAND_WORKS);
+                return;
+            }
+            if (next.id == host.id) {
+                run(world, advice.lost(), host, surveys.linked(world, reader, hosts), hosts);
+                return;
+            }
+            host = next;
+        }
+        world.require(false, Property.NAMED_COMMAND_WORKS);
+    }
+
+    /** The command gives up no member that answers it, and no write that the reader or a member that it hears has. */
+    private void run(World world, List<String> lost, Host host, List<Host> heard, List<Host> hosts) {
+        world.trace = new World.Trace(Surveys.name(host) + " is to recover without " + lost, world.trace);
+        List<Host> answering =
+                Surveys.roster(world, host).stream().filter(hosts::contains).toList();
+        world.require(
+                accepts(world, lost, host, hosts)
+                        && answering.stream().map(Surveys::name).noneMatch(lost::contains),
+                Property.NAMED_COMMAND_WORKS);
+        Recoveries.requireAllThatSurvived(world, host, heard);
+        World after = world.copy();
+        recoveries.recover(
+                after,
+                after.hosts[host.id],
+                answering.stream().map(each -> after.hosts[each.id]).toList());
+        world.require(after.violated == null, after.violated);
+    }
+
     /** A recovery from a member with an old list is refused, or keeps the writes of the members that it lacks. */
     private void checkRecoveryFrom(World world, Host host, List<Host> hosts) {
         List<String> away = Arrays.stream(world.hosts)
                 .filter(each -> !hosts.contains(each))
-                .map(each -> name(each.id + 1L))
+                .map(Surveys::name)
                 .toList();
-        if (host.members().contains(host) && accepts(world, RecoveryRequest.Kind.RECOVER, away, host, hosts)) {
-            Recoveries.requireAllThatSurvived(world, host, linked(world, host, hosts));
+        if (host.members().contains(host) && accepts(world, away, host, hosts)) {
+            Recoveries.requireAllThatSurvived(world, host, surveys.linked(world, host, hosts));
         }
-    }
-
-    private boolean continues(World from, Host chosen, List<Host> running) {
-        if (!survey(from, chosen, running).permits(chosen.id + 1L)) {
-            return false;
-        }
-        World world = from.copy();
-        List<Host> hosts = running.stream().map(host -> world.hosts[host.id]).toList();
-        Host own = world.hosts[chosen.id];
-        recoveries.continueFrom(world, own, linked(world, own, hosts));
-        for (int round = 0; round < Progress.ROUNDS_MAX; round++) {
-            if (elects(world, hosts) || world.breaksAssumption) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** The command checks while the member runs, and the member checks again when it starts. */
-    private boolean accepts(World world, RecoveryRequest.Kind kind, List<String> lost, Host host, List<Host> hosts) {
-        List<Host> roster =
-                Arrays.stream(world.hosts).filter(listOf(world, host)::contains).toList();
-        List<Host> others = hosts.stream().filter(each -> each.id != host.id).toList();
-        int self = roster.indexOf(host);
-        List<PodStatus> running = new ArrayList<>();
-        List<PodStatus> stopped = new ArrayList<>();
-        for (Host pod : roster) {
-            running.add(status(world, pod, roster, hosts));
-            stopped.add(status(world, pod, roster, others));
+    private boolean accepts(World world, List<String> lost, Host host, List<Host> hosts) {
+        int self = Surveys.roster(world, host).indexOf(host);
+        RecoveryRequest request = new RecoveryRequest(RecoveryRequest.Kind.RECOVER, lost, false);
+        for (boolean isStopped : List.of(false, true)) {
+            String refusal = RecoveryRule.refusal(request, self, true, surveys.of(world, host, hosts, isStopped));
+            if (refusal != null) {
+                world.trace = new World.Trace(
+                        Surveys.name(host) + " refuses: " + refusal + surveys.of(world, host, hosts, isStopped),
+                        world.trace);
+                return false;
+            }
         }
-        boolean hasFloor = host.disk.hasFloor() && flaw != Flaw.RECOVERY_EXPECTS_AN_ELECTION;
-        stopped.set(self, stopped.get(self).withStored(1, survivor(host), hasFloor));
-        RecoveryRequest request = new RecoveryRequest(kind, lost, false);
-        return RecoveryRule.refusal(request, self, true, new Survey(running, roster.size())) == null
-                && RecoveryRule.refusal(request, self, true, new Survey(stopped, roster.size())) == null;
-    }
-
-    private PodStatus status(World world, Host pod, List<Host> roster, List<Host> hosts) {
-        if (!hosts.contains(pod)) {
-            return PodStatus.waiting(name(pod.id + 1L), null);
-        }
-        List<ListedMember> listed = Arrays.stream(world.hosts)
-                .filter(pod.members()::contains)
-                .map(each -> new ListedMember(
-                        each.id + 1L, roster.indexOf(each), pod.members().isVoter(each), true, name(each.id + 1L)))
-                .toList();
-        ContinueRule rule = survey(world, pod, hosts);
-        LostWrites lostWrites = new LostWrites(
-                rule.awaitsLostWrites() && flaw != Flaw.RECOVERY_EXPECTS_AN_ELECTION,
-                flaw == Flaw.RECOVERS_WITHOUT_UNLISTED_MEMBERS ? List.of() : rule.unlistedIds());
-        return new PodStatus(
-                name(pod.id + 1L),
-                PodStatus.State.NO_QUORUM,
-                1,
-                pod.id + 1L,
-                survivor(pod),
-                listed,
-                "",
-                null,
-                false,
-                lostWrites,
-                List.of());
-    }
-
-    private static Survivor survivor(Host host) {
-        return new Survivor(host.origin(), host.isForked() ? LogEnd.EMPTY : host.disk.end(), false);
-    }
-
-    /** A member without a state has the members that it was given at its start. */
-    private static Members listOf(World world, Host host) {
-        return host.hasState() ? host.members() : world.members();
-    }
-
-    /** As {@code LogSurvey}. */
-    private ContinueRule survey(World world, Host host, List<Host> hosts) {
-        Members asked = listOf(world, host);
-        List<Host> answering = linked(world, host, hosts);
-        return new ContinueRule(
-                asked.membership(),
-                Arrays.stream(world.hosts)
-                        .filter(each -> world.scenario.isReplica(each) && flaw != Flaw.CONTINUE_AWAITS_A_REPLICA)
-                        .map(each -> each.id + 1L)
-                        .toList(),
-                answering.stream()
-                        .filter(each -> !asked.contains(each))
-                        .map(each -> each.id + 1L)
-                        .toList(),
-                answering.stream().map(recoveries::report).toList());
-    }
-
-    private List<Host> linked(World world, Host host, List<Host> hosts) {
-        return hosts.stream()
-                .filter(each -> each.id == host.id || handshakes.areLinked(world, host, each))
-                .toList();
-    }
-
-    private static String name(long memberId) {
-        return "m" + (memberId - 1);
+        return true;
     }
 }

@@ -147,15 +147,9 @@ class RootLinksTest {
 
     @Test
     void shouldNameTheLinkAndTheUser() throws IOException {
-        Files.createFile(base.resolve("template/data/.continue-contact"));
         give(base.resolve("template/data"), SERVICE_ID);
-        Map<String, String> commands = Map.of(
-                "check ~/s/data",
-                "data/lock",
-                "continue HOST",
-                "data/.continue-contact",
-                "import-etcd --endpoint=unused --data-dir=~/s/out",
-                "out");
+        Map<String, String> commands =
+                Map.of("check ~/s/data", "data/lock", "import-etcd --endpoint=unused --data-dir=~/s/out", "out");
         for (Map.Entry<String, String> command : commands.entrySet()) {
             // A symbolic link as the lock has an error of its own.
             moveBehindLink(command.getValue(), command.getValue().endsWith("lock"));

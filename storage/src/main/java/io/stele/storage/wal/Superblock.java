@@ -171,14 +171,23 @@ public final class Superblock implements AutoCloseable {
         save(noted);
     }
 
-    /** Durably takes another origin, and forgets the commit index, vote floor and peers that belonged to the last. */
-    public void changeTimeline(ClusterOrigin origin) {
+    /**
+     * Durably takes another origin, and forgets the vote floor and the peers that belonged to the last.
+     *
+     * @param isEmpty whether the member has no log any more, and so forgets its term, commit index and incarnation too
+     */
+    public void changeTimeline(ClusterOrigin origin, boolean isEmpty) {
         SuperblockContent next = noted.next();
         next.origin = origin;
-        next.commit = SavedCommit.INITIAL;
         next.voteFloorIndex = 0;
         next.voteFloorTerm = 0;
         next.forgetPeers();
+        if (isEmpty) {
+            next.commit = SavedCommit.INITIAL;
+            next.term = 0;
+            next.vote = 0;
+            next.incarnation = 1;
+        }
         save(next);
     }
 

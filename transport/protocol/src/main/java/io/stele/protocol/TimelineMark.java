@@ -18,7 +18,7 @@ import org.agrona.MutableDirectBuffer;
  * </pre>
  *
  * @param originId differs after each bootstrap, restore and recovery; 0 until the members have agreed on it
- * @param startRevision of the last take-over from etcd or {@code stele continue}, which keep the origin; 0 without one
+ * @param startRevision of the take-over from etcd; 0 without one
  * @param etcdClusterId the etcd whose history this one is, up to {@code startRevision}; 0 if there is none
  * @param isPending whether the member serves no keys at present, and so names no timeline
  */

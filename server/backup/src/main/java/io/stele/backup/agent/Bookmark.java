@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * has seen, and than each idle mark that it has written. Releases before 0.5.0 wrote neither PLACE nor UNTIL.
  */
 public final class Bookmark {
-    /** The file in the data directory. {@code --force-new-cluster} empties it, because a new timeline begins there. */
+    /** The file in the data directory. A recovery empties it on each member, because a new timeline begins there. */
     public static final String NAME = "backup-series";
 
     private static final Logger LOG = LoggerFactory.getLogger(Bookmark.class);

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides which series this member continues. It must have the right to it ({@link Ownership}), and its log must fit
- * the series' end: after {@code stele continue}, a cluster's own series can hold writes that the cluster has given up.
+ * the series' end: after a rollback of its disks, a cluster's own series can hold writes that the cluster has lost.
  * A member gives up a series for its entries, or begins one, only on {@linkplain SeriesEvidence proof}.
  *
  * <p>Members that have several series in one destination move to the oldest. A series that replaces a fork, for example

@@ -6,6 +6,7 @@ import io.stele.machine.request.RequestType;
 import io.stele.node.backup.BackupStatus;
 import io.stele.node.counters.NodeCounters;
 import io.stele.node.log.ReplicatedLog;
+import io.stele.node.member.PeerRegistry;
 import io.stele.node.member.Peers;
 import io.stele.node.platform.ThreadUsage;
 import io.stele.node.queue.Accounts;
@@ -48,11 +49,11 @@ public final class Diagnostics {
     private final PeerMonitor peerMonitor;
     private final CommitProgress progress;
     private final QuorumMonitor quorum;
+    private final OutageAdvice advice;
 
     /** Null if tracing is off. */
     private final RequestTraces traces;
 
-    private Reports reports;
     private long nextPeerCheckNs;
     private long lastTickNs;
     private boolean followsEtcd;
@@ -61,7 +62,7 @@ public final class Diagnostics {
             NodeConfig config,
             ReplicatedLog log,
             StateView state,
-            Peers peers,
+            PeerRegistry peers,
             LongFunction<BackupStatus> backup,
             Supplier<ThreadUsage> threadUsage,
             RequestTraces traces,
@@ -79,6 +80,7 @@ public final class Diagnostics {
         peerMonitor = new PeerMonitor(log.status(), peers, leadership);
         progress = new CommitProgress(log.status(), config, nowNs);
         quorum = new QuorumMonitor(log.status(), peers, peerMonitor, progress);
+        advice = new OutageAdvice(log, state, peers, config.leaderlessNs(), nowNs);
         nextPeerCheckNs = nowNs;
         followsEtcd = state.machine().followsEtcd();
     }
@@ -102,11 +104,6 @@ public final class Diagnostics {
     /** See {@link CommitProgress#onHeartbeat}. */
     public void onHeartbeat(boolean leaderCannotCommit) {
         progress.onHeartbeat(leaderCannotCommit);
-    }
-
-    /** What a survey of the members' logs has found; null if there is a leader. */
-    public void onSurvey(String finding, boolean awaitsLostWrites) {
-        reports.onSurvey(finding, awaitsLostWrites);
     }
 
     public PeerMonitor peerMonitor() {
@@ -156,8 +153,8 @@ public final class Diagnostics {
                 page -> writeMetrics(page, isBehind.getAsBoolean()),
                 pendingCount,
                 watches);
-        reports = new Reports(config, log, state, responder, quorum, metrics, this::statusPageJson, isBehind);
-        return reports;
+        Reports.Monitors monitors = new Reports.Monitors(quorum, advice);
+        return new Reports(config, log, state, responder, monitors, metrics, this::statusPageJson, isBehind);
     }
 
     /** A duty cycle begins, {@code gapNs} after the previous one, or {@code awakeGapNs} without planned sleep. */
@@ -177,6 +174,7 @@ public final class Diagnostics {
         if (state.lostReason() == null) { // it has no quorum by intent
             quorum.onTick(state.lostFilesProblem(), diskStall, isDiskHung, diskSlowness, nowNs);
         }
+        advice.onTick(nowNs);
         stats.window().onTick(nowNs);
         if (nowNs - nextPeerCheckNs >= 0) {
             nextPeerCheckNs = nowNs + PEER_CHECK_INTERVAL_NS;

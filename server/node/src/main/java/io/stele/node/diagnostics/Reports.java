@@ -29,6 +29,9 @@ import org.agrona.ExpandableDirectByteBuffer;
 
 /** Answers the requests in which a member reports on itself. None of them needs a quorum. */
 public final class Reports {
+    /** The parts that say why writes fail, and what helps. */
+    record Monitors(QuorumMonitor quorum, OutageAdvice advice) {}
+
     private final NodeConfig config;
     private final ReplicatedLog log;
     private final MemberLevel level;
@@ -36,21 +39,20 @@ public final class Reports {
     private final StateView state;
     private final Responder responder;
     private final QuorumMonitor quorum;
+    private final OutageAdvice advice;
     private final NodeMetricsWriter metrics;
     private final BiFunction<Accounts, Long, String> statusPage;
     private final BooleanSupplier isBehind;
     private final ExpandableDirectByteBuffer buffer = new ExpandableDirectByteBuffer(512);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final StatusReplyEncoder encoder = new StatusReplyEncoder();
-    private String surveyFinding;
-    private boolean awaitsLostWrites;
 
     Reports(
             NodeConfig config,
             ReplicatedLog log,
             StateView state,
             Responder responder,
-            QuorumMonitor quorum,
+            Monitors monitors,
             NodeMetricsWriter metrics,
             BiFunction<Accounts, Long, String> statusPage,
             BooleanSupplier isBehind) {
@@ -58,17 +60,13 @@ public final class Reports {
         this.config = config;
         this.state = state;
         this.responder = responder;
-        this.quorum = quorum;
+        quorum = monitors.quorum();
+        advice = monitors.advice();
         this.metrics = metrics;
         this.statusPage = statusPage;
         this.log = log;
         level = log.level();
         raft = log.status();
-    }
-
-    void onSurvey(String finding, boolean isWaiting) {
-        surveyFinding = finding;
-        awaitsLostWrites = isWaiting;
     }
 
     public void status(Envelope request) {
@@ -190,13 +188,13 @@ public final class Reports {
         if (!log.durableCommit().hasCaughtUp()) {
             errors.add("stele: this member has not caught up with its cluster yet, and serves no clients");
         }
-        boolean isOutage = quorum.hasProblem() || surveyFinding != null || state.lostReason() != null;
+        boolean isOutage = quorum.hasProblem() || advice.text() != null || state.lostReason() != null;
         if (isOutage && !raft.isLed() && !raft.isLeader()) {
             errors.add("stele: " + survivor.describe());
         }
-        if (surveyFinding != null) {
-            errors.add("stele: " + surveyFinding);
+        if (advice.text() != null) {
+            errors.add("stele: " + advice.text());
         }
-        encoder.lostWritesLine(awaitsLostWrites ? errors.size() : 0);
+        encoder.lostWritesLine(advice.awaitsLostWrites() ? errors.size() : 0);
     }
 }

@@ -14,9 +14,6 @@ public record Incarnation(long stored, long used) {
     /** Far more terms than can have passed unnoticed: with pre-vote, each one takes a real election. */
     private static final long ABSTENTION_TERMS = 1 << 16;
 
-    /** Eight years of service. */
-    private static final long GIVEN_UP_NUMBERS = 1 << 22;
-
     /** What follows from the number that a peer remembers. */
     public enum Finding {
         /** The peer has saved this process's number. */
@@ -75,11 +72,6 @@ public record Incarnation(long stored, long used) {
     /** The number to rise to. One below the voting range stands for a new or rolled-back directory. */
     public long next() {
         return Math.max(Math.max(stored, used), Superblock.FIRST_VOTING_INCARNATION) + 1;
-    }
-
-    /** A number above any that a disk which {@code stele continue} gives up can have, or remember of this member. */
-    public long pastGivenUpDisks() {
-        return next() + GIVEN_UP_NUMBERS;
     }
 
     /**

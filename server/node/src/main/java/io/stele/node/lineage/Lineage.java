@@ -5,30 +5,34 @@ import java.util.stream.Stream;
 
 /**
  * The recoveries and restores that a member knows of. Each is recorded as what its host was just before, and gives up
- * all other members of that timeline.
+ * all other members of that timeline, except those that it has kept.
  *
  * @param superseded those that led to this member's timeline, oldest first
  * @param lostTo the one that has given up this member; null if there is none
+ * @param kept by the recovery that began this member's timeline
  */
-public record Lineage(List<MemberTimeline> superseded, MemberTimeline lostTo) {
-    public static final Lineage NONE = new Lineage(List.of(), null);
+public record Lineage(List<MemberTimeline> superseded, MemberTimeline lostTo, List<KeptMember> kept) {
+    public static final Lineage NONE = new Lineage(List.of(), null, List.of());
 
     static final int SUPERSEDED_MAX = 32;
 
     public Lineage {
         List<MemberTimeline> distinct = superseded.stream().distinct().toList();
         superseded = List.copyOf(distinct.subList(Math.max(0, distinct.size() - SUPERSEDED_MAX), distinct.size()));
+        kept = List.copyOf(kept);
     }
 
     /** The lineage of a cluster that begins on this member's host. A copy and a sole member give up no member. */
     public Lineage after(MemberTimeline former) {
-        return after(former, false);
+        return after(former, false, List.of());
     }
 
     /** {@code isRolledBack}: whether the member knows its disk to be old, so that its list may lack members. */
-    public Lineage after(MemberTimeline former, boolean isRolledBack) {
+    public Lineage after(MemberTimeline former, boolean isRolledBack, List<KeptMember> keeps) {
         boolean supersedes = !former.isCopy() && (former.members().size() != 1 || isRolledBack);
-        return new Lineage(supersedes ? concat(superseded, List.of(former)) : superseded, null);
+        return supersedes
+                ? new Lineage(concat(superseded, List.of(former)), null, keeps)
+                : new Lineage(superseded, null, List.of());
     }
 
     /** With the records of another member of the same timeline. */
@@ -36,11 +40,11 @@ public record Lineage(List<MemberTimeline> superseded, MemberTimeline lostTo) {
         List<MemberTimeline> news = other.superseded.stream()
                 .filter(timeline -> !superseded.contains(timeline))
                 .toList();
-        return new Lineage(concat(news, superseded), lostTo);
+        return new Lineage(concat(news, superseded), lostTo, kept.isEmpty() ? other.kept : kept);
     }
 
     public Lineage withLostTo(MemberTimeline recovery) {
-        return new Lineage(superseded, recovery);
+        return new Lineage(superseded, recovery, kept);
     }
 
     /**
@@ -53,7 +57,15 @@ public record Lineage(List<MemberTimeline> superseded, MemberTimeline lostTo) {
                         .filter(timeline -> timeline.clusterId() != own.clusterId()
                                 || timeline.origin().id() != own.origin().id())
                         .toList(),
-                lostTo != null && lostTo.hasPeer(own) ? lostTo : null);
+                lostTo != null && lostTo.hasPeer(own) ? lostTo : null,
+                kept.stream()
+                        .filter(member -> !member.timeline().matches(own.origin()))
+                        .toList());
+    }
+
+    /** Whether the recovery that began this timeline has kept the member. */
+    public boolean hasKept(long memberId) {
+        return kept.stream().anyMatch(member -> member.memberId() == memberId);
     }
 
     /** Whether one of the recoveries that led to this timeline has given up that member. */

@@ -3,24 +3,30 @@ package io.stele.node.lineage;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.machine.record.MemberRecord;
+import io.stele.node.survivor.DiskSpace;
+import io.stele.node.survivor.LogEnd;
 import io.stele.storage.wal.ClusterOrigin;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The bytes of a {@link LineageReport}, in a query's reply and in files. Little endian. The facts follow only in a
- * reply. Readers ignore what follows the last part that they know.
+ * The bytes of a {@link LineageReport}, in a query's reply and in files. Little endian. The report is followed by
+ * the facts and the kept members; a file without kept members has neither. Readers ignore what follows the last part
+ * that they know. Release 0.10.0 ends after the linked members.
  *
  * <pre>
  *  report   | CRC32C of the rest, 4 | count, 4 | is lost, 4 | own timeline | count superseded ones | lost to, if lost |
  *  timeline  | cluster ID, 8 | origin ID, 8 | origin status, 4 | feature level, 4 | count, 4 | itself | count members |
- *  facts    | has removed the sender, 4 | incarnation, 8 | unlisted members' IDs | linked members' IDs |
+ *  facts    | has removed the sender, 4 | incarnation, 8 | unlisted members' IDs | linked members' IDs | space |
+ *  space    | bytes that a copy of the state needs, 8 | free bytes, 8 |
+ *  kept     | count, 4 | count times: member ID, 8 | origin ID, 8 | status, 4 | term, 8 | index, 8 | replaces, 4 |
  *  IDs      | count, 4 | count member IDs, 8 each |
  *  member   | length, 4 | a MemberRecord |
  * </pre>
@@ -45,8 +51,10 @@ public final class LineageDescriptor {
         if (lineage.lostTo() != null) {
             writer.putTimeline(lineage.lostTo());
         }
-        if (report.facts() != null) {
-            writer.putFacts(report.facts());
+        if (report.facts() != null || !lineage.kept().isEmpty()) {
+            writer.putFacts(Objects.requireNonNullElse(report.facts(), MemberFacts.NONE));
+            writer.putInt(lineage.kept().size());
+            lineage.kept().forEach(writer::putKept);
         }
         byte[] bytes = Arrays.copyOf(writer.out.byteArray(), writer.limit);
         ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN).putInt(checksum(bytes));
@@ -67,8 +75,9 @@ public final class LineageDescriptor {
             while (superseded.size() < count) {
                 superseded.add(timeline(in));
             }
-            Lineage lineage = new Lineage(superseded, isLost ? timeline(in) : null);
-            return new LineageReport(own, lineage, in.hasRemaining() ? facts(in) : null);
+            MemberTimeline lostTo = isLost ? timeline(in) : null;
+            MemberFacts facts = in.hasRemaining() ? facts(in) : null;
+            return new LineageReport(own, new Lineage(superseded, lostTo, kept(in)), facts);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("the lineage is cut off", e);
         }
@@ -89,6 +98,17 @@ public final class LineageDescriptor {
         putLong(facts.incarnation());
         putIds(facts.unlistedIds());
         putIds(facts.linkedIds());
+        putLong(facts.space().copyBytes());
+        putLong(facts.space().freeBytes());
+    }
+
+    private void putKept(KeptMember member) {
+        putLong(member.memberId());
+        putLong(member.timeline().id());
+        putInt(member.timeline().status().code());
+        putLong(member.log().term());
+        putLong(member.log().index());
+        putInt(member.replacesVoter() ? 1 : 0);
     }
 
     private void putIds(List<Long> ids) {
@@ -114,7 +134,7 @@ public final class LineageDescriptor {
 
     private static MemberTimeline timeline(ByteBuffer in) {
         long clusterId = in.getLong();
-        ClusterOrigin origin = new ClusterOrigin(in.getLong(), ClusterOrigin.Status.of(in.getInt()));
+        ClusterOrigin origin = origin(in);
         int featureLevel = in.getInt();
         int count = count(in, MEMBERS_MAX);
         MemberRecord self = member(in);
@@ -126,7 +146,26 @@ public final class LineageDescriptor {
     }
 
     private static MemberFacts facts(ByteBuffer in) {
-        return new MemberFacts(count(in, 1) == 1, in.getLong(), ids(in), ids(in));
+        return new MemberFacts(
+                count(in, 1) == 1,
+                in.getLong(),
+                ids(in),
+                ids(in),
+                in.hasRemaining() ? new DiskSpace(in.getLong(), in.getLong()) : null);
+    }
+
+    private static List<KeptMember> kept(ByteBuffer in) {
+        int count = in.hasRemaining() ? count(in, MEMBERS_MAX) : 0;
+        List<KeptMember> kept = new ArrayList<>();
+        while (kept.size() < count) {
+            kept.add(new KeptMember(
+                    in.getLong(), origin(in), new LogEnd(in.getLong(), in.getLong()), count(in, 1) == 1));
+        }
+        return kept;
+    }
+
+    private static ClusterOrigin origin(ByteBuffer in) {
+        return new ClusterOrigin(in.getLong(), ClusterOrigin.Status.of(in.getInt()));
     }
 
     private static List<Long> ids(ByteBuffer in) {

@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
 public final class LineageFile {
     public static final String NAME = "lineage";
 
-    /** While a recovery changes the origin and the state: the former timeline, with only the replicas that it keeps. */
+    /** While a recovery changes the origin and the state: the former timeline, and the members that it keeps. */
     public static final String RECOVERY = NAME + ".recovery";
 
-    /** Until a replica has set its data aside: the report of the recovered member that has kept it. */
+    /** Until a kept member has set its data aside: the report of a member of the new timeline. */
     public static final String SUCCESSOR = NAME + ".successor";
 
     private static final Logger LOG = LoggerFactory.getLogger(LineageFile.class);

@@ -1,5 +1,6 @@
 package io.stele.node.lineage;
 
+import io.stele.node.survivor.LogEnd;
 import java.util.stream.Stream;
 
 /**
@@ -32,18 +33,25 @@ public final class LineageRule {
     }
 
     /**
-     * Whether the recovery that has superseded this member's timeline has kept this member. The recovered member itself
-     * must answer, because another may have only an old list so far. It must list this one at the URL where it runs, so
-     * that no copy follows.
+     * Whether this member gives up its data, and follows a recovery into the answering member's timeline. All three
+     * must hold:
+     *
+     * <ol>
+     *   <li>The recovery has superseded this member's timeline, and has not been superseded itself.
+     *   <li>It has compared the very log that this member has now. A log that has moved since may have writes that the
+     *       recovery lacks, because the old voters can have found a quorum again.
+     *   <li>The new cluster lists this member at the URL where it runs, so that no copy follows.
+     * </ol>
+     *
+     * @param log the last entry of this member, durable or not
      */
-    public static boolean isKept(MemberTimeline own, long queriedId, LineageReport answer) {
-        MemberTimeline recovery = lostTo(own, queriedId, answer);
+    public static boolean isKept(MemberTimeline own, LogEnd log, long queriedId, LineageReport answer) {
         MemberTimeline other = answer.member();
-        return recovery != null
+        return lostTo(own, queriedId, answer) != null
                 && answer.lineage().lostTo() == null
-                && recovery.memberId() == other.memberId()
                 && other.clusterId() == own.clusterId()
                 && originsDiffer(own, other)
+                && answer.lineage().kept().stream().anyMatch(member -> member.is(own, log))
                 && other.listsAt(own.memberId(), own.peerUrls());
     }
 

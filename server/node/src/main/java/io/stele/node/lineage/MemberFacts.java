@@ -1,5 +1,6 @@
 package io.stele.node.lineage;
 
+import io.stele.node.survivor.DiskSpace;
 import java.util.List;
 
 /**
@@ -9,8 +10,13 @@ import java.util.List;
  * @param incarnation the number on its disk
  * @param unlistedIds the running members of its timeline that its member list lacks
  * @param linkedIds the members with which it exchanges frames in both directions
+ * @param space null from a member of release 0.10.0
  */
-public record MemberFacts(boolean hasRemovedSender, long incarnation, List<Long> unlistedIds, List<Long> linkedIds) {
+public record MemberFacts(
+        boolean hasRemovedSender, long incarnation, List<Long> unlistedIds, List<Long> linkedIds, DiskSpace space) {
+    /** What a file has in their place. */
+    static final MemberFacts NONE = new MemberFacts(false, 0, List.of(), List.of(), new DiskSpace(0, 0));
+
     public MemberFacts {
         unlistedIds = List.copyOf(unlistedIds);
         linkedIds = List.copyOf(linkedIds);

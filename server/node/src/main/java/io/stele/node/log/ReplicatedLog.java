@@ -24,7 +24,6 @@ import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalSalvage;
-import org.agrona.DirectBuffer;
 
 /**
  * Owns Raft, the WAL and the fsync progress. Used by the node's thread.
@@ -44,10 +43,6 @@ public final class ReplicatedLog {
     /** Approximate WAL bytes per entry beyond its payload. */
     public static final int ENTRY_OVERHEAD_BYTES = 64;
 
-    /** The empty file of {@link #markForked}. */
-    public static final String SET_ASIDE_REQUEST = "set-aside-request";
-
-    private final FileStore files;
     private final Raft raft;
     private final Wal wal;
     private final MemberMetadata metadata;
@@ -74,7 +69,6 @@ public final class ReplicatedLog {
             Wakeable segmentRecycler,
             MemberLevel level,
             FileStore files) {
-        this.files = files;
         this.level = level;
         this.raft = raft;
         this.wal = wal;
@@ -243,32 +237,9 @@ public final class ReplicatedLog {
                 && raft.membership().isSoleVoter(raft.memberId());
     }
 
-    /** Makes the next start set the log and the state aside. */
-    public void markForked() {
-        if (!files.exists(SET_ASIDE_REQUEST)) {
-            files.create(SET_ASIDE_REQUEST, 0).close();
-        }
-    }
-
     /** The vote floor that is in force; {@link LogEnd#EMPTY}, which every log reaches, if there is none. */
     public LogEnd voteFloor() {
         return raft.hasVoteFloor() ? new LogEnd(metadata.voteFloorTerm(), metadata.voteFloorIndex()) : LogEnd.EMPTY;
-    }
-
-    /** Enters a later term, in which this member votes for no candidate. {@link #isSettledIn} shows when that holds. */
-    public void reserveTerm(long term) {
-        assert term > raft.term();
-        raft.abstainThrough(term);
-    }
-
-    /** Whether the member is in this term, and the term and all entries are durable. */
-    public boolean isSettledIn(long term) {
-        return raft.term() == term && metadata.term() == term && raft.durableIndex() == raft.lastIndex();
-    }
-
-    /** See {@link Raft#appendUnelected}. Returns 0 if the WAL has no room now. */
-    public long appendUnelected(byte type, DirectBuffer payload, int length) {
-        return canAppend(length) && reserve(length) ? raft.appendUnelected(type, payload, 0, length) : 0;
     }
 
     /** See {@link Raft#discardUncommitted}. No restart brings back an entry once this method has returned. */

@@ -123,11 +123,6 @@ public final class IncarnationHandshake {
         return !witnesses.areHeard();
     }
 
-    /** Call before the term of a {@code stele continue} is saved, so that the same save covers the number. */
-    public void passGivenUpDisks() {
-        own.passGivenUpDisks();
-    }
-
     public int doWork(long nowNs) {
         if (isOutdated() && raft.isLeader()) {
             LOG.error(

@@ -6,7 +6,9 @@ import io.stele.node.lineage.LineageQuery;
 import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.LineageRule;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.log.ReplicatedLog;
 import io.stele.node.state.StateIntegrity;
+import io.stele.node.survivor.LogEnd;
 import io.stele.protocol.PrintableText;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,8 +30,8 @@ import org.agrona.collections.LongHashSet;
 public final class LineageCheck {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** The parts that an answer can make stop this member: as lost, and as removed. */
-    public record Consequences(StateIntegrity integrity, RemovalCheck removal) {}
+    /** The parts that an answer can make this member stop as lost, stop as removed, or give up. */
+    public record Consequences(StateIntegrity integrity, RemovalCheck removal, ReplicatedLog log) {}
 
     private record Target(long memberId, List<String> peerUrls) {}
 
@@ -40,6 +42,7 @@ public final class LineageCheck {
     private final LongPredicate isActive;
     private final StateIntegrity integrity;
     private final RemovalCheck removal;
+    private final ReplicatedLog log;
     private final Map<Target, CompletableFuture<LineageReport>> pending = new LinkedHashMap<>();
     private final LongHashSet answered = new LongHashSet();
     private Lineage lineage;
@@ -70,6 +73,7 @@ public final class LineageCheck {
         this.isActive = isActive;
         integrity = consequences.integrity();
         removal = consequences.removal();
+        log = consequences.log();
         lineage = stored.validFor(timeline.get());
         published = report();
         nextRoundNs = nowNs;
@@ -102,7 +106,7 @@ public final class LineageCheck {
         return successor != null || removal.shouldStop(nowNs);
     }
 
-    /** The report of the member whose recovery has kept this replica; null if there is none. Any thread. */
+    /** The report by which this member follows a recovery that has kept it; null if there is none. Any thread. */
     public LineageReport successor() {
         return successor;
     }
@@ -166,7 +170,8 @@ public final class LineageCheck {
         MemberTimeline lostTo = isListed ? LineageRule.lostTo(own, target.memberId(), answer) : null;
         if (isListed) {
             removal.onAnswer(own, target.memberId(), answer, nowNs);
-            if (peers.replicaIds().contains(own.memberId()) && LineageRule.isKept(own, target.memberId(), answer)) {
+            LogEnd end = new LogEnd(log.lastTerm(), log.status().lastIndex());
+            if (LineageRule.isKept(own, end, target.memberId(), answer)) {
                 successor = new LineageReport(other, answer.lineage());
                 peers.isolate();
             }

@@ -27,7 +27,10 @@ public final class OriginCheck {
     /** Longer than the interval of handshakes, so a peer that runs stays counted. */
     private static final long REFUSAL_AGE_NS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    private record Refusal(long heardNs, long loggedNs) {}
+    /** Several rounds of queries, in which a member that a recovery has kept finds that out and follows. */
+    private static final long UNLOGGED_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private record Refusal(long heardNs, long logDueNs) {}
 
     private final MemberMetadata metadata;
     private final ReplicatedLog log;
@@ -186,8 +189,10 @@ public final class OriginCheck {
     private void refuse(long memberId, long nowNs) {
         peers.onRelation(memberId, Relation.FOREIGN);
         Refusal before = refusals.get(memberId);
-        boolean logs = before == null || nowNs - before.loggedNs() >= LOG_INTERVAL_NS;
-        refusals.put(memberId, new Refusal(nowNs, logs ? nowNs : before.loggedNs()));
+        long dueNs =
+                before != null ? before.logDueNs() : nowNs + (contradicting.containsKey(memberId) ? 0 : UNLOGGED_NS);
+        boolean logs = nowNs - dueNs >= 0;
+        refusals.put(memberId, new Refusal(nowNs, logs ? nowNs + LOG_INTERVAL_NS : dueNs));
         if (logs && contradicting.containsKey(memberId)) {
             LOG.error(
                     "log mismatch: refusing member {}, which lacks entries that this member has committed, up to index"
@@ -198,9 +203,8 @@ public final class OriginCheck {
         } else if (logs) {
             LOG.error(
                     "cluster origin mismatch: refusing member {}, whose data has origin {}; this member's has origin"
-                            + " {}. One side was bootstrapped or restored anew, for example on empty disks. Both keep"
-                            + " their data. Stop the members whose data you do not want, move their data directories"
-                            + " away, and follow 'Members refuse each other' in docs/recovery.md",
+                            + " {}. One side was recovered, restored or bootstrapped anew, for example on empty disks."
+                            + " Both keep their data. Follow 'Members refuse each other' in docs/recovery.md",
                     peers.describe(memberId),
                     reports.get(memberId).origin(),
                     metadata.origin());

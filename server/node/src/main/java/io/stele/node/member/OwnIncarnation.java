@@ -75,7 +75,8 @@ final class OwnIncarnation {
         if (isRiseDue
                 && Incarnation.mayRise(
                         witnesses.areQuorum(answeredBy), knowsLeader, metadata.hasUnboundedVoteFloor())) {
-            stage(current().next());
+            staged = Math.max(current().next(), staged + 1);
+            metadata.stageIncarnation(staged);
             isRiseDue = false;
             membership = raft.membership();
             nextRiseNs = nowNs + RISE_INTERVAL_NS;
@@ -104,18 +105,9 @@ final class OwnIncarnation {
         askAgain();
     }
 
-    void passGivenUpDisks() {
-        stage(current().pastGivenUpDisks());
-    }
-
     private void askAgain() {
         isRiseDue = true;
         knowsLeader = false;
         answeredBy.clear();
-    }
-
-    private void stage(long number) {
-        staged = Math.max(number, staged + 1);
-        metadata.stageIncarnation(staged);
     }
 }

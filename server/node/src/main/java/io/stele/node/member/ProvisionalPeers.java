@@ -54,10 +54,17 @@ public final class ProvisionalPeers {
     private final ProvisionalPeerEncoder encoder = new ProvisionalPeerEncoder();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
 
+    private volatile List<MemberRecord> published = List.of();
+
     public ProvisionalPeers(RaftStatus raft, StateView state, PeerRegistry peers) {
         this.raft = raft;
         this.state = state;
         this.peers = peers;
+    }
+
+    /** As of the last {@link #doWork}, and without names; any thread. */
+    public List<MemberRecord> members() {
+        return published;
     }
 
     int count() {
@@ -222,6 +229,11 @@ public final class ProvisionalPeers {
                     peers.disconnect(peer.memberId);
                 }
             }
+        }
+        if (!provisionalPeers.isEmpty() || !published.isEmpty()) {
+            published = provisionalPeers.stream()
+                    .map(peer -> new MemberRecord(peer.memberId, "", List.of(peer.peerUrl), List.of()))
+                    .toList();
         }
         return workCount;
     }

@@ -8,6 +8,7 @@ import io.stele.node.lineage.MemberFacts;
 import io.stele.node.lineage.MemberTimeline;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.node.state.StateView;
+import io.stele.node.survivor.DiskSpace;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +77,8 @@ public final class RemovalCheck {
                 isWitness && hasRemoved(senderId),
                 metadata.incarnation(),
                 peers.unlistedIds().sorted().boxed().toList(),
-                peers.linkedIds());
+                peers.linkedIds(),
+                new DiskSpace(state.freeBytesToReceive(state.snapshotBytes()), state.diskFreeBytes()));
     }
 
     /** The answer to a query of an address in this member's list. */

@@ -49,13 +49,18 @@ public final class MemberMetadata implements AutoCloseable {
         }
     }
 
+    /** For a recovery. No peer has had a number in the new timeline, and no entry that is missing can be repaired. */
+    public void beginTimeline(ClusterOrigin origin) {
+        superblock.changeTimeline(origin, false);
+    }
+
     /**
-     * For a member that follows a recovery, once it has no log. The recovered member may have had an old disk, and must
-     * not count as rolled back in its own timeline, so the peers' incarnations are forgotten too.
+     * For a member that follows a recovery, once it has no log. It enters the timeline as an empty disk would. So if it
+     * ever follows again, from an image of before the recovery, its peers remember a higher number.
      */
-    public void changeTimeline(ClusterOrigin origin) {
+    public void joinTimeline(ClusterOrigin origin) {
         assert isFenced();
-        superblock.changeTimeline(origin);
+        superblock.changeTimeline(origin, true);
     }
 
     public void stageOrigin(ClusterOrigin origin) {

@@ -76,7 +76,7 @@ public final class SetAsideStates {
     /** Keeps the closed page file as a diverged state, if it exists, and leaves none in its place. */
     public void keepDiverged() {
         if (files.exists(PAGES)) {
-            keepDiverged(PAGES);
+            LOG.warn("kept the old data as '{}'; delete it once you need nothing from it", keepDiverged(PAGES));
         }
     }
 
@@ -89,7 +89,10 @@ public final class SetAsideStates {
             LOG.info("kept the previous state as '{}', until the next snapshot or until the disk fills", REPLACED);
             return;
         }
-        keepDiverged(OUTGOING);
+        LOG.error(
+                "kept the state that differed from the majority's as '{}' in the data directory. It may hold writes"
+                        + " that the cluster has lost: read it with 'stele snapshot salvage', and then delete it",
+                keepDiverged(OUTGOING));
     }
 
     /** The member does not need the file, so it must not stop for it. */
@@ -107,14 +110,11 @@ public final class SetAsideStates {
         return replacedBytes;
     }
 
-    private void keepDiverged(String pageFile) {
+    private String keepDiverged(String pageFile) {
         String name = files.exists(FIRST_DIVERGED) ? LAST_DIVERGED : FIRST_DIVERGED;
         files.rename(pageFile, name);
         hasDiverged = true;
-        LOG.error(
-                "kept the state that differed from the majority's as '{}' in the data directory. It may hold writes"
-                        + " that the cluster has lost: read it with 'stele snapshot salvage', and then delete it",
-                name);
+        return name;
     }
 
     /** The next snapshot needs the space, so that a member never needs room for a third ordinary state. */

@@ -7,8 +7,17 @@ import io.stele.storage.wal.ClusterOrigin;
  *
  * @param isFenced whether its state is damaged or has diverged. Its log still shows which writes a recovery from
  *     another member would lose, but no cluster can continue from it.
+ * @param space null if it is not known, as of a member of release 0.10.0
  */
-public record Survivor(ClusterOrigin origin, LogEnd log, boolean isFenced) {
+public record Survivor(ClusterOrigin origin, LogEnd log, boolean isFenced, DiskSpace space) {
+    public Survivor(ClusterOrigin origin, LogEnd log, boolean isFenced) {
+        this(origin, log, isFenced, null);
+    }
+
+    public Survivor with(DiskSpace known) {
+        return new Survivor(origin, log, isFenced, known);
+    }
+
     /** The same words in a running member's status and in {@code stele check}. */
     public String describe() {
         return "the log ends at " + log + (isFenced ? ", but the state is damaged: recover from another member" : "");

@@ -1,2 +1,2 @@
-/** The pure rules that say from which member a cluster continues when Raft can elect none. */
+/** What a recovery needs to know of the members that are left, and the rule by which it compares their logs. */
 package io.stele.node.survivor;

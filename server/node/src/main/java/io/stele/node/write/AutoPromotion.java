@@ -45,7 +45,10 @@ final class AutoPromotion {
         }
         nextCheckNs = nowNs + config.heartbeatNs();
         List<MemberRecord> learners = state.machine().members().autoPromoted();
-        if (learners.isEmpty() || !isLeaderOfSettledMembers()) {
+        // A pod stays the only voter while it adds the others, so that no resize finds a quorum without seeing it.
+        if (learners.isEmpty()
+                || !isLeaderOfSettledMembers()
+                || config.inviting().getAsBoolean()) {
             rounds.clear();
             return 0;
         }

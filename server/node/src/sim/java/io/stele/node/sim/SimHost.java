@@ -5,13 +5,16 @@ import io.stele.node.Joining;
 import io.stele.node.Node;
 import io.stele.node.NodeContext;
 import io.stele.node.agent.Wakeable;
+import io.stele.node.lineage.KeptMember;
 import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.LineageRequestDescriptor;
 import io.stele.node.lineage.MemberTimeline;
 import io.stele.node.state.NodeIdentity;
+import io.stele.node.survivor.LogEnd;
 import io.stele.protocol.TimelineMark;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.InitialMember;
+import io.stele.settings.ListenUrl;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.PageStore;
@@ -37,8 +40,6 @@ import org.agrona.concurrent.NanoClock;
 public final class SimHost {
     private static final String TOKEN = "sim";
 
-    private final InitialMember self;
-    private final List<InitialMember> initialCluster;
     private final SimDisk disk = new SimDisk();
 
     /** Null for a member that bootstraps. */
@@ -50,6 +51,8 @@ public final class SimHost {
     private int clientInFlightMax = 1024;
     private long clientQueueBytes = 16 * 1024 * 1024;
     private long cycleReadsMax = Long.MAX_VALUE;
+    private InitialMember self;
+    private List<InitialMember> initialCluster;
     private long memberId;
     private Node node;
     private SimClientLink clients;
@@ -76,6 +79,14 @@ public final class SimHost {
     /** Its cluster flags, with or without {@code --force-new-cluster}. */
     public ClusterConfig flags(boolean forcesNew) {
         return ClusterConfig.of(TOKEN, self.peerUrls(), initialCluster, joining != null, forcesNew);
+    }
+
+    /** Changes its peer URL in its flags, from the next start. */
+    public void advertise(String peerUrl) {
+        self = new InitialMember(name(), List.of(ListenUrl.parse("peer URL", peerUrl)));
+        initialCluster = initialCluster.stream()
+                .map(member -> member.name().equals(name()) ? self : member)
+                .toList();
     }
 
     // The process
@@ -141,6 +152,12 @@ public final class SimHost {
         ExpandableArrayBuffer request = new ExpandableArrayBuffer();
         LineageRequestDescriptor.encode(request, 0, 1, sender);
         return node.answerQuery(LineageRequestDescriptor.decode(request, 0));
+    }
+
+    /** What {@code stele recover} records of this running member, if it keeps it. */
+    public KeptMember compare(boolean replacesVoter) {
+        LogEnd log = new LogEnd(node.raft().durableTerm(), node.raft().durableIndex());
+        return new KeptMember(memberId, node.superblock().origin(), log, replacesVoter);
     }
 
     public SimClient connect() {

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.record.MemberRecord;
+import io.stele.node.survivor.DiskSpace;
+import io.stele.node.survivor.LogEnd;
 import io.stele.storage.wal.ClusterOrigin;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -25,6 +27,9 @@ final class LineageRuleTest {
     private static final MemberTimeline M2 = member(7, OLD, 2, 1, 2, 3);
     private static final LineageReport RECOVERED =
             new LineageReport(member(7, origin(2), 1, 1), Lineage.NONE.after(M1));
+    private static final LogEnd COMPARED = new LogEnd(3, 50);
+    private static final Lineage KEEPS_M2 =
+            Lineage.NONE.after(M1, false, List.of(new KeptMember(2, OLD, COMPARED, true)));
 
     @Test
     void shouldStopAMemberThatTheSurvivorNeverHeardOf() {
@@ -101,14 +106,52 @@ final class LineageRuleTest {
     }
 
     @Test
-    void shouldDecodeTheFactsOfAReply() {
-        LineageReport reply = answer(M1, true);
+    void shouldFollowOnlyWithTheLogThatWasCompared() {
+        LineageReport answer = new LineageReport(member(7, origin(2), 1, 1, 2), KEEPS_M2);
+
+        assertTrue(LineageRule.isKept(M2, COMPARED, 1, answer));
+        assertFalse(LineageRule.isKept(M2, new LogEnd(3, 51), 1, answer), "a longer log");
+        assertFalse(LineageRule.isKept(M2, new LogEnd(3, 49), 1, answer), "another disk");
+        assertFalse(LineageRule.isKept(M2.at(urls(9)), COMPARED, 1, answer), "a copy");
+        assertFalse(LineageRule.isKept(member(7, OLD, 3, 1, 2, 3), COMPARED, 1, answer), "another member");
+        assertFalse(LineageRule.isKept(M2, COMPARED, 1, new LineageReport(RECOVERED.member(), KEEPS_M2)), "removed");
+        assertFalse(
+                LineageRule.isKept(M2, COMPARED, 1, new LineageReport(answer.member(), KEEPS_M2.withLostTo(M2))),
+                "the new timeline has ended too");
+    }
+
+    @Test
+    void shouldDecodeTheFactsAndTheKeptMembers() {
+        LineageReport reply = new LineageReport(M1, KEEPS_M2, answer(M1, true).facts());
         assertEquals(reply, LineageDescriptor.decode(LineageDescriptor.encode(reply)));
+        assertEquals(
+                KEEPS_M2,
+                LineageDescriptor.decode(LineageDescriptor.encode(new LineageReport(M1, KEEPS_M2)))
+                        .lineage());
+    }
+
+    @Test
+    void shouldDecodeAReplyOfTheLastRelease() {
+        byte[] bytes = LineageDescriptor.encode(answer(M1, true));
+
+        LineageReport reply = LineageDescriptor.decode(prefix(bytes, bytes.length - 2 * Long.BYTES - Integer.BYTES));
+
+        assertEquals(new MemberFacts(true, 5, List.of(4L, -1L), List.of(2L), null), reply.facts());
+    }
+
+    private static byte[] prefix(byte[] bytes, int length) {
+        byte[] part = Arrays.copyOf(bytes, length);
+        CRC32C crc = new CRC32C();
+        crc.update(part, Integer.BYTES, length - Integer.BYTES);
+        ByteBuffer.wrap(part).order(ByteOrder.LITTLE_ENDIAN).putInt((int) crc.getValue());
+        return part;
     }
 
     private static LineageReport answer(MemberTimeline member, boolean hasRemovedSender) {
         return new LineageReport(
-                member, Lineage.NONE, new MemberFacts(hasRemovedSender, 5, List.of(4L, -1L), List.of(2L)));
+                member,
+                Lineage.NONE,
+                new MemberFacts(hasRemovedSender, 5, List.of(4L, -1L), List.of(2L), new DiskSpace(6, 7)));
     }
 
     @Test
@@ -117,10 +160,7 @@ final class LineageRuleTest {
         byte[] bytes = LineageDescriptor.encode(report);
         assertEquals(report, LineageDescriptor.decode(bytes));
         for (int length = Integer.BYTES; length < bytes.length; length++) {
-            byte[] part = Arrays.copyOf(bytes, length);
-            CRC32C crc = new CRC32C();
-            crc.update(part, Integer.BYTES, length - Integer.BYTES);
-            ByteBuffer.wrap(part).order(ByteOrder.LITTLE_ENDIAN).putInt((int) crc.getValue());
+            byte[] part = prefix(bytes, length);
             assertThrows(IllegalArgumentException.class, () -> LineageDescriptor.decode(part));
         }
     }

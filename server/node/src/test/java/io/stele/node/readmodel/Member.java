@@ -11,7 +11,7 @@ final class Member {
         ROLLED_BACK,
         /** Its host now follows the first leader of another timeline, under the same member ID. */
         FOREIGN,
-        /** It hears a leader, on a disk whose committed writes {@code stele continue} has given up. */
+        /** It hears a leader, on a disk whose committed writes the other members have lost. */
         GIVEN_UP
     }
 

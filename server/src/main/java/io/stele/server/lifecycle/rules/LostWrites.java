@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * What a member without a leader knows of writes that its cluster may have lost.
  *
- * @param areAwaited whether it has found that vote floors prevent an election; if it is stopped, whether it has one
+ * @param areAwaited whether it has a vote floor that no leader has repaired, so that no election can count on it
  * @param unlistedIds the running members that its member list lacks, which may have those writes
  */
 public record LostWrites(boolean areAwaited, List<Long> unlistedIds) {

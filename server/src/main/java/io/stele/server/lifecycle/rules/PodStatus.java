@@ -7,9 +7,9 @@ import java.util.List;
  * What one pod's peer port showed.
  *
  * @param clusterId 0 unless a member answered or its disk was read
- * @param memberId 0 unless a member answered
+ * @param memberId likewise
  * @param survivor null unless the member reported its log, or its disk was read
- * @param members the answering member's list; empty if it has no state yet
+ * @param members the member's list; empty if it has no state yet
  * @param failure why the pod is {@link State#SILENT}, for messages
  * @param volume what the pod reports while it waits; null if it did not answer, or was not asked
  * @param isInviting whether the member began its cluster, and may still add pods to it
@@ -58,9 +58,11 @@ public record PodStatus(
     }
 
     /** This pod, whose member is stopped, with what its own disk shows. */
-    public PodStatus withStored(long storedClusterId, Survivor stored, boolean hasVoteFloor) {
+    public PodStatus withStored(
+            long storedClusterId, long storedId, Survivor stored, boolean hasVoteFloor, List<ListedMember> list) {
         LostWrites lost = new LostWrites(hasVoteFloor, List.of());
-        return new PodStatus(name, state, storedClusterId, 0, stored, members, failure, volume, false, lost, List.of());
+        return new PodStatus(
+                name, state, storedClusterId, storedId, stored, list, failure, volume, false, lost, List.of());
     }
 
     public boolean hasMember() {

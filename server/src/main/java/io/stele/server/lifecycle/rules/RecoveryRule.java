@@ -1,6 +1,7 @@
 package io.stele.server.lifecycle.rules;
 
 import io.stele.node.survivor.LogEnd;
+import io.stele.node.survivor.Survivor;
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
 import io.stele.storage.wal.ClusterOrigin;
 import java.util.ArrayList;
@@ -8,7 +9,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.function.IntPredicate;
 
 /**
  * Decides whether a pod may follow a request to begin a new cluster. Neither silence nor a refused connection shows
@@ -45,6 +46,16 @@ public final class RecoveryRule {
         }
         List<String> lost = request.lostPods();
         VolumeReport moved = request.kind() == Kind.MOVE ? misplaced : null;
+        PodStatus electing = electable(self, hasData, lost, survey);
+        if (electing != null) {
+            return "a majority of the voters that " + electing.name() + " lists is available, and should elect a"
+                    + " leader; if it does not, follow their /health, or name the damaged members in --lost";
+        }
+        // Before the silent members, because the newest member has the list by which to name them.
+        String newer = request.kind() == Kind.RECOVER ? newerSurvivor(survey.pod(self), request, survey) : null;
+        if (newer != null) {
+            return newer;
+        }
         Map<String, String> unseen = unseen(name, moved, survey);
         lost.forEach(unseen::remove);
         if (!unseen.isEmpty()) {
@@ -52,48 +63,38 @@ public final class RecoveryRule {
                     + String.join(", ", unseen.values())
                     + "; start them, or if their data can never return, name them in --lost";
         }
-        PodStatus electing = electingList(self, hasData, lost, survey);
-        if (electing != null) {
-            return "a majority of the voters that " + electing.name() + " lists is available, and should elect a"
-                    + " leader; if it does not, follow their /health, or name the damaged members in --lost";
-        }
         return switch (request.kind()) {
-            case RECOVER -> newerSurvivor(survey.pod(self), request, survey);
+            case RECOVER -> new RecoveryPlan(survey, self, lost).lackOfSpace();
             case MOVE -> newerVolume(moved, lost, survey);
             case RESTORE -> null;
         };
     }
 
-    /**
-     * The read replicas that an accepted recovery keeps: those whose logs it has compared with its own. Any other may
-     * have served later writes, so it is declared lost and keeps its data.
-     */
-    public static List<PodStatus> keptReplicas(List<String> lost, int self, Survey survey) {
-        return IntStream.range(0, survey.pods().size())
-                .filter(pod -> pod != self && !lost.contains(survey.pod(pod).name()))
-                .filter(pod -> survey.pods().stream()
-                        .anyMatch(list -> list.listsReplicaAt(pod) && survey.isRunning(list, pod)))
-                .mapToObj(survey::pod)
-                .toList();
-    }
-
-    /** A list of which a majority is available, and waits for no lost writes; null if there is none. */
-    private static PodStatus electingList(int self, boolean hasData, List<String> lost, Survey survey) {
-        for (PodStatus list : survey.pods()) {
-            int availableCount = Survey.voterCount(
-                    list,
-                    pod -> !lost.contains(survey.pod(pod).name())
-                            && !survey.pod(pod).lostWrites().areAwaited()
-                            && (survey.isRunning(list, pod) || (pod == self && hasData)));
-            if (availableCount >= list.majority()) {
+    /** A voter for which a majority of its list would vote, or null. Others may know that it was demoted. */
+    static PodStatus electable(int self, boolean hasData, List<String> lost, Survey survey) {
+        for (int candidate = 0; candidate < survey.pods().size(); candidate++) {
+            PodStatus list = survey.pod(candidate);
+            int place = candidate;
+            IntPredicate votes = pod -> !lost.contains(survey.pod(pod).name())
+                    && !survey.pod(pod).lostWrites().areAwaited()
+                    && (survey.isRunning(list, pod) || (pod == self && hasData))
+                    && !survey.pod(pod).listsReplicaAt(place)
+                    && !isNewer(survey.pod(pod).survivor(), list.survivor());
+            boolean isVoter =
+                    list.listedAt(candidate) != null && list.listedAt(candidate).isVoter();
+            if (isVoter && votes.test(candidate) && Survey.voterCount(list, votes) >= list.majority()) {
                 return list;
             }
         }
         return null;
     }
 
+    private static boolean isNewer(Survivor voter, Survivor candidate) {
+        return voter != null && candidate != null && voter.log().isNewerThan(candidate.log());
+    }
+
     /** The name and a description of each other pod or voter whose data the survey does not show. */
-    private static Map<String, String> unseen(String ownName, VolumeReport moved, Survey survey) {
+    static Map<String, String> unseen(String ownName, VolumeReport moved, Survey survey) {
         Map<String, String> unseen = new LinkedHashMap<>();
         for (PodStatus pod : survey.concerned(each -> !each.hasMember() && !each.isEmpty())) {
             if (!pod.name().equals(ownName) && !movesWith(pod, moved)) {
@@ -143,12 +144,12 @@ public final class RecoveryRule {
     }
 
     /** A provisional member has taken no write, and its terms may be those of a forgotten bootstrap. */
-    private static boolean addsNothing(ClusterOrigin own, ClusterOrigin other) {
+    static boolean addsNothing(ClusterOrigin own, ClusterOrigin other) {
         return !own.isProvisional() && other.isProvisional() && !other.equals(ClusterOrigin.UNDRAWN);
     }
 
     /** Terms and indexes order only the logs of one timeline. */
-    private static boolean isForeign(ClusterOrigin own, ClusterOrigin other) {
+    static boolean isForeign(ClusterOrigin own, ClusterOrigin other) {
         return !other.isProvisional() && !other.matches(own);
     }
 

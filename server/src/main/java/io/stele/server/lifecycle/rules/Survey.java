@@ -27,14 +27,15 @@ public record Survey(List<PodStatus> pods, int replicas, ReplicaPods replicaPods
         return pods.get(pod);
     }
 
-    /** The first answer that a quorum confirmed, or null. */
+    /** The first answer that a quorum confirmed, or else null. That of a member which still adds pods comes first. */
     public PodStatus quorum() {
+        PodStatus first = null;
         for (PodStatus pod : pods) {
-            if (pod.state() == State.QUORUM) {
-                return pod;
+            if (pod.state() == State.QUORUM && (first == null || pod.isInviting())) {
+                first = pod;
             }
         }
-        return null;
+        return first;
     }
 
     public boolean hasMember() {

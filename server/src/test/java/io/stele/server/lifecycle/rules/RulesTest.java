@@ -171,15 +171,6 @@ class RulesTest {
     }
 
     /** Three voters and member 4, in a roster whose last two pods are for read replicas. */
-    @Test
-    void shouldKeepOnlyAReplicaThatAnswersAndIsNotGivenUp() {
-        Survey survey = withReplica("mm-m", 3, true, 1);
-        assertEquals(List.of(survey.pod(3)), RecoveryRule.keptReplicas(List.of("p2"), 0, survey));
-        assertEquals(List.of(), RecoveryRule.keptReplicas(List.of("p2", "p3"), 0, survey));
-        assertEquals(List.of(), RecoveryRule.keptReplicas(List.of("p2"), 3, survey));
-        assertEquals(List.of(), RecoveryRule.keptReplicas(List.of(), 0, withReplica("mm--", 3, true, 1)));
-    }
-
     private static Survey withReplica(String pods, int pod, boolean isReplica, int wantedCount) {
         List<ListedMember> members = new ArrayList<>(survey("QQQ").pod(0).members());
         members.add(new ListedMember(4, pod, !isReplica, true, "r", isReplica));
@@ -380,7 +371,7 @@ class RulesTest {
     /** From p3, beside p4. */
     private static String recoveryWithLogs(String pods, Survivor own, Survivor other) {
         List<PodStatus> all = new ArrayList<>(survey(pods).pods());
-        all.set(3, all.get(3).withStored(9, own, false));
+        all.set(3, all.get(3).withStored(9, 4, own, false, all.get(4).members()));
         all.set(4, answering("p4", State.NO_QUORUM, 9, 5, other, all.get(4).members()));
         return refusal(Kind.RECOVER, 3, new Survey(all, all.size()));
     }

@@ -386,7 +386,12 @@ final class World {
             PodStatus own = PodStatus.waiting(name(number), volume(number).report());
             return pod.cluster < 0 || pod.isUnreadable
                     ? own
-                    : own.withStored(clusters.get(pod.cluster).id, survivor(number), false);
+                    : own.withStored(
+                            clusters.get(pod.cluster).id,
+                            pod.memberId,
+                            survivor(number),
+                            false,
+                            pod.hasState && !pod.isCopy ? members(clusters.get(pod.cluster)) : List.of());
         } else if (number >= replicas() || pod.dns == Dns.NOWHERE) {
             absence = State.NO_ADDRESS;
         } else if (pod.dns == Dns.CLOSED_PORT) {

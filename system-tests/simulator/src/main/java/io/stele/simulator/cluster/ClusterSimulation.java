@@ -107,5 +107,8 @@ public final class ClusterSimulation {
         world.rollout.finish();
         new Recovery(world, administrator, world.random(Decision.FAULT, 11)).run();
         world.answers.checkLinearizability();
+        if (world.options.has(Feature.QUORUM_LOSS)) {
+            new QuorumLoss(world).run();
+        }
     }
 }

@@ -184,8 +184,9 @@ final class ClusterWorld {
         return members.stream().filter(SimMember::isUp).collect(Collectors.toCollection(ArrayList::new));
     }
 
+    /** For the seeded clients, whose checks follow one timeline. */
     Optional<SimMember> anyUp(SplittableRandom random) {
-        List<SimMember> up = up();
+        List<SimMember> up = hasOneTimeline ? up() : List.of();
         return up.isEmpty() ? Optional.empty() : Optional.of(up.get(random.nextInt(up.size())));
     }
     /** Stops the random requests of all clients. */

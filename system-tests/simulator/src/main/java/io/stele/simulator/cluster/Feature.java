@@ -45,6 +45,8 @@ enum Feature {
     REPLICAS(35, FULL),
     /** Half of the {@link #MEMBERSHIP_CHANGES} demote a voter, promote a replica, or add one that has no keys. */
     ROLE_CHANGES(60, FULL),
+    /** The run ends with a {@link QuorumLoss}. */
+    QUORUM_LOSS(50, FULL),
     /** {@link Overloads}. Every process has the duty cycles of {@link #SINGLE_STEP_CYCLES}. */
     OVERLOAD(15, FULL);
 

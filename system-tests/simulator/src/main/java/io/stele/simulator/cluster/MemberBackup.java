@@ -107,7 +107,7 @@ final class MemberBackup implements SimBackupDirectory.Observer, Bookmark.Storag
     }
 
     private void step() {
-        if (!member.isUp()) {
+        if (!member.isUp() || member.node().backupAgent() == null) {
             return;
         }
         long nowNs = run.time.nanoTime();

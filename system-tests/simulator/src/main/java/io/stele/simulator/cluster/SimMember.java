@@ -8,6 +8,7 @@ import io.stele.index.KeyIndex;
 import io.stele.index.sim.HeapKeyIndex;
 import io.stele.node.Node;
 import io.stele.node.NodeContext;
+import io.stele.node.lineage.KeptMember;
 import io.stele.node.sim.SimHost;
 import io.stele.node.sim.SimThread;
 import io.stele.node.sim.Wiring;
@@ -26,6 +27,7 @@ import io.stele.simulator.workload.Identity;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
+import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.SimCrash;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.transport.peer.PeerLink;
@@ -60,6 +62,9 @@ final class SimMember {
 
     /** Whether it will not start again. */
     boolean isGone;
+
+    /** Unless null, its next start follows a request of {@code stele recover} that keeps these members. */
+    List<KeptMember> recovery;
 
     private final ClusterWorld world;
     private final SplittableRandom random;
@@ -172,11 +177,17 @@ final class SimMember {
 
     /** Starts its process, if the disk lets it. */
     void boot() {
+        boot(0, DiskFault.NONE);
+    }
+
+    /** Likewise, with a fault after so many disk calls. */
+    void boot(long calls, DiskFault fault) {
         if (isUp() || isGone) {
             return;
         }
         tracked.onStarting(world.rollout.installedOn(this));
         diskFaults = new DiskFaultInjector(world.run, name);
+        diskFaults.arm(calls, fault);
         turn(() -> {
             rot.checkRepair();
             if (!rot.isDamaged()) {
@@ -217,7 +228,7 @@ final class SimMember {
         host.copyLentValuesOn(new LateCopies(world.run, tracked, threads));
         tracked.onOpened();
         world.onOpened(this);
-        if (backup != null) {
+        if (backsUp()) {
             backup.onOpened(node(), clock);
         }
         if (pageCache != null) {
@@ -247,13 +258,20 @@ final class SimMember {
                 .cycleQuotaNs(world.options.cycleQuotaNs(bootNumber()))
                 .lineageQuery(world.testbed::query)
                 .clock(world.ports.clock(clock))
-                .backup(backup == null ? null : backup.context())
+                .backup(backsUp() ? backup.context() : null)
+                .recovers(recovery != null)
+                .keptMembers(recovery == null ? List.of() : recovery)
                 .trace(world.hasOneTimeline() ? world.raft.trace(tracked) : RaftTrace.NONE)
                 .watchLimits(world.options.watchLimits(number))
                 .machine(limits -> world.options.machineLimits(limits, number))
                 .walRetainedBytes(world.options.walRetainedBytes)
                 .leaseCheckpointMs(world.options.leaseCheckpointMs)
                 .seed(bootId());
+    }
+
+    /** The check of the backup follows one timeline. */
+    private boolean backsUp() {
+        return backup != null && world.hasOneTimeline();
     }
 
     private void onAnswerBegun(long correlationId, boolean isLate) {

@@ -6,21 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.node.SimCluster.Member;
+import io.stele.node.lineage.KeptMember;
 import io.stele.node.state.SetAsideStates;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.MemberOperation;
 import io.stele.settings.ClusterConfig;
 import io.stele.storage.file.sim.SimDisk;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A recovery keeps read replicas, which follow it into the new timeline. */
+/** A recovery keeps the members whose logs it has compared, which follow it into the new timeline. */
 @Tag("slow")
-final class KeptReplicaTest {
+final class KeptMemberTest {
     /** A peer counts as silent, and is then queried twice. */
     private static final int QUERIED_ROUNDS = 7_000;
 
@@ -50,7 +50,7 @@ final class KeptReplicaTest {
         long revision = r1.machine().revision();
         voters.forEach(Member::kill);
         r3.start();
-        recover(r1, r2, r3, r4);
+        r1.recover(List.of(r2, r3, r4), r2, r3);
         follow(r2, r3, r4);
         cluster.until("there are three voters", () -> voterCount(r2) == 3 && voterCount(r3) == 3);
         assertTrue(r4.machine().members().isReplica(r4.id()));
@@ -81,7 +81,6 @@ final class KeptReplicaTest {
         r2.start();
         recover(r1, r2);
         follow(r2);
-        assertEquals(1, voterCount(r1), "two voters would tolerate no fault");
 
         r3.start();
         assertStaysLost(r3);
@@ -104,7 +103,75 @@ final class KeptReplicaTest {
     }
 
     @Test
-    void shouldKeepNoReplicaInACopy() {
+    void shouldGiveEachMemberItsRoleBack() {
+        assertEquals("ok", cluster.leader().change(MemberOperation.ADD_LEARNER, 0, "http://l1:2380"));
+        Member learner = cluster.join("l1", cluster.leader().idOf("l1"));
+        cluster.untilReady(learner);
+        Member m1 = voters.get(0);
+        Member m2 = voters.get(1);
+        voters.get(2).kill();
+        m1.stop();
+        cluster.rounds(500);
+
+        m1.recover(List.of(m2, r1, r2, learner), r1);
+        follow(m2, r1, r2);
+        learner.follow();
+        cluster.untilReady(learner);
+        cluster.until("there are three voters", () -> voterCount(m1) == 3);
+
+        var members = m1.machine().members();
+        assertTrue(members.membership().isVoter(m2.id()) && members.membership().isVoter(r1.id()));
+        assertTrue(members.isReplica(r2.id()));
+        assertTrue(members.membership().isLearner(learner.id()) && !members.isReplica(learner.id()));
+        assertEquals(List.of(), members.autoPromoted());
+    }
+
+    /** The old voters find a quorum again between the comparison and the recovered member's start. */
+    @Test
+    void shouldLeaveItsDataToAMemberWhoseLogHasMovedSinceTheComparison() {
+        Member m1 = voters.get(0);
+        Member m2 = voters.get(1);
+        m1.stop();
+        voters.get(2).stop();
+        cluster.rounds(500);
+        m1.keptMembers = List.of(m2.host.compare(false), r1.host.compare(false));
+        voters.get(2).start();
+        assertEquals("ok", cluster.leader().putNow("late", "the recovery lacks it"));
+        cluster.untilCaughtUp(r1, cluster.leader());
+        cluster.untilCaughtUp(m2, cluster.leader());
+        long revision = m2.machine().revision();
+        m1.start();
+        m1.keptMembers = null;
+
+        for (Member member : List.of(m2, r1)) {
+            assertStaysLost(member);
+            assertEquals(revision, member.machine().revision());
+        }
+        assertEquals("ok", m1.putNow("owner", "new"));
+    }
+
+    @Test
+    void shouldFollowLaterThroughAnotherMember() {
+        Member m1 = voters.get(0);
+        Member m2 = voters.get(1);
+        m1.stop();
+        m2.stop();
+        cluster.rounds(500);
+        m2.start();
+        m1.recover(cluster.others(m1));
+        r1.kill();
+        follow(m2, voters.get(2));
+        cluster.until("there are three voters", () -> voterCount(m2) == 3);
+        m1.kill();
+        assertEquals("ok", cluster.leader().putNow("owner", "new"));
+
+        r1.start();
+        follow(r1);
+        assertEquals("new", r1.getNow("owner", false));
+    }
+
+    @Test
+    void shouldKeepNoMemberInACopy() {
         voters.forEach(Member::kill);
         r1.peerHost = "staging";
         recover(r1, r2, r3);
@@ -113,6 +180,8 @@ final class KeptReplicaTest {
 
     @Test
     void shouldFinishOrForgetARecoveryThatCrashedAtAnyStep() {
+        List<KeptMember> kept =
+                List.of(voters.get(0).host.compare(false), r2.host.compare(true), r3.host.compare(false));
         cluster.members.forEach(Member::kill);
         SimDisk image = r1.host.image();
         long origin = r1.host.readDurable(superblock -> superblock.origin().id());
@@ -120,9 +189,9 @@ final class KeptReplicaTest {
         boolean hasCrashed = true;
         for (int step = 0; hasCrashed; step++) {
             r1.host.restore(image);
-            r1.keptReplicas = List.of(r2.host.memberId(), r3.host.memberId());
+            r1.keptMembers = kept;
             hasCrashed = r1.startUntilStep(step);
-            r1.keptReplicas = null;
+            r1.keptMembers = null;
             r1.host.cutPower(step);
             r1.start();
             boolean isRecovered = r1.node.superblock().origin().id() != origin;
@@ -140,6 +209,7 @@ final class KeptReplicaTest {
     void shouldFollowAfterACrashAtAnyStep() {
         voters.forEach(Member::kill);
         r3.kill();
+        cluster.rounds(100);
         recover(r1, r2);
         cluster.until("r2 is kept", r2.node::isKept);
         r2.stop();
@@ -174,22 +244,14 @@ final class KeptReplicaTest {
     }
 
     private void recover(Member member, Member... kept) {
-        if (member.node != null) {
-            member.stop();
-        }
-        member.keptReplicas = Stream.of(kept).map(each -> each.host.memberId()).toList();
-        member.start();
-        member.keptReplicas = null;
+        member.recover(List.of(kept));
         cluster.untilReady(member);
     }
 
-    /** As the process does. */
-    private void follow(Member... replicas) {
-        for (Member replica : replicas) {
-            cluster.until(replica.name + " is kept", () -> replica.node.status().removed());
-            assertTrue(replica.node.isKept());
-            replica.restart();
-            awaitServing(replica);
+    private void follow(Member... members) {
+        for (Member member : members) {
+            member.follow();
+            awaitServing(member);
         }
     }
 

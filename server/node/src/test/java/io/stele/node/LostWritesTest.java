@@ -5,20 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.restore.BackupTimeline;
-import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateCheck;
-import io.stele.machine.model.RequestCodec;
+import io.stele.machine.StateMachine;
 import io.stele.node.SimCluster.Member;
-import io.stele.node.continuation.Continuation.Outcome;
+import io.stele.node.state.SetAsideStates;
 import io.stele.node.watch.Received;
-import io.stele.protocol.codec.MemberOperation;
-import io.stele.protocol.codec.MessageHeaderDecoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;
-import io.stele.protocol.codec.StatusReplyDecoder;
+import io.stele.protocol.codec.RevisionJumpRequestEncoder;
 import io.stele.protocol.codec.WatchCreateRequestEncoder;
+import io.stele.settings.ClusterConfig;
+import io.stele.storage.file.FileStore;
+import io.stele.storage.wal.Superblock;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
-import io.stele.transport.server.port.Caller;
 import io.stele.transport.server.sim.SimClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +25,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -39,14 +37,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster that has lost writes waits, names its newest member, and continues from it on one command. */
+/** A cluster that has lost writes waits and says so. One recovery brings all its members back. */
 @Tag("slow")
-final class ContinueTest {
-    /** As large as a jump from the clock, after which the records have their wide form. */
-    private static final long BUMP = 1L << 51;
+final class LostWritesTest {
+    private static final long BUMP = ClusterConfig.REVISION_BUMP_DEFAULT;
 
-    /** Long enough for a survey in which a member does not answer. */
-    private static final int SURVEY_ROUNDS = 7_000;
+    /** Longer than a member waits for an election before it names a command. */
+    private static final int ADVICE_ROUNDS = 4_000;
 
     @AutoClose
     private SimCluster cluster;
@@ -55,23 +52,16 @@ final class ContinueTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
-    void shouldContinueFromTheNewestImageWithAllMembers(int count) {
+    void shouldRecoverFromTheNewestImageWithAllMembers(int count) {
         cluster = new SimCluster(count);
         rollBack(takeImages());
         Member newest = member(count - 1);
-        assertAllName(newest);
-        assertRefused(member(0), newest.name + " (");
+        assertAllWait();
 
-        continueFrom(newest);
+        recoverFrom(newest);
         assertEquals(newest.name, member(0).getNow("image", false));
         assertEquals("none", member(0).getNow("lost", false));
-        assertRefused(newest, "has a leader");
         assertTrue(newest.machine().revision() < 2 * BUMP);
-        for (Member member : cluster.members) {
-            assertEquals(
-                    member.machine().compactRevision(), member.host.timeline().startRevision());
-        }
-
         newest.kill();
         cluster.others(newest).forEach(Member::killAndStart);
         newest.start();
@@ -79,15 +69,15 @@ final class ContinueTest {
     }
 
     @Test
-    void shouldContinueWhenEveryMemberIsRecognised() {
+    void shouldRecoverWhenEveryMemberIsRecognised() {
         cluster = new SimCluster(3);
         List<Runnable> images = takeImages();
         rollBack(images.subList(1, 3));
         rollBack(images.subList(0, 1));
         assertTrue(
                 cluster.members.stream().allMatch(member -> member.node.raft().hasVoteFloor()));
-        assertAllName(member(2));
-        continueFrom(member(2));
+        assertAllWait();
+        recoverFrom(member(2));
     }
 
     /** Only the newest image shows that the second one is old. */
@@ -101,8 +91,8 @@ final class ContinueTest {
         cluster.rounds(62_000);
 
         member(2).start();
-        assertAllName(member(2));
-        continueFrom(member(2));
+        assertAllWait();
+        recoverFrom(member(2));
     }
 
     @Test
@@ -118,8 +108,8 @@ final class ContinueTest {
         }
 
         member(2).start();
-        assertAllName(member(2));
-        continueFrom(member(2));
+        assertAllWait();
+        recoverFrom(member(2));
     }
 
     @Test
@@ -130,7 +120,7 @@ final class ContinueTest {
         backup.awaitBackedUp();
         long lostRevision = issuedRevision;
         rollBack(images);
-        continueFrom(member(2));
+        recoverFrom(member(2));
         backup.awaitBackedUp();
 
         List<Long> ends = new ArrayList<>();
@@ -146,22 +136,21 @@ final class ContinueTest {
         cluster = new SimCluster(3);
         rollBack(takeImages().subList(0, 1));
         cluster.leader();
-        assertRefused(member(2), "has a leader");
         assertEquals("yes", member(0).getNow("lost", false));
     }
 
     @Test
-    void shouldContinueWhenAMajorityWasEmptied() {
+    void shouldRecoverWhenAMajorityWasEmptied() {
         cluster = new SimCluster(3);
         takeImages();
         rollBack(List.of(member(0).host::emptyDisk, member(2).host::emptyDisk));
-        assertAllName(member(1));
-        continueFrom(member(1));
+        assertAllWait();
+        recoverFrom(member(1));
         assertEquals("yes", member(0).getNow("lost", false));
     }
 
     @Test
-    void shouldContinueFromTheLongestOfCutWals() {
+    void shouldRecoverFromTheLongestOfCutWals() {
         cluster = new SimCluster(3);
         cluster.rounds(500);
         IntStream.range(10, 40).forEach(i -> put("key", "value-" + i));
@@ -169,46 +158,19 @@ final class ContinueTest {
                 () -> damage(member(0), "value-20"),
                 () -> damage(member(1), "value-30"),
                 () -> damage(member(2), "value-25")));
-        assertAllName(member(1));
-        continueFrom(member(1));
+        assertAllWait();
+        recoverFrom(member(1));
         assertEquals("value-29", member(0).getNow("key", false));
     }
 
     @Test
-    void shouldForgetACommandThatASilentMemberHasRefused() {
+    void shouldRecoverAgainAfterALaterRollback() {
         cluster = new SimCluster(3);
         rollBack(takeImages());
-        member(0).kill();
-        assertRefused(member(2), "no answer from m1");
-        member(0).start();
-        assertAllName(member(2));
-    }
-
-    @Test
-    void shouldNeedEveryMemberToOfferTheFeatureLevel() {
-        cluster =
-                new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.featureLevelMax = FeatureLevel.CONTINUE - 1);
-        List<Runnable> images = takeImages();
-        cluster.others(member(0)).forEach(member -> member.featureLevelMax = FeatureLevel.CONTINUE);
-        rollBack(images);
-        assertRefused(member(2), "no answer from m1");
-
-        member(0).featureLevelMax = FeatureLevel.CONTINUE;
-        member(0).killAndStart();
-        assertAllName(member(2));
-        continueFrom(member(2));
-    }
-
-    @Test
-    void shouldWaitAgainAfterALaterRollback() {
-        cluster = new SimCluster(3);
-        List<Runnable> images = takeImages();
-        rollBack(images);
-        continueFrom(member(2));
-
-        rollBack(images.subList(0, 2));
-        assertAllName(member(2));
-        continueFrom(member(2));
+        recoverFrom(member(2));
+        rollBack(takeImages().subList(0, 2));
+        assertAllWait();
+        recoverFrom(member(2));
     }
 
     /** A clean stop keeps the given-up writes in the state. After a kill they are only in the WAL. */
@@ -228,7 +190,7 @@ final class ContinueTest {
         images.forEach(Runnable::run);
         cluster.members.forEach(Member::start);
         cluster.rounds(500);
-        continueFrom(member(2));
+        recoverFrom(member(2));
         IntStream.range(0, laterWriteCount).forEach(i -> put("later", "yes"));
 
         returning.kill();
@@ -244,59 +206,119 @@ final class ContinueTest {
 
         put("after", "the return");
         assertEquals("none", cluster.leader().getNow("lost", false));
-        assertEquals(isApplied, returning.node.raft().hasVoteFloor());
-        assertEquals(isApplied, returning.machine().revision() < BUMP, "it keeps the writes that it has applied");
+        cluster.until("it is refused", () -> returning.errors().contains("origin mismatch"));
+        assertTrue(!returning.node.isKept() && returning.machine().revision() < BUMP, "it keeps its data");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldRefuseWhileAMemberRunsThatWasAddedAfterTheImages(boolean isNewestRemoved) {
+    /** The image is the very disk that the recovery has compared, and its member has voted since. */
+    @Test
+    void shouldNoticeAMemberThatFollowsASecondTime() {
         cluster = new SimCluster(3);
-        List<Runnable> images = takeImages();
-        assertEquals("ok", cluster.leader().change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
-        Member added = cluster.join("m4", cluster.leader().idOf("m4"));
-        cluster.untilReady(added);
-        if (isNewestRemoved) {
-            assertEquals(
-                    "ok", member(0).change(MemberOperation.REMOVE, member(2).id(), ""));
-            cluster.rounds(200);
+        takeImages();
+        for (int i = 0; i < 10; i++) { // raises its number above those of the new timeline
+            member(1).killAndStart();
+            cluster.rounds(300);
         }
-        rollBack(images);
-        cluster.rounds(3_000);
+        put("compared", "yes");
+        cluster.members.forEach(Member::stop);
+        member(1).start();
+        member(2).start();
+        Member recovered = member(0);
+        var image = member(1).host.image();
+        recoverFrom(recovered);
+        member(2).kill();
+        put("last", "yes");
 
-        assertRefused(member(2), Long.toHexString(added.id()));
+        recovered.kill();
+        member(1).kill();
+        member(1).host.restore(image);
+        member(2).start();
+        member(1).start();
+        member(1).follow();
+        cluster.until("the rollback is found", () -> member(1).node.raft().hasVoteFloor());
+        cluster.rounds(1_000);
+        assertFalse(member(1).isLeader() || member(2).isLeader());
 
-        added.kill();
-        cluster.members.remove(added);
-        cluster.rounds(13_000);
-        continueFrom(member(2));
+        recovered.start();
+        assertServes();
+        assertEquals("yes", member(1).getNow("last", false));
+    }
+
+    /** The log of the old timeline does not lead to the recovered state, although the flags give the same ID. */
+    @Test
+    void shouldSendASnapshotToAKeptMemberThatLaterLosesItsDisk() {
+        cluster = new SimCluster(3);
+        rollBack(takeImages());
+        recoverFrom(member(2));
+        member(1).kill();
+        member(0).kill();
+        member(0).host.emptyDisk();
+        member(0).start();
+        cluster.rounds(500);
+        member(1).start();
+
+        assertServes();
+    }
+
+    /** As {@code stele continue} of release 0.10.0 has left them: a jump in the log, and high numbers. */
+    @Test
+    void shouldOpenTheLogsAndSuperblocksOfAContinuedCluster() {
+        cluster = new SimCluster(3);
+        put("before", "yes");
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        int length = new RevisionJumpRequestEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .amount(BUMP)
+                .limit();
+        assertTrue(cluster.leader().node.raft().propose(StateMachine.COMMAND, buffer, 0, length) > 0);
+        put("after", "the jump");
+
+        rollBack(cluster.members.stream()
+                .<Runnable>map(member -> () -> raiseIncarnation(member))
+                .toList());
+
+        assertServes();
+        assertEquals("yes", member(0).getNow("before", false));
+        assertTrue(member(0).machine().compactRevision() > BUMP);
+    }
+
+    private static void raiseIncarnation(Member stopped) {
+        try (FileStore files = stopped.disk.mount();
+                Superblock superblock = Superblock.open(files)) {
+            superblock.noteIncarnation(superblock.incarnation() + (1 << 22));
+            superblock.saveNotes();
+        }
     }
 
     @Test
     void shouldEndWatchesThatMayHaveSeenLostWrites() {
         cluster = new SimCluster(3);
         rollBack(takeImages());
-        SimClient resumed = watch(member(2), issuedRevision + 1);
-        SimClient later = watch(member(2), BUMP + issuedRevision);
-        continueFrom(member(2));
-        IntStream.range(0, 10).forEach(i -> put("key", "value"));
+        long seen = issuedRevision;
+        recoverFrom(member(2));
+
+        SimClient resumed = watch(member(0), seen + 1);
+        cluster.rounds(100);
 
         Received.Watch ended = received(resumed);
         assertTrue(ended.isCanceled && ended.compactRevision > BUMP && ended.revisions.isEmpty());
-        assertTrue(received(later).revisions.containsKey(issuedRevision));
     }
 
     @Test
-    void shouldBackUpTheContinuedCluster(@TempDir Path root) throws IOException {
+    void shouldBackUpTheNewTimelineOnAnyLeader(@TempDir Path root) throws IOException {
         BackupFixture backup = new BackupFixture(root);
         cluster = backup.start(3);
         takeImages();
         backup.awaitBackedUp();
         rollBack(List.of(member(0).host::emptyDisk, member(2).host::emptyDisk));
-        continueFrom(member(1));
+        recoverFrom(member(1));
+        backup.awaitBackedUp();
+        member(1).stop();
+        put("without", "the recovered member");
         backup.awaitBackedUp();
 
-        BackupTimeline timeline = backup.timeline();
+        assertEquals(2, backup.catalog().timelines().size());
+        BackupTimeline timeline = backup.catalog().timelines().get(1);
         assertEquals(List.of(), BackupFixture.verify(timeline));
         assertEquals(
                 issuedRevision,
@@ -304,32 +326,36 @@ final class ContinueTest {
     }
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("stele.continue.seeds", 30));
+        return IntStream.range(0, Integer.getInteger("stele.recovery.seeds", 10));
     }
 
-    /** Every member gets the command, messages are lost, late and repeated, and members crash at any step. */
+    /** Messages are lost, late and repeated, and members crash at any step of following. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void shouldSurviveInterruptionAndRepetition(int seed) {
+    void shouldSurviveInterruptions(int seed) {
         Random random = new Random(seed);
         LateNetwork network = new LateNetwork(random);
         cluster = new SimCluster(3, network);
+        cluster.expectsFences = true;
         rollBack(takeImages());
         network.isFaulty = true;
-        for (int i = 0; i < 3; i++) {
-            List<CompletableFuture<Outcome>> commands =
-                    cluster.members.stream().map(ContinueTest::request).toList();
-            cluster.rounds(random.nextInt(200));
-            member(random.nextInt(3)).killAndStart();
-            cluster.rounds(random.nextInt(200));
-            assertFalse(
-                    i == 0 && commands.get(0).isDone() && commands.get(0).join().isContinued());
+        member(2).recover(cluster.others(member(2)));
+        for (int i = 0; i < 12; i++) {
+            cluster.rounds(random.nextInt(400));
+            Member member = member(random.nextInt(3));
+            if (member.node.isKept() && random.nextBoolean()) {
+                member.restart();
+            } else {
+                member.killAndStart();
+            }
         }
         network.isFaulty = false;
-        cluster.members.forEach(Member::killAndStart);
-        cluster.rounds(2_000);
+        for (Member member : cluster.members) {
+            if (!member.disk.names().contains(SetAsideStates.FIRST_DIVERGED) && member != member(2)) {
+                member.follow();
+            }
+        }
 
-        cluster.members.forEach(this::run);
         assertServes();
         assertEquals("m3", member(0).getNow("image", false));
     }
@@ -394,53 +420,28 @@ final class ContinueTest {
         member.disk.flipBit(wal, new String(member.disk.bytes(wal), StandardCharsets.ISO_8859_1).indexOf(value), 3);
     }
 
-    private void assertAllName(Member newest) {
-        cluster.rounds(SURVEY_ROUNDS);
+    private void assertAllWait() {
+        cluster.rounds(ADVICE_ROUNDS);
         for (Member member : cluster.members) {
             assertFalse(member.isLeader());
-            String errors = errors(member);
-            assertTrue(
-                    errors.matches("(?s).*stele: writes may be missing.*; " + newest.name
-                            + " \\S+ has the newest log.*stele continue.*"),
-                    errors);
+            String errors = member.errors();
+            assertTrue(errors.contains("'stele recover --dry-run'"), errors);
+            assertEquals(member.node.raft().hasVoteFloor(), errors.contains("writes may be missing"), errors);
         }
     }
 
-    /** As /health asks. A member that may have lost a change of access refuses other clients. */
-    private String errors(Member member) {
-        RequestCodec codec = new RequestCodec();
-        SimClient probe = member.connect();
-        probe.caller(Caller.PROBE);
-        probe.send(codec.buffer(), 0, codec.status().withId(5));
-        StatusReplyDecoder reply =
-                new StatusReplyDecoder().wrapAndApplyHeader(cluster.next(probe), 0, new MessageHeaderDecoder());
-        reply.skipServerVersion();
-        reply.skipStorageVersion();
-        return reply.errors();
-    }
-
-    private static CompletableFuture<Outcome> request(Member member) {
-        return member.node.nodeAgent().continuation().request(BUMP);
-    }
-
-    private Outcome run(Member member) {
-        CompletableFuture<Outcome> outcome = request(member);
-        cluster.until("the command has ended", outcome::isDone);
-        return outcome.join();
-    }
-
-    private void assertRefused(Member member, String reason) {
-        Outcome outcome = run(member);
-        assertTrue(!outcome.isContinued() && outcome.text().contains(reason), outcome.text());
-    }
-
-    private void continueFrom(Member member) {
-        Outcome outcome = run(member);
-        assertTrue(outcome.isContinued(), outcome.text());
+    private void recoverFrom(Member member) {
+        member.recover(cluster.others(member));
+        cluster.others(member).forEach(Member::follow);
         assertServes();
     }
 
     private void assertServes() {
+        cluster.until(
+                "all members vote",
+                () -> cluster.members.stream()
+                        .allMatch(member -> member.node.status().ready()
+                                && member.node.raft().membership().voterCount() == cluster.members.size()));
         cluster.rounds(500);
         long before = issuedRevision;
         put("after", "yes");
@@ -448,11 +449,10 @@ final class ContinueTest {
         for (Member member : cluster.members) {
             cluster.untilCaughtUp(member, cluster.leader());
             assertFalse(member.node.raft().hasVoteFloor());
-            assertEquals(cluster.members.size(), member.node.raft().membership().voterCount());
             assertEquals(
                     cluster.leader().machine().digestLow(), member.machine().digestLow());
             assertEquals(List.of(), StateCheck.run(member.machine()));
-            assertEquals("", errors(member));
+            assertEquals("", member.errors());
         }
     }
 
