@@ -91,19 +91,6 @@ final class TimelineTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void shouldCountAJumpOnceThoughSomeMembersLag(long seed) {
-        start(seed, origin(1));
-        cluster.nodes.forEach(node -> node.timeline = new TimelineMark(1, 1000, 0, false));
-        assertRestores(1);
-
-        restart(node -> node.timeline = origin(1));
-        assertRestores(1);
-        cluster.nodes.forEach(node -> node.timeline = new TimelineMark(1, 1000, 0, false));
-        assertRestores(1);
-    }
-
     private void takeOver(long seed, long etcdId, long missedCount) {
         start(seed, TimelineMark.UNKNOWN);
         restart(node -> {

@@ -120,23 +120,16 @@ public final class Timeline {
             return null;
         }
         boolean sharesTimeline = isCurrent(server);
-        String evidence = sharesTimeline ? evidenceOfJump(server.timeline()) : evidenceOfOtherTimeline(server);
+        String evidence = sharesTimeline ? null : evidenceOfOtherTimeline(server);
         if (evidence != null) {
-            superseded = sharesTimeline ? superseded : known;
+            superseded = known;
             highestRevision = 0;
             restoreCount++;
         }
-        if (evidence != null || !sharesTimeline || known.timeline().originId() == 0) {
+        if (!sharesTimeline || known.timeline().originId() == 0) {
             known = server;
         }
         return evidence;
-    }
-
-    /** A member with an earlier start only lags. */
-    private @Nullable String evidenceOfJump(TimelineMark next) {
-        return next.startRevision() > Objects.requireNonNull(known).timeline().startRevision()
-                ? "it gave up writes, and continued at revision " + next.startRevision()
-                : null;
     }
 
     private @Nullable String evidenceOfOtherTimeline(ServerIdentity server) {
