@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  * point. The older data stays in place until the restore has succeeded.
  */
 public final class SetAside {
+    /** The file beside a data directory that shows it to be on a pod's volume. */
+    public static final String POD_FLAGS = ".server-flags";
+
     static final String PREFIX = "before-restore-";
 
     private static final String STAGING = "restoring";
@@ -83,6 +86,12 @@ public final class SetAside {
                             && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
                     .toList();
         }
+    }
+
+    /** The former data directories of the pod that has this data directory; none if it is not a pod's. */
+    public static List<Path> beside(Path dataDirectory) throws IOException {
+        Path root = dataDirectory.toAbsolutePath().getParent();
+        return root != null && Files.exists(root.resolve(POD_FLAGS)) ? in(root) : List.of();
     }
 
     /** The member's {@code other} directory stays, whatever its name: in the unit's sandbox, it is a mount point. */

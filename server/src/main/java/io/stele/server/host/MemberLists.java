@@ -3,7 +3,6 @@ package io.stele.server.host;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.StoredMember;
-import io.stele.server.lifecycle.Surveyor;
 import io.stele.server.network.PeerNetwork;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
@@ -36,7 +35,7 @@ public final class MemberLists {
     static AdminConnection.MemberList ask(Host host, TlsSettings tls, ListenUrl peerUrl, boolean linearizable)
             throws IOException {
         PeerDialer dialer =
-                PeerNetwork.newDialer(host.config().cluster(), peerUrl.isTls() ? Surveyor.clientTls(tls) : null);
+                PeerNetwork.newDialer(host.config().cluster(), peerUrl.isTls() ? PeerNetwork.clientTls(tls) : null);
         try (AdminConnection member = AdminConnection.open(
                 dialer, new PeerAddress(peerUrl.host(), peerUrl.port(), peerUrl.isTls()), TIMEOUT_MS)) {
             return member.members(linearizable);

@@ -102,24 +102,28 @@ public final class KnownRevision {
     }
 
     private PeerDialer dialerFor(ListenUrl url) {
-        return PeerNetwork.newDialer(config.cluster(), url.isTls() ? Surveyor.clientTls(config.peerTls()) : null);
+        return PeerNetwork.newDialer(config.cluster(), url.isTls() ? PeerNetwork.clientTls(config.peerTls()) : null);
     }
 
     private static long revisionAt(PeerDialer dialer, ListenUrl url) throws IOException {
-        try (AdminConnection member = AdminConnection.open(dialer, Surveyor.address(url), MEMBER_TIMEOUT_MS)) {
+        try (AdminConnection member = AdminConnection.open(dialer, PeerNetwork.address(url), MEMBER_TIMEOUT_MS)) {
             return member.status().revision();
         }
     }
 
     private KnownRevision ask(String source, Level failureLevel, Callable<Long> question) {
         CompletableFuture<Long> answer = new CompletableFuture<>();
-        Daemons.start("revision", () -> {
-            try {
-                answer.complete(question.call());
-            } catch (Exception e) {
-                answer.completeExceptionally(e);
-            }
-        });
+        Thread asker = new Thread(
+                () -> {
+                    try {
+                        answer.complete(question.call());
+                    } catch (Exception e) {
+                        answer.completeExceptionally(e);
+                    }
+                },
+                "stele-revision");
+        asker.setDaemon(true);
+        asker.start();
         answers.add(answer.orTimeout(SOURCE_TIMEOUT_SECONDS, TimeUnit.SECONDS).exceptionally(failure -> {
             LOG.atLevel(failureLevel)
                     .log(

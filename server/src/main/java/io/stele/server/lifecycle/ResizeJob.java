@@ -12,6 +12,7 @@ import io.stele.server.lifecycle.rules.ResizeRule;
 import io.stele.server.lifecycle.rules.ResizeRule.Action;
 import io.stele.server.lifecycle.rules.ResizeRule.Step;
 import io.stele.server.lifecycle.rules.Survey;
+import io.stele.server.network.PeerNetwork;
 import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.TlsSettings;
@@ -95,8 +96,8 @@ public final class ResizeJob {
         if (url == null) {
             return step.reason() + ": no other voter serves with a published client URL";
         }
-        PeerDialer dialer = new PeerDialer(url.isTls() ? Surveyor.clientTls(login.tls()) : null);
-        try (AdminConnection member = AdminConnection.open(dialer, Surveyor.address(url), CHANGE_TIMEOUT_MS)) {
+        PeerDialer dialer = new PeerDialer(url.isTls() ? PeerNetwork.clientTls(login.tls()) : null);
+        try (AdminConnection member = AdminConnection.open(dialer, PeerNetwork.address(url), CHANGE_TIMEOUT_MS)) {
             if (member.clusterId() != survey.quorum().clusterId()) {
                 return step.reason() + ": " + url + " leads to another cluster";
             }

@@ -50,7 +50,7 @@ public final class StoredRevision {
     /** {@code walDirectory} may be null. Returns {@link RevisionJump#UNKNOWN} if there has been no member. */
     public static long of(Path dataDirectory, Path walDirectory) throws IOException {
         List<Path> former = new ArrayList<>(SetAside.in(dataDirectory));
-        former.addAll(Volume.setAsideBeside(dataDirectory));
+        former.addAll(SetAside.beside(dataDirectory));
         if (former.isEmpty() && !Files.exists(dataDirectory.resolve(Superblock.NAME)) && !hasPages(dataDirectory)) {
             return RevisionJump.UNKNOWN;
         }

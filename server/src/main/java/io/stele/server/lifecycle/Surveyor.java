@@ -14,10 +14,8 @@ import io.stele.server.lifecycle.rules.PodStatus.State;
 import io.stele.server.lifecycle.rules.StopRule;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.network.PeerNetwork;
-import io.stele.settings.ListenUrl;
 import io.stele.settings.ServerConfig;
 import io.stele.storage.wal.ClusterOrigin;
-import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsSettings;
@@ -71,13 +69,7 @@ public final class Surveyor {
         this.roster = roster;
         boolean needsTls =
                 roster.pods().stream().anyMatch(pod -> pod.peerUrls().get(0).isTls());
-        dialer = dialers.apply(needsTls ? clientTls(peerTls) : null);
-    }
-
-    public static TlsContext clientTls(TlsSettings settings) {
-        boolean isSelfSigned = settings.autoTls() && settings.certFile() == null;
-        return TlsContext.forClient(
-                isSelfSigned ? TlsSettings.builder().insecureSkipVerify(true).build() : settings);
+        dialer = dialers.apply(needsTls ? PeerNetwork.clientTls(peerTls) : null);
     }
 
     public Roster roster() {
@@ -153,7 +145,7 @@ public final class Surveyor {
 
     /** Asks a pod's member for its timeline, as the {@code sender}'s own process would. */
     LineageReport query(int pod, MemberTimeline sender) throws IOException {
-        try (AdminConnection member = AdminConnection.open(dialer, address(roster.url(pod)), TIMEOUT_MS)) {
+        try (AdminConnection member = AdminConnection.open(dialer, PeerNetwork.address(roster.url(pod)), TIMEOUT_MS)) {
             return member.lineage(sender);
         }
     }
@@ -161,10 +153,6 @@ public final class Surveyor {
     /** The client URLs that a member has published, as of the last survey in which it answered. */
     List<String> clientUrls(long memberId) {
         return clientUrls.getOrDefault(memberId, List.of());
-    }
-
-    static PeerAddress address(ListenUrl url) {
-        return new PeerAddress(url.host(), url.port(), url.isTls());
     }
 
     private PodStatus look(int pod, boolean asksVolume) {
@@ -177,7 +165,7 @@ public final class Surveyor {
                     ? PodStatus.without(name, State.SILENT, "DNS does not answer")
                     : PodStatus.without(name, State.NO_ADDRESS, "unknown host");
         }
-        try (AdminConnection member = AdminConnection.open(dialer, address(roster.url(pod)), TIMEOUT_MS)) {
+        try (AdminConnection member = AdminConnection.open(dialer, PeerNetwork.address(roster.url(pod)), TIMEOUT_MS)) {
             return ask(pod, member);
         } catch (ConnectException e) {
             return PodStatus.waiting(name, asksVolume ? VolumeReports.ask(roster.url(pod)) : null);

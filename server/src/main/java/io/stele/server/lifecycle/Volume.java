@@ -56,7 +56,7 @@ public final class Volume {
     private static final String RESTORE = "restore-request";
     private static final String MOVE = "move-request";
     private static final String BY_HAND = "force-new-cluster";
-    private static final String SERVER_FLAGS = ".server-flags";
+    private static final String SERVER_FLAGS = SetAside.POD_FLAGS;
 
     private final Path root;
 
@@ -232,12 +232,6 @@ public final class Volume {
 
     void endInvitations() throws IOException {
         delete(data().resolve(INVITE));
-    }
-
-    /** The former data directories of the pod that has this data directory; none if it is not a pod's. */
-    static List<Path> setAsideBeside(Path dataDirectory) throws IOException {
-        Path root = dataDirectory.toAbsolutePath().getParent();
-        return root != null && Files.exists(root.resolve(SERVER_FLAGS)) ? SetAside.in(root) : List.of();
     }
 
     void setAside(String label) throws IOException {

@@ -15,6 +15,7 @@ import io.stele.transport.peer.PeerLinkContext;
 import io.stele.transport.peer.tcp.KeyExchangeProtocol;
 import io.stele.transport.platform.LinuxUdpOffload;
 import io.stele.transport.tls.TlsContext;
+import io.stele.transport.tls.TlsSettings;
 import java.net.InetAddress;
 import java.util.List;
 import org.agrona.CloseHelper;
@@ -53,6 +54,13 @@ public final class PeerNetwork implements AutoCloseable {
                 localAddress(cluster),
                 addresses(cluster.advertisePeerUrls()),
                 addresses(cluster.listenPeerUrls()));
+    }
+
+    /** For a connection to a member's port from outside its own peer link. */
+    public static TlsContext clientTls(TlsSettings settings) {
+        boolean isSelfSigned = settings.autoTls() && settings.certFile() == null;
+        return TlsContext.forClient(
+                isSelfSigned ? TlsSettings.builder().insecureSkipVerify(true).build() : settings);
     }
 
     /** As in etcd, the first advertised IP address that is neither loopback nor a wildcard; null without the gate. */
@@ -102,11 +110,15 @@ public final class PeerNetwork implements AutoCloseable {
         }
     }
 
+    public static PeerAddress address(ListenUrl url) {
+        return new PeerAddress(url.host(), url.port(), url.isTls());
+    }
+
     /** Port 0 is no address at which a peer could be reached. */
     public static List<PeerAddress> addresses(List<ListenUrl> urls) {
         return urls.stream()
                 .filter(url -> url.port() != 0)
-                .map(url -> new PeerAddress(url.host(), url.port(), url.isTls()))
+                .map(PeerNetwork::address)
                 .toList();
     }
 
