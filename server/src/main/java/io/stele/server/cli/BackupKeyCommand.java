@@ -148,7 +148,7 @@ final class BackupKeyCommand implements Callable<Integer> {
         }
         task.print("the off-site copy of " + path + " must have " + (offSite.size() == 1 ? "key " : "keys ")
                 + String.join(", ", offSite));
-        return all.size() == ring.ids().size() ? 0 : Main.FAILED;
+        return all.size() == ring.ids().size() ? 0 : ExitCode.FAILED;
     }
 
     private String stateOf(String key, KeyRing ring, KeyUse.Need file) {

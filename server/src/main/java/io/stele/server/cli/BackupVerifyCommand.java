@@ -46,7 +46,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
                     task.print("verified " + timeline.name() + ": " + timeline.summary());
                 } else {
                     task.warn(timeline.name() + " failed verification");
-                    exitCode = Main.FAILED;
+                    exitCode = ExitCode.FAILED;
                 }
             }
         }

@@ -55,7 +55,7 @@ final class CheckCommand implements Callable<Integer> {
         if (!Files.exists(data.resolve(Superblock.NAME))) { // before a lock file is left in a foreign directory
             out.println(directory + " is not a data directory: it holds no file '" + Superblock.NAME + "'");
             out.flush();
-            return Main.FAILED;
+            return ExitCode.FAILED;
         }
         List<String> problems;
         try (FileStore files = WalDirectory.attach(DiskFileStore.openExisting(data), data, walDirectory, 0)) {
@@ -73,6 +73,6 @@ final class CheckCommand implements Callable<Integer> {
                         ? directory + ": no damage found"
                         : directory + ": " + problems.size() + " problems");
         out.flush();
-        return problems.isEmpty() ? 0 : Main.FAILED;
+        return problems.isEmpty() ? 0 : ExitCode.FAILED;
     }
 }

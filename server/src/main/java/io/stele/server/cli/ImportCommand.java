@@ -97,7 +97,7 @@ final class ImportCommand implements Callable<Integer> {
                     err,
                     ErrorLine.of(
                             e.getMessage(), spec.commandLine().getParseResult().originalArgs()));
-            return Main.FAILED;
+            return ExitCode.FAILED;
         }
     }
 

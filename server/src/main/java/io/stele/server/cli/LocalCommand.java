@@ -56,14 +56,14 @@ final class LocalCommand implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(hook);
         if (!cluster.start()) {
             printLine("a member failed to start; its log is above");
-            exitCode = Main.FAILED;
+            exitCode = ExitCode.FAILED;
             return exitCode; // the hook stops the others
         }
         printLine("ready: " + members + " members, data in " + home);
         printLine("endpoints: " + cluster.endpoints());
         printLine("try: bin/stelectl " + cluster.clientFlags() + " endpoint status -w table");
         if (cluster.awaitEnd()) {
-            exitCode = Main.FAILED; // the members exited by themselves
+            exitCode = ExitCode.FAILED; // the members exited by themselves
         }
         return exitCode;
     }

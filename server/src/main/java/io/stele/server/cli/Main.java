@@ -84,27 +84,8 @@ import picocli.CommandLine.Model.UsageMessageSpec;
         versionProvider = VersionText.class,
         sortOptions = false)
 public final class Main implements Callable<Integer> {
-    static final int USAGE = 2;
-
-    /**
-     * The member was removed or another process uses its ID, so supervisors must not restart it. Not 3, with which the
-     * JVM exits when it is out of memory, because that does call for a restart.
-     */
-    static final int REMOVED_OR_DUPLICATE = 4;
-
-    /** The data or the cluster is newer than this release. Restarting does not help: run a newer release. */
-    static final int UNSUPPORTED_VERSION = 5;
-
-    /**
-     * The host ran out of disk space, file descriptors, threads or memory. The data is intact and the cause can pass,
-     * so the units of all releases restart the member.
-     */
-    static final int OUT_OF_RESOURCES = 71;
-
     /** The log line for a node that is ready. Scripts and tests wait for it. */
     static final String READY = "ready to serve client requests";
-
-    static final int FAILED = 1;
 
     private static final long ENDED_POLL_MS = 500;
 
@@ -155,7 +136,7 @@ public final class Main implements Callable<Integer> {
                 throw e;
             }
             System.err.println(ErrorLine.of(e.toString(), List.of(given))); // the log may be closed
-            System.exit(OUT_OF_RESOURCES);
+            System.exit(ExitCode.OUT_OF_RESOURCES);
         }
     }
 
@@ -236,7 +217,7 @@ public final class Main implements Callable<Integer> {
             failed.getErr()
                     .println(ErrorLine.of(located(failed, e), args) + "; see '"
                             + failed.getCommandSpec().qualifiedName() + " --help'");
-            return USAGE;
+            return ExitCode.USAGE;
         });
         commandLine.setExecutionExceptionHandler((e, failed, result) -> exitCode(failed, e, args));
         return commandLine;
@@ -285,21 +266,21 @@ public final class Main implements Callable<Integer> {
                                 e),
                         args));
         if (unsupported != null) {
-            return UNSUPPORTED_VERSION;
+            return ExitCode.UNSUPPORTED_VERSION;
         }
         if (e instanceof SnapshotException) {
-            return FAILED;
+            return ExitCode.FAILED;
         }
         if (isOutOfResources(e)) {
-            return OUT_OF_RESOURCES;
+            return ExitCode.OUT_OF_RESOURCES;
         }
         if (e instanceof ConfigException || e instanceof TlsException) {
-            return USAGE;
+            return ExitCode.USAGE;
         }
         if (e instanceof MemberRejectedException) {
-            return REMOVED_OR_DUPLICATE;
+            return ExitCode.REMOVED_OR_DUPLICATE;
         }
-        return e instanceof StorageException && isStorageFailure(e) ? FailStop.STORAGE_FAILURE : FAILED;
+        return e instanceof StorageException && isStorageFailure(e) ? FailStop.STORAGE_FAILURE : ExitCode.FAILED;
     }
 
     /** The version error among the causes of a failure, or null. */
@@ -502,7 +483,7 @@ public final class Main implements Callable<Integer> {
                 }
             } catch (UncheckedIOException e) {
                 log().error("stopping: {}", e.getMessage());
-                exitCode = FAILED;
+                exitCode = ExitCode.FAILED;
                 return exitCode;
             }
             MemoryReturn memory = new MemoryReturn(System.nanoTime());
@@ -516,7 +497,7 @@ public final class Main implements Callable<Integer> {
                     announce(server);
                 }
             }
-            exitCode = server.isClone() ? REMOVED_OR_DUPLICATE : 0;
+            exitCode = server.isClone() ? ExitCode.REMOVED_OR_DUPLICATE : 0;
             isKept = server.node().isKept() && stopRequested.getCount() > 0;
             if (isKept) {
                 log().info("restarting the member: the cluster was recovered, and has kept this member");
@@ -589,12 +570,12 @@ public final class Main implements Callable<Integer> {
     /** The exit code for a failure. Supervisors do not restart a member after a storage failure. */
     static int exitCode(Throwable cause) {
         if (unsupportedVersion(cause) != null) {
-            return UNSUPPORTED_VERSION;
+            return ExitCode.UNSUPPORTED_VERSION;
         }
         if (isOutOfResources(cause)) {
-            return OUT_OF_RESOURCES;
+            return ExitCode.OUT_OF_RESOURCES;
         }
-        return isStorageFailure(cause) ? FailStop.STORAGE_FAILURE : FAILED;
+        return isStorageFailure(cause) ? FailStop.STORAGE_FAILURE : ExitCode.FAILED;
     }
 
     /** The JVM reports a mapped block that the disk cannot read as an {@link InternalError}. */

@@ -164,7 +164,7 @@ final class BackedUpMember implements AutoCloseable {
         line.setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
         line.setExecutionExceptionHandler((failure, failed, parsed) -> {
             failed.getErr().println(failure.getMessage());
-            return Main.FAILED;
+            return ExitCode.FAILED;
         });
         List<String> arguments = new ArrayList<>(words);
         arguments.add("--backup-dir=" + directory);

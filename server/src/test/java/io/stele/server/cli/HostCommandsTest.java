@@ -59,7 +59,7 @@ class HostCommandsTest {
         StringWriter errors = new StringWriter();
         CommandLine line = Main.commandLine(arguments).setErr(new PrintWriter(errors));
 
-        assertEquals(Main.USAGE, Main.run(line, arguments.toArray(String[]::new)), errors.toString());
+        assertEquals(ExitCode.USAGE, Main.run(line, arguments.toArray(String[]::new)), errors.toString());
 
         assertTrue(errors.toString().contains(cause), errors.toString());
         assertFalse(errors.toString().contains("Exception"), errors.toString());

@@ -150,7 +150,7 @@ final class HostMishaps implements AutoCloseable {
                 ConfigText.read(own().file())
                         .with(Map.of("leader-priority", ServedHost.FATAL_PRIORITY))
                         .text());
-        assertEquals(Main.FAILED, checked("configure").exitCode(), history::toString);
+        assertEquals(ExitCode.FAILED, checked("configure").exitCode(), history::toString);
         assertEquals(
                 ServedHost.FATAL_PRIORITY,
                 ConfigText.read(Path.of(own().file() + ".rejected")).value("leader-priority"));
@@ -203,7 +203,7 @@ final class HostMishaps implements AutoCloseable {
     private void faultsInReplacement() throws IOException {
         Map<Path, String> before = authorities();
         inject(0, HostMishaps::fail);
-        assertEquals(Main.FAILED, checked("replace-ca").exitCode(), history::toString);
+        assertEquals(ExitCode.FAILED, checked("replace-ca").exitCode(), history::toString);
         assertEquals(before, authorities(), history::toString);
 
         inject(0, HostMishaps::kill);
@@ -233,7 +233,9 @@ final class HostMishaps implements AutoCloseable {
         for (ServedHost host : hosts) {
             Files.writeString(host.host().directory().caCertificate(), old.certificate(old, Duration.ofDays(-1)));
             assertEquals(
-                    Main.FAILED, host.stele("replace-ca").exitCode(), history::toString); // each would create another
+                    ExitCode.FAILED,
+                    host.stele("replace-ca").exitCode(),
+                    history::toString); // each would create another
             assertEquals(0, host.stele(next.replaceCa()).exitCode(), history::toString);
         }
         FutureTask<Void> first = new FutureTask<>(() -> {

@@ -148,7 +148,7 @@ class HostSafetyTest {
         Path wal = create("log/wal.headers").getParent();
         Files.writeString(file, "wal-dir: " + wal + "\n", StandardOpenOption.APPEND);
 
-        run(Main.USAGE, "configure", "--set=wal-dir=");
+        run(ExitCode.USAGE, "configure", "--set=wal-dir=");
 
         assertTrue(Files.readString(file).contains(wal.toString()));
     }

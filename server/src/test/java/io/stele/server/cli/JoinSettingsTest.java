@@ -136,7 +136,7 @@ class JoinSettingsTest {
         Path hidden = Files.move(fileOf(first, "auth-token"), base.resolve("hidden"));
         CommandRun join = setUp("lacking", command);
         Files.move(hidden, fileOf(first, "auth-token"));
-        assertEquals(Main.USAGE, join.exitCode(), join.output());
+        assertEquals(ExitCode.USAGE, join.exitCode(), join.output());
         assertTrue(join.output().contains("lacks the cluster's auth-token-priv-key"), join.output());
         assertEquals(memberCount, new LocalAdmin(first).list().size());
     }

@@ -72,7 +72,7 @@ class ReplicaHostTest {
         assertPlainReplica();
         for (String command : List.of("token", "replace m1", "certificate root", "replace-ca", "recover")) {
             ServedHost.Result result = replica.stele(command.split(" ", -1));
-            assertEquals(Main.USAGE, result.exitCode(), history::toString);
+            assertEquals(ExitCode.USAGE, result.exitCode(), history::toString);
             assertTrue(result.output().contains("does not have the CA's key"), history::toString);
         }
 
