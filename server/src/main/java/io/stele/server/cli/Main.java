@@ -25,6 +25,7 @@ import io.stele.server.host.Impersonation;
 import io.stele.server.host.Owner;
 import io.stele.server.host.RunningHost;
 import io.stele.server.host.ServiceTrial;
+import io.stele.server.host.TrialUnit;
 import io.stele.server.lifecycle.ReplicaProgress;
 import io.stele.server.lifecycle.RunningPod;
 import io.stele.server.lifecycle.StopRequests;
@@ -142,7 +143,7 @@ public final class Main implements Callable<Integer> {
 
     /** A trial keeps the unit's own command line, but reads other settings. */
     private static String[] withTrial(String[] args) {
-        String file = System.getenv(ServiceTrial.VARIABLE);
+        String file = System.getenv(TrialUnit.VARIABLE);
         return file == null || Subcommands.isFirst(List.of(args))
                 ? args
                 : Stream.concat(Stream.of(args), Stream.of("--config-file=" + file))
@@ -438,7 +439,7 @@ public final class Main implements Callable<Integer> {
     /** A member with {@code --host-dir} never bootstraps, whatever its other flags say. */
     private int serveHost(LaunchSettings settings, CountDownLatch ended) throws IOException, InterruptedException {
         Host host = HostFile.hostOf(command.commandLine());
-        if (System.getenv(ServiceTrial.VARIABLE) != null) {
+        if (System.getenv(TrialUnit.VARIABLE) != null) {
             log().info("this start is a trial of new settings, with scratch data");
             tryOut(host);
             return 0;

@@ -251,7 +251,7 @@ public final class ClusterSettings {
             if (host.isKeyless()) {
                 return new KeylessClient(host).settings(connection);
             }
-            return connection.call(JoinRequests.ticket(host, host.peerUrl())
+            return connection.call(JoinTicket.issue(host, host.peerUrl())
                     .with("request", "clock")
                     .with("wants-settings", true));
         } catch (IOException e) {

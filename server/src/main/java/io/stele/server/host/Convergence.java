@@ -97,7 +97,7 @@ public final class Convergence {
                 directory.member().keyFile(),
                 directory.admin().keyFile())) {
             if (Files.isRegularFile(key, LinkOption.NOFOLLOW_LINKS)
-                    && !mode(key).endsWith("---")) {
+                    && !FileMode.of(key).endsWith("---")) {
                 Owner.view(key).setPermissions(PosixFilePermissions.fromString(Owner.PRIVATE));
                 changes.accept("closed " + key + " to other users");
             }
@@ -204,7 +204,7 @@ public final class Convergence {
                         service,
                         isBackup ? Owner.PRIVATE_DIRECTORY : Owner.PUBLIC_DIRECTORY,
                         real -> Owner.isRoots(real)
-                                && !mode(real).substring(3).contains("w")
+                                && !FileMode.of(real).substring(3).contains("w")
                                 && Owner.entries(real).stream().allMatch(ownDirectories(host)::contains)
                                 && service.take(real)));
             } catch (IOException e) { // on NFS, the service's user may do what root may not
@@ -342,7 +342,7 @@ public final class Convergence {
             if (!present.text().equals(wanted.original())) {
                 throw new IOException(wanted.path() + " was edited while this command ran; run it again");
             }
-            rewrite(file, wanted.text());
+            FileMode.rewrite(file, wanted.text());
             Set<String> flags = new TreeSet<>(present.values().keySet());
             flags.addAll(wanted.values().keySet());
             flags.removeIf(flag -> present.value(flag).equals(wanted.value(flag)));
@@ -353,16 +353,5 @@ public final class Convergence {
                     .write(file, HostSettings.read(file).text(), "rw-r-----");
             changes.accept("opened " + file + " for the service's group");
         }
-    }
-
-    /** Keeps the file's owner, its mode, and a link to it. */
-    static void rewrite(Path configFile, String text) throws IOException {
-        try (FileAccess access = FileAccess.toTarget(configFile)) {
-            Owner.of(access.realPath()).write(access.realPath(), text, mode(access.realPath()));
-        }
-    }
-
-    private static String mode(Path file) throws IOException {
-        return PosixFilePermissions.toString(FileAccess.use(file, path -> Files.getPosixFilePermissions(path)));
     }
 }

@@ -70,7 +70,7 @@ public record FormerSettings(Path configFile) {
                 && HostSettings.read(configFile).text().equals(after.text())) {
             Path rejected = Path.of(configFile + ".rejected");
             Owner.CALLER.write(rejected, after.text(), Owner.PRIVATE);
-            Convergence.rewrite(configFile, before.text());
+            FileMode.rewrite(configFile, before.text());
             warnings.accept("went back to the previous settings; the new ones are in " + rejected);
         }
     }

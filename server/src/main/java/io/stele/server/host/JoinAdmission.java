@@ -18,16 +18,6 @@ import java.util.Set;
  * to it, so that a token gives no keys to a second host.
  */
 final class JoinAdmission {
-    /** The membership, as a quorum confirms it. */
-    interface Members {
-        List<MemberRecord> list() throws IOException;
-
-        /** Adds a learner that the leader promotes, in place of a member unless that is 0. */
-        void add(ListenUrl peerUrl, long replacedId) throws IOException;
-
-        void addReplica(ListenUrl peerUrl) throws IOException;
-    }
-
     /**
      * A host that wants to join.
      *

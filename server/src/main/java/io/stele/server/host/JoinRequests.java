@@ -1,7 +1,5 @@
 package io.stele.server.host;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.stele.machine.record.MemberRecord;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
@@ -11,8 +9,6 @@ import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.security.MessageDigest;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -41,7 +37,6 @@ final class JoinRequests {
     static final int PIECE_LENGTH = 32 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(JoinRequests.class);
-    private static final Duration TICKET_VALIDITY = Duration.ofMinutes(15);
 
     private final Host host;
     private final JoinAdmission admission;
@@ -70,12 +65,12 @@ final class JoinRequests {
             case "file" -> file(applicant(request, peerUrl), request.text("file"), request.number("position"));
             case "admit" -> admit(applicant(request, peerUrl), request);
             case "clock" -> {
-                checkTicket(request, peerUrl);
+                JoinTicket.check(host, request, peerUrl);
                 Fields reply = new Fields().with("time", System.currentTimeMillis());
                 yield request.flag("wants-settings") ? ClusterSettings.addTo(reply, host) : reply;
             }
             case "probe" -> {
-                checkTicket(request, peerUrl);
+                JoinTicket.check(host, request, peerUrl);
                 yield PathCheck.of(peerUrl, host.config().cluster())
                         .toFields()
                         .with("addresses", String.join(",", Preflight.addressesOf(peerUrl.host())));
@@ -115,7 +110,7 @@ final class JoinRequests {
         Map<Boolean, List<InitialMember>> byAnswer = MemberLists.of(host.self(), started).stream()
                 .collect(Collectors.partitioningBy(member -> member.equals(host.self())
                         || PathCheck.isOpen(member.peerUrls().get(0))));
-        return ClusterSettings.addForJoin(ticket(host, applicant.peerUrl()), host, plan.role())
+        return ClusterSettings.addForJoin(JoinTicket.issue(host, applicant.peerUrl()), host, plan.role())
                 .with("only-adds", plan.replacedId() == 0)
                 .with("name", plan.name())
                 .with("role", plan.role())
@@ -162,29 +157,5 @@ final class JoinRequests {
                 Long.toHexString(plan.added().memberId()));
         InitialMember added = new InitialMember(plan.name(), List.of(applicant.peerUrl()));
         return reply.with("members", MemberLists.format(MemberLists.of(added, plan.others())));
-    }
-
-    private void checkTicket(Fields request, ListenUrl peerUrl) throws IOException {
-        long expiryMs = request.number("ticket-expiry");
-        if (!MessageDigest.isEqual(
-                ticketCode(host, peerUrl, expiryMs).getBytes(UTF_8),
-                request.text("ticket").getBytes(UTF_8))) {
-            throw new JoinRefusedException("the ticket for the checks is not from a member with the same CA key");
-        }
-        if (System.currentTimeMillis() > expiryMs) {
-            throw new JoinRefusedException("the ticket for the checks has expired; compare the members' clocks");
-        }
-    }
-
-    static Fields ticket(Host host, ListenUrl peerUrl) {
-        long expiryMs = Instant.now().plus(TICKET_VALIDITY).toEpochMilli();
-        return new Fields()
-                .with("peer-url", peerUrl)
-                .with("ticket-expiry", expiryMs)
-                .with("ticket", ticketCode(host, peerUrl, expiryMs));
-    }
-
-    private static String ticketCode(Host host, ListenUrl peerUrl, long expiryMs) {
-        return ClusterCa.load(host.directory()).authenticate("join ticket " + peerUrl + " " + expiryMs);
     }
 }

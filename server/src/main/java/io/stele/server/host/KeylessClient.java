@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
  * asks a member that has them; see {@link KeylessRequests}.
  */
 final class KeylessClient {
+    static final String SIGNATURE_ALGORITHM = "SHA256withECDSA";
+
     private static final Logger LOG = LoggerFactory.getLogger(KeylessClient.class);
 
     private final Host host;
@@ -204,7 +206,7 @@ final class KeylessClient {
     private Fields signed(Fields body) throws IOException {
         String text = body.encode();
         try {
-            Signature signature = Signature.getInstance(KeylessRequests.SIGNATURE_ALGORITHM);
+            Signature signature = Signature.getInstance(SIGNATURE_ALGORITHM);
             signature.initSign(Pem.privateKey(directory.member().keyFile()));
             signature.update(text.getBytes(UTF_8));
             return new Fields()

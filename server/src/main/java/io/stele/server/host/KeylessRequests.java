@@ -37,8 +37,6 @@ import org.slf4j.LoggerFactory;
  * certificate that has expired while the host was off.
  */
 final class KeylessRequests {
-    static final String SIGNATURE_ALGORITHM = "SHA256withECDSA";
-
     private static final Logger LOG = LoggerFactory.getLogger(KeylessRequests.class);
 
     private final Host host;
@@ -133,7 +131,7 @@ final class KeylessRequests {
                     || Certificates.keylessMemberId(certificate) == 0) {
                 throw new JoinRefusedException("the certificate is no replica's under the cluster's CA");
             }
-            Signature signature = Signature.getInstance(SIGNATURE_ALGORITHM);
+            Signature signature = Signature.getInstance(KeylessClient.SIGNATURE_ALGORITHM);
             signature.initVerify(certificate.getPublicKey());
             signature.update(request.text("body").getBytes(UTF_8));
             if (!signature.verify(Base64.getDecoder().decode(request.text("signature")))) {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Requests to this host's own member, as the user root. Transient failures are retried. */
-public final class LocalAdmin implements JoinAdmission.Members {
+public final class LocalAdmin implements Members {
     private static final int TIMEOUT_MS = 10_000;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(15);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);

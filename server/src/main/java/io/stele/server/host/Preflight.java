@@ -167,8 +167,7 @@ public final class Preflight {
             for (InitialMember member : present.members().stream().skip(1).toList()) {
                 if (present.hasCa()
                         && PathCheck.isOpen(Host.joinUrl(member.peerUrls().get(0)))) {
-                    checkMember(
-                            member, ClusterCa.load(host.directory()).pin(), JoinRequests.ticket(host, host.peerUrl()));
+                    checkMember(member, ClusterCa.load(host.directory()).pin(), JoinTicket.issue(host, host.peerUrl()));
                 } else {
                     warn("member " + member.name() + " cannot be asked whether it reaches " + host.peerUrl());
                 }

@@ -22,9 +22,6 @@ import java.util.Map;
  * own, and listens only on a free loopback port.
  */
 public final class ServiceTrial {
-    /** Makes a start of the server a trial, of the configuration file that it names. */
-    public static final String VARIABLE = "STELE_HOST_TRIAL";
-
     /** Starts a member with these flags in place of the configured ones, and stops it. Null unsets a flag. */
     public interface Launcher {
         void launch(Map<String, String> flags) throws IOException;

@@ -8,7 +8,10 @@ import java.time.Duration;
  *
  * <p>Beside a running member, the copy runs none of the operator's hooks.
  */
-final class TrialUnit {
+public final class TrialUnit {
+    /** Makes a start of the server a trial, of the configuration file that it names. */
+    public static final String VARIABLE = "STELE_HOST_TRIAL";
+
     static final String NAME = "stele-trial";
     static final Path FILE = Path.of("/run/systemd/system/" + NAME + ".service");
 
@@ -49,7 +52,7 @@ final class TrialUnit {
         }
         return text + (hasSandbox ? "" : sandbox) + CREDENTIALS
                 + "Type=oneshot\nRuntimeDirectoryPreserve=yes\nOOMScoreAdjust=1000\nTimeoutStartSec="
-                + timeout.toMillis() + "ms\nEnvironment=" + ServiceTrial.VARIABLE + "=" + settings + "\n";
+                + timeout.toMillis() + "ms\nEnvironment=" + VARIABLE + "=" + settings + "\n";
     }
 
     /** As in {@code EnvironmentFile=/etc/default/%p}. */

@@ -39,7 +39,7 @@ class JoinAdmissionTest {
     private TokenStore tokens;
 
     /** Fails before or after any request takes effect, as a crash or a lost reply would. */
-    private static final class FakeMembers implements JoinAdmission.Members {
+    private static final class FakeMembers implements Members {
         final List<MemberRecord> listed = new ArrayList<>();
         BooleanSupplier fails = () -> false;
         long nextId = 100;

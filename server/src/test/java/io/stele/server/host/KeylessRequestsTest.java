@@ -99,7 +99,7 @@ class KeylessRequestsTest {
 
     private void assertRefused(String reason, String certificate, KeyPair signer) throws GeneralSecurityException {
         String body = "action=leave";
-        Signature signature = Signature.getInstance(KeylessRequests.SIGNATURE_ALGORITHM);
+        Signature signature = Signature.getInstance(KeylessClient.SIGNATURE_ALGORITHM);
         signature.initSign(signer.getPrivate());
         signature.update(body.getBytes(UTF_8));
         Fields request = new Fields()
