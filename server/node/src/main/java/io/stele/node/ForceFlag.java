@@ -1,5 +1,7 @@
 package io.stele.node;
 
+import io.stele.settings.ServerConfig;
+import io.stele.storage.file.FileStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,25 +18,25 @@ final class ForceFlag {
     private ForceFlag() {}
 
     /** Whether this start begins a new cluster. */
-    static boolean isDue(NodeContext context) {
-        boolean isSet = context.config.cluster().forcesNew();
-        if (context.recovers || !isSet || !context.files.exists(USED)) {
-            return context.recovers || isSet;
+    static boolean isDue(ServerConfig config, FileStore files, boolean recovers) {
+        boolean isSet = config.cluster().forcesNew();
+        if (recovers || !isSet || !files.exists(USED)) {
+            return recovers || isSet;
         }
         LOG.warn(
                 "ignoring --force-new-cluster, which an earlier start has used; remove the flag. To recover once more,"
                         + " run 'stele recover', or delete {} and restart",
-                context.config.dataDirectory().resolve(USED));
+                config.dataDirectory().resolve(USED));
         return false;
     }
 
     /** Call once the recovery is durable, and before the member serves: the start after a crash then finishes it. */
-    static void record(NodeContext context) {
-        boolean isSet = context.config.cluster().forcesNew();
-        if (isSet && !context.files.exists(USED)) {
-            context.files.create(USED, 0).close();
-        } else if (!isSet && context.files.exists(USED)) {
-            context.files.delete(USED);
+    static void record(ServerConfig config, FileStore files) {
+        boolean isSet = config.cluster().forcesNew();
+        if (isSet && !files.exists(USED)) {
+            files.create(USED, 0).close();
+        } else if (!isSet && files.exists(USED)) {
+            files.delete(USED);
         }
     }
 }

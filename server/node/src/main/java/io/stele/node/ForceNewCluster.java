@@ -22,6 +22,7 @@ import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Wal;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,17 @@ import org.slf4j.LoggerFactory;
  * is marked as compacted, see {@link RevisionJump}.
  */
 final class ForceNewCluster {
+    /**
+     * The start that begins the new cluster.
+     *
+     * @param knownRevision finds the highest revision that this host, its backup or those other members have seen
+     */
+    record Start(
+            ServerConfig config,
+            FileStore files,
+            ToLongFunction<List<MemberRecord>> knownRevision,
+            List<KeptMember> keptMembers) {}
+
     private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
 
     private final MemberMetadata metadata;
@@ -64,8 +76,8 @@ final class ForceNewCluster {
     }
 
     /** Does nothing for a member that has no cluster yet. Afterwards the state must be opened again. */
-    void begin(NodeContext context, ClusterOrigin origin) {
-        ServerConfig config = context.config;
+    void begin(Start start, ClusterOrigin origin) {
+        ServerConfig config = start.config();
         if (metadata.isFenced()) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
@@ -83,14 +95,14 @@ final class ForceNewCluster {
                     "--force-new-cluster: this member was removed from its cluster and lacks later"
                             + " writes; use another member or restore a snapshot");
         }
-        long revisionBump = revisionBump(context);
-        if (!isInterrupted(context.files, metadata)) {
-            supersede(context);
+        long revisionBump = revisionBump(start);
+        if (!isInterrupted(start.files(), metadata)) {
+            supersede(start);
             metadata.beginTimeline(origin); // before the state, so that no crash leaves that under the old origin
         }
         metadata.clearVoteFloor(); // of a WAL that was cut after such a crash: a sole voter with a floor never leads
         if (membership.memberIds().length > 1) {
-            machine.members().keepOnly(memberId, learners(context.files));
+            machine.members().keepOnly(memberId, learners(start.files()));
             MachineRestore.revokeTokens(store);
             StateMachine.markInstalled(store); // the log does not lead to this state, so a backup must not continue
             LOG.warn(
@@ -119,23 +131,25 @@ final class ForceNewCluster {
         }
     }
 
-    private long revisionBump(NodeContext context) {
-        long bump = context.config.cluster().revisionBump();
+    private long revisionBump(Start start) {
+        long bump = start.config().cluster().revisionBump();
         List<MemberRecord> others = machine.members().members().stream()
                 .filter(member -> member.memberId() != memberId)
                 .toList();
-        return bump == 0 ? 0 : RevisionJump.amount(machine.revision(), context.knownRevision.applyAsLong(others), bump);
+        return bump == 0
+                ? 0
+                : RevisionJump.amount(machine.revision(), start.knownRevision().applyAsLong(others), bump);
     }
 
     /** Before the origin changes, because a crash would then lose the one that is superseded. */
-    private void supersede(NodeContext context) {
-        MemberTimeline former = OwnTimeline.of(context.config.cluster(), metadata, machine, List.of());
-        List<KeptMember> kept = context.keptMembers.stream()
+    private void supersede(Start start) {
+        MemberTimeline former = OwnTimeline.of(start.config().cluster(), metadata, machine, List.of());
+        List<KeptMember> kept = start.keptMembers().stream()
                 .filter(member -> machine.members().member(member.memberId()) != null)
                 .toList();
         LineageReport report =
                 new LineageReport(former, lineage.read().after(former, metadata.hasUnboundedVoteFloor(), kept));
-        LineageFile.save(context.files, LineageFile.RECOVERY, report);
+        LineageFile.save(start.files(), LineageFile.RECOVERY, report);
         lineage.save(report);
         if (former.isCopy() && former.members().size() > 1) {
             LOG.warn(

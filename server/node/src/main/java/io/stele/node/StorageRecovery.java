@@ -125,7 +125,8 @@ final class StorageRecovery implements AutoCloseable {
         SetAsideStates setAside = new SetAsideStates(context.files, metadata.isDiverged());
         exchange = new SnapshotInstall(
                 files, context.files, pageSettings(context, writes), context.index, limits, setAside);
-        boolean forcesNew = ForceFlag.isDue(context) || ForceNewCluster.isInterrupted(files, metadata);
+        boolean forcesNew = ForceFlag.isDue(config, context.files, context.recovers)
+                || ForceNewCluster.isInterrupted(files, metadata);
         LineageFile lineage = new LineageFile(files);
         followSetAsideRequest(setAside, forcesNew);
         followSuccessor(setAside, lineage, forcesNew);
@@ -134,11 +135,12 @@ final class StorageRecovery implements AutoCloseable {
         if (forcesNew) {
             resetBackupBookmark();
             bootstrapForReplay();
-            new ForceNewCluster(metadata, lineage, wal, state).begin(context, drawOrigin(ClusterOrigin.Status.SETTLED));
+            var start = new ForceNewCluster.Start(config, context.files, context.knownRevision, context.keptMembers);
+            new ForceNewCluster(metadata, lineage, wal, state).begin(start, drawOrigin(ClusterOrigin.Status.SETTLED));
             state.close();
             state = exchange.open();
         }
-        ForceFlag.record(context);
+        ForceFlag.record(config, context.files);
         deleteIfExists(LineageFile.RECOVERY);
         bootstrap();
         long backupBytes = context.backup == null ? 0 : context.backup.config().walBytesMax();
