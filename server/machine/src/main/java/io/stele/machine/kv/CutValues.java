@@ -43,7 +43,7 @@ public final class CutValues implements SlicedRead {
         ExpandableArrayBuffer cut = new ExpandableArrayBuffer();
         int from = 0;
         int length = 0;
-        for (Value value : reply.longValues) {
+        for (Value value : reply.longValues()) {
             if (value.isBeyond(frameLength)) {
                 int keptLength = value.endOffset - value.length - from;
                 cut.putBytes(length, whole, from, keptLength);

@@ -56,12 +56,12 @@ public final class KeySpace {
 
     private final StateDigest digest;
     final LeaseTable leases;
-    final KeyEntries entries;
+    private final KeyEntries entries;
     private volatile long sharedCompactRevision;
 
-    final VersionChain chain;
-    final SharedExtents extents;
-    final FoundVersions.Pool foundPool = new FoundVersions.Pool();
+    private final VersionChain chain;
+    private final SharedExtents extents;
+    private final FoundVersions.Pool foundPool = new FoundVersions.Pool();
     private final VersionSummary summary = new VersionSummary();
     private final EntryChecksum entry = new EntryChecksum();
     private final SplitValue version = new SplitValue();
@@ -102,6 +102,22 @@ public final class KeySpace {
         this.digest = digest;
         this.leases = leases;
         revision = metadata.revision();
+    }
+
+    KeyEntries entries() {
+        return entries;
+    }
+
+    FoundVersions.Pool foundPool() {
+        return foundPool;
+    }
+
+    SharedExtents extents() {
+        return extents;
+    }
+
+    VersionChain chain() {
+        return chain;
     }
 
     /** The newest revision; within an entry that has changed something already, that entry's. */

@@ -79,7 +79,7 @@ public final class Operations {
             int at = reply.put(nested ? 0 : put.correlationId(), space.committedRevision() + 1, nested);
             if (flags.previous() && existing != null) {
                 reply.previous(at);
-                reply.sources.addKeys(at, range.wrap(buffer, keyOffset, keyLength, keyOffset, 0), space);
+                reply.sources().addKeys(at, range.wrap(buffer, keyOffset, keyLength, keyOffset, 0), space);
                 if (reply.takesPair()) {
                     space.writePair(record.modRevision, record.modSubRevision, reply);
                 }
@@ -171,7 +171,7 @@ public final class Operations {
         int at = reply == null ? 0 : reply.beginDeleteRange(nested ? 0 : delete.correlationId(), nested);
         ReplyEncoder previousTo = previous ? reply : null;
         if (previousTo != null) {
-            reply.sources.addKeys(at, range, space);
+            reply.sources().addKeys(at, range, space);
         }
         long deleted = range.isSingleKey() ? deleteKey(previousTo) : deleteKeys(previousTo);
         if (reply != null) {

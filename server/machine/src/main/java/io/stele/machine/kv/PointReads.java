@@ -61,9 +61,9 @@ public final class PointReads {
         }
         reply.endRange(at, isWanted ? 1 : 0, isFound ? 1 : 0, false, false);
         if (isNewest && isLive) {
-            space.entries.onFound(key, record, version);
+            space.entries().onFound(key, record, version);
         } else if (isNewest) {
-            space.entries.onAbsent(key, revision);
+            space.entries().onAbsent(key, revision);
         }
     }
 

@@ -107,8 +107,8 @@ public final class Prefetcher {
     void headerAt(KeyRecord newest, long revision) {
         if (newest.modRevision <= revision) {
             header(newest.modRevision, newest.modSubRevision);
-        } else if (space.chain.find(newest.modRevision, newest.modSubRevision, revision)) {
-            header(space.chain.main(), space.chain.sub());
+        } else if (space.chain().find(newest.modRevision, newest.modSubRevision, revision)) {
+            header(space.chain().main(), space.chain().sub());
         }
     }
 
@@ -131,8 +131,8 @@ public final class Prefetcher {
     /** From a key's newest version or its tombstone, the links to its version at a revision. */
     void versionAt(KeyRecord newest, long revision, boolean wantsValue) {
         if (newest.modRevision > revision) {
-            if (space.chain.find(newest.modRevision, newest.modSubRevision, revision)) {
-                version(space.chain.main(), space.chain.sub());
+            if (space.chain().find(newest.modRevision, newest.modSubRevision, revision)) {
+                version(space.chain().main(), space.chain().sub());
             }
         } else if (wantsValue) {
             version(newest.modRevision, newest.modSubRevision);
@@ -198,7 +198,7 @@ public final class Prefetcher {
         if (lease != null && lease != oldLease) {
             space.leases.fetchMove(dryRun, key, offset, length, oldLease, lease);
         }
-        space.chain.extend(older, next);
+        space.chain().extend(older, next);
     }
 
     /** What the deletion of a key reads, as one of about {@code neighbourCount} in its leaf. */
@@ -212,7 +212,7 @@ public final class Prefetcher {
                 dryRun.attempt(() -> version(record.modRevision, record.modSubRevision));
             }
             space.leases.fetchMove(dryRun, key, offset, length, record.lease, 0);
-            space.chain.extend(record, next);
+            space.chain().extend(record, next);
         }
     }
 }

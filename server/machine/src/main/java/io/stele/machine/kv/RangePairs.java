@@ -25,7 +25,7 @@ final class RangePairs {
     RangePairs(KeySpace space, MachineLimits limits) {
         this.limits = limits;
         this.space = space;
-        found = new FoundVersions(space.foundPool, limits.foundVersionsLength());
+        found = new FoundVersions(space.foundPool(), limits.foundVersionsLength());
     }
 
     /** Writes or measures a pair. Only the frames of a range {@code mayLend}. */
@@ -52,7 +52,7 @@ final class RangePairs {
 
     /** Measures and keeps the pairs of a range's frame, unless it has values that are lent or may be cut. */
     boolean tryKeep(ReplyEncoder frame, ReplyLengths lengths) {
-        if (frame.loan() != null || !frame.longValues.isEmpty()) {
+        if (frame.loan() != null || !frame.longValues().isEmpty()) {
             return false;
         }
         MessageSequence messages = new MessageSequence().first(frame.buffer(), 0, frame.length());
@@ -83,7 +83,7 @@ final class RangePairs {
         version.wrap();
         if (!hasPlace) {
             reply.keyValue(version, main, sub);
-        } else if (!mayLend || !space.extents.isCurrent(place) || !lend(main, sub, reply)) {
+        } else if (!mayLend || !space.extents().isCurrent(place) || !lend(main, sub, reply)) {
             write(main, sub, reply, mayLend);
         }
     }
@@ -126,6 +126,6 @@ final class RangePairs {
 
     private boolean lend(long main, int sub, ReplyEncoder reply) {
         extentBytes += place.length();
-        return extentBytes > limits.copiedValuesLength() && reply.tryLend(space.extents, place, version, main, sub);
+        return extentBytes > limits.copiedValuesLength() && reply.tryLend(space.extents(), place, version, main, sub);
     }
 }

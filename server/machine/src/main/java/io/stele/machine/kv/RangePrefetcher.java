@@ -43,7 +43,7 @@ final class RangePrefetcher {
         revision = atRevision;
         this.pairsLeft = pairsLeft;
         endsAtLimit = isCounted;
-        boolean sortsByValue = query.sortTarget == SortTarget.VALUE.value();
+        boolean sortsByValue = query.sortTarget() == SortTarget.VALUE.value();
         wantsValues = !query.countOnly && (query.isSorted() ? isWhole || sortsByValue : !query.keysOnly);
         isMeasuring = false;
         return this;

@@ -25,7 +25,7 @@ public final class RangeQuery {
     long minCreateRevision;
     long maxCreateRevision;
     short sortOrder;
-    short sortTarget;
+    private short sortTarget;
     public boolean keysOnly;
     public boolean countOnly;
 
@@ -124,5 +124,9 @@ public final class RangeQuery {
     /** Since etcd 3.7, a keys-only range omits the lease unless it is sorted by value. */
     public boolean omitsLease() {
         return keysOnly && sortTarget != SortTarget.VALUE.value();
+    }
+
+    short sortTarget() {
+        return sortTarget;
     }
 }

@@ -383,7 +383,7 @@ public final class RangeScan implements SlicedRead {
      */
     void runNested(MessageSequence request, ReplyEncoder reply, long stepsEnd, YieldHook yieldHook) {
         int at = reply.beginRange(0, headerRevision, true);
-        reply.sources.addRange(at, request, revision, query.revision <= 0 ? space.changeCount() : changeCount);
+        reply.sources().addRange(at, request, revision, query.revision <= 0 ? space.changeCount() : changeCount);
         isNested = true;
         frameRows = 0;
         while (state != State.DONE && !reply.isCut()) {
@@ -535,20 +535,20 @@ public final class RangeScan implements SlicedRead {
 
     /** Thousands of a lock's contenders may be sorting its keys at once. One more row shows that there are more. */
     private void dropLateRows() {
-        if (keepsAllRows || query.pairLimit > SHORT_LIMIT_MAX || query.sortTarget == SortTarget.VALUE.value()) {
+        if (keepsAllRows || query.pairLimit > SHORT_LIMIT_MAX || query.sortTarget() == SortTarget.VALUE.value()) {
             return;
         }
         int keptCount = (int) query.pairLimit + 1;
         if (sortedRows.count() >= ROWS_PER_KEPT * keptCount) {
             long before = sortedRows.stepCount();
             sortBudget.giveBack(sortedRows.count() - keptCount);
-            sortedRows.keepFirst(query.sortTarget, query.sortOrder == SortOrder.DESCEND.value(), keptCount);
+            sortedRows.keepFirst(query.sortTarget(), query.sortOrder == SortOrder.DESCEND.value(), keptCount);
             stepCount += sortedRows.stepCount() - before;
         }
     }
 
     private void finishCollecting() {
-        sortedRows.order(query.sortTarget, query.sortOrder == SortOrder.DESCEND.value(), query.pairLimit);
+        sortedRows.order(query.sortTarget(), query.sortOrder == SortOrder.DESCEND.value(), query.pairLimit);
         more = sortedRows.count() > query.pairLimit;
         state = State.SORTING;
     }
@@ -598,9 +598,9 @@ public final class RangeScan implements SlicedRead {
     }
 
     private long sortKey(KeyRecord row) {
-        if (query.sortTarget == SortTarget.VERSION.value()) {
+        if (query.sortTarget() == SortTarget.VERSION.value()) {
             return row.version;
         }
-        return query.sortTarget == SortTarget.CREATE.value() ? row.createRevision : row.modRevision;
+        return query.sortTarget() == SortTarget.CREATE.value() ? row.createRevision : row.modRevision;
     }
 }

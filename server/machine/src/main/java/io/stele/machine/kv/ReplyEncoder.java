@@ -96,8 +96,8 @@ public final class ReplyEncoder {
     private final KeyValueEncoder keyValue = new KeyValueEncoder();
     private final EnumMap<ApiError, byte[]> errorTexts = new EnumMap<>(ApiError.class);
 
-    final ReplyOutline sources = new ReplyOutline();
-    final List<CutValues.Value> longValues = new ArrayList<>();
+    private final ReplyOutline sources = new ReplyOutline();
+    private final List<CutValues.Value> longValues = new ArrayList<>();
 
     private boolean takesLoan;
     /** The values that the buffer lacks; null if it has all. */
@@ -151,6 +151,14 @@ public final class ReplyEncoder {
     /** The term that replies carry from now on. */
     public void raftTerm(long term) {
         raftTerm = term;
+    }
+
+    List<CutValues.Value> longValues() {
+        return longValues;
+    }
+
+    ReplyOutline sources() {
+        return sources;
     }
 
     public MutableDirectBuffer buffer() {

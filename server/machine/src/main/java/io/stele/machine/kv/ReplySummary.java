@@ -160,7 +160,7 @@ public final class ReplySummary {
             BytesView key = put.wrap(messages).key();
             reply.previous(at);
             keys.wrap(key.buffer(), key.offset(), key.length(), key.offset(), 0);
-            reply.sources.addKeys(at, keys, revision(), visibleChanges());
+            reply.sources().addKeys(at, keys, revision(), visibleChanges());
             needs(revisionBefore);
         }
         changeCount++;
@@ -171,7 +171,7 @@ public final class ReplySummary {
         int at = reply.beginDeleteRange(correlationId, isNested);
         long pairCount = delete.wrap(messages).flags().previous() ? deleted : 0;
         if (pairCount > 0) {
-            reply.sources.addKeys(at, keys.wrap(delete.key(), delete.rangeEnd()), revision(), visibleChanges());
+            reply.sources().addKeys(at, keys.wrap(delete.key(), delete.rangeEnd()), revision(), visibleChanges());
             needs(revisionBefore);
         }
         changeCount += (int) deleted;
@@ -182,9 +182,9 @@ public final class ReplySummary {
         long wanted = messages.decode(range).revision();
         int at = reply.beginRange(0, revision(), true);
         if (wanted > 0) {
-            reply.sources.addRange(at, messages, wanted, KeySpace.ALL_CHANGES);
+            reply.sources().addRange(at, messages, wanted, KeySpace.ALL_CHANGES);
         } else {
-            reply.sources.addRange(at, messages, revision(), visibleChanges());
+            reply.sources().addRange(at, messages, revision(), visibleChanges());
         }
         needs(wanted > 0 ? wanted : revisionBefore);
         reply.endRange(at, 0, -1, false, false); // counted when the outline is expanded

@@ -175,12 +175,12 @@ public final class RowCursor {
         if (head == TOMBSTONE) {
             TombstoneDescriptor.decode(tombstoneCursor.value(), row);
             row.version = 0;
-            return isChanged() && space.chain.goBack(row, revision, changeCount);
+            return isChanged() && space.chain().goBack(row, revision, changeCount);
         }
         KeyDescriptor.decode(liveCursor.value(), row);
         return !isChanged()
                 || (onlyCounts && row.createRevision < revision) // a live key has existed ever since
-                || space.chain.goBack(row, revision, changeCount);
+                || space.chain().goBack(row, revision, changeCount);
     }
 
     private boolean isChanged() {

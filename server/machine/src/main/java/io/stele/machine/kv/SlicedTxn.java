@@ -149,7 +149,7 @@ public final class SlicedTxn implements SlicedRead {
                 return;
             }
             int at = reply.beginRange(0, revision, true);
-            reply.sources.addRange(at, sequence, wanted > 0 ? wanted : revision, KeySpace.ALL_CHANGES);
+            reply.sources().addRange(at, sequence, wanted > 0 ? wanted : revision, KeySpace.ALL_CHANGES);
             reply.endRange(at, 0, -1, false, false); // counted when the outline is expanded
             reply.cut();
         }

@@ -94,7 +94,7 @@ public final class TxnRanges {
     }
 
     private boolean takePredictedRows() {
-        if (isOld() || query.sortTarget == SortTarget.VALUE.value()) {
+        if (isOld() || query.sortTarget() == SortTarget.VALUE.value()) {
             return false;
         }
         stepsLeft -= query.rowsRead(space.count(query.range()));
@@ -113,14 +113,14 @@ public final class TxnRanges {
     private void leaveOut(MessageSequence request, ReplyEncoder reply) {
         int at = reply.beginRange(0, space.revision(), true);
         int changeCount = query.revision <= 0 ? space.changeCount() : KeySpace.ALL_CHANGES;
-        reply.sources.addRange(at, request, query.revisionOr(space.revision()), changeCount);
+        reply.sources().addRange(at, request, query.revisionOr(space.revision()), changeCount);
         reply.endRange(at, 0, isOld() ? -1 : space.count(query.range()), false, false);
         reply.cut();
     }
 
     private void readPoint(MessageSequence request, ReplyEncoder reply) {
         int at = reply.beginRange(0, space.revision(), true);
-        reply.sources.addRange(at, request, query.revisionOr(space.revision()), KeySpace.ALL_CHANGES);
+        reply.sources().addRange(at, request, query.revisionOr(space.revision()), KeySpace.ALL_CHANGES);
         if (reply.takesPair()) {
             points.read(query, at, reply);
         } else {
