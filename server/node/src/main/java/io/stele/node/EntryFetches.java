@@ -12,7 +12,7 @@ import java.util.Arrays;
  * overlap each other, the fsync and the replication. The dry run of an entry sees the state before the entries that
  * precede it; the blocks that those entries change are cached anyway.
  */
-final class EntryFetches {
+public final class EntryFetches {
     /** How far beyond the applied index entries get a dry run. */
     private static final int ENTRIES_MAX = 256;
 
@@ -25,14 +25,14 @@ final class EntryFetches {
     /** The slot with the highest index; null if there is none. */
     private Slot newest;
 
-    EntryFetches(ReplicatedLog log, StateView state, CycleTime time) {
+    public EntryFetches(ReplicatedLog log, StateView state, CycleTime time) {
         this.log = log;
         this.state = state;
         this.time = time;
     }
 
     /** Does a dry run of the entries that are new or whose reads have ended; returns how many. */
-    int doWork() {
+    public int doWork() {
         if (log.appendedIndex() <= state.machine().appliedIndex()
                 || !state.machine().isCold()) {
             return 0;
@@ -56,7 +56,7 @@ final class EntryFetches {
     }
 
     /** Whether the next entry can be applied without waiting for the disk. */
-    boolean isReady(long logIndex) {
+    public boolean isReady(long logIndex) {
         if (!state.machine().isCold()) {
             return true;
         }

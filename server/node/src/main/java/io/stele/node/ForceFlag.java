@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * because a restart of the whole cluster looks the same. So an empty file records that the flag has been used, and the
  * first start without the flag deletes it. The request of {@code stele recover} is consumed elsewhere, and always acts.
  */
-final class ForceFlag {
+public final class ForceFlag {
     static final String USED = "force-new-cluster.used";
 
     private static final Logger LOG = LoggerFactory.getLogger(ForceFlag.class);
@@ -18,7 +18,7 @@ final class ForceFlag {
     private ForceFlag() {}
 
     /** Whether this start begins a new cluster. */
-    static boolean isDue(ServerConfig config, FileStore files, boolean recovers) {
+    public static boolean isDue(ServerConfig config, FileStore files, boolean recovers) {
         boolean isSet = config.cluster().forcesNew();
         if (recovers || !isSet || !files.exists(USED)) {
             return recovers || isSet;
@@ -31,7 +31,7 @@ final class ForceFlag {
     }
 
     /** Call once the recovery is durable, and before the member serves: the start after a crash then finishes it. */
-    static void record(ServerConfig config, FileStore files) {
+    public static void record(ServerConfig config, FileStore files) {
         boolean isSet = config.cluster().forcesNew();
         if (isSet && !files.exists(USED)) {
             files.create(USED, 0).close();

@@ -37,13 +37,13 @@ import org.slf4j.LoggerFactory;
  * <p>The lost members may have acknowledged further writes. As after a restore, the revision therefore jumps ahead and
  * is marked as compacted, see {@link RevisionJump}.
  */
-final class ForceNewCluster {
+public final class ForceNewCluster {
     /**
      * The start that begins the new cluster.
      *
      * @param knownRevision finds the highest revision that this host, its backup or those other members have seen
      */
-    record Start(
+    public record Start(
             ServerConfig config,
             FileStore files,
             ToLongFunction<List<MemberRecord>> knownRevision,
@@ -59,7 +59,7 @@ final class ForceNewCluster {
     private final StateMachine machine;
     private final long memberId;
 
-    ForceNewCluster(MemberMetadata metadata, LineageFile lineage, Wal wal, OpenState state) {
+    public ForceNewCluster(MemberMetadata metadata, LineageFile lineage, Wal wal, OpenState state) {
         this.lineage = lineage;
         this.metadata = metadata;
         this.wal = wal;
@@ -70,13 +70,13 @@ final class ForceNewCluster {
     }
 
     /** Whether a recovery has crashed after it saved its origin. The old member list must not run under that. */
-    static boolean isInterrupted(FileStore files, MemberMetadata metadata) {
+    public static boolean isInterrupted(FileStore files, MemberMetadata metadata) {
         LineageReport begun = LineageFile.read(files, LineageFile.RECOVERY);
         return begun != null && !begun.member().origin().matches(metadata.origin());
     }
 
     /** Does nothing for a member that has no cluster yet. Afterwards the state must be opened again. */
-    void begin(Start start, ClusterOrigin origin) {
+    public void begin(Start start, ClusterOrigin origin) {
         ServerConfig config = start.config();
         if (metadata.isFenced()) {
             throw new StorageException(

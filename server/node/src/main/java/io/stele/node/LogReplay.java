@@ -8,12 +8,12 @@ import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;
 
 /** Applies the rest of the WAL before the node starts, including entries that are not known to be committed. */
-final class LogReplay {
+public final class LogReplay {
     private static final int ENTRIES_AT_ONCE = 1024;
 
     private LogReplay() {}
 
-    static void applyAll(Wal wal, OpenState state) {
+    public static void applyAll(Wal wal, OpenState state) {
         StateMachine machine = state.machine();
         PageStore store = state.store();
         EntryView entry = new EntryView();

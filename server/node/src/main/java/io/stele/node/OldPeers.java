@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Recognizes a peer that is too old for a rolling upgrade, and names the upgrade step. */
-final class OldPeers {
+public final class OldPeers {
     private static final Logger LOG = LoggerFactory.getLogger(OldPeers.class);
     private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long NEVER = Long.MIN_VALUE;
@@ -27,12 +27,12 @@ final class OldPeers {
     private final Long2LongHashMap loggedNs = new Long2LongHashMap(NEVER);
     private final Peers peers;
 
-    OldPeers(Peers peers) {
+    public OldPeers(Peers peers) {
         this.peers = peers;
     }
 
     /** Whether the frame is the handshake of such a peer. Without a handshake, its other frames are dropped too. */
-    boolean refuses(long memberId, int templateId, DirectBuffer buffer, int offset, int length, long nowNs) {
+    public boolean refuses(long memberId, int templateId, DirectBuffer buffer, int offset, int length, long nowNs) {
         if (templateId != IntroductionDecoder.TEMPLATE_ID || !isOld(buffer, offset, length)) {
             return false;
         }

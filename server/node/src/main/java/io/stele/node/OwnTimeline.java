@@ -9,11 +9,11 @@ import io.stele.settings.ClusterConfig;
 import java.util.List;
 
 /** Describes this member from its flags, its superblock and its state. */
-final class OwnTimeline {
+public final class OwnTimeline {
     private OwnTimeline() {}
 
     /** {@code seedMembers} stand in for an empty member list, and the listed URLs for advertised wildcards. */
-    static MemberTimeline of(
+    public static MemberTimeline of(
             ClusterConfig cluster, MemberMetadata metadata, MachineView machine, List<MemberRecord> seedMembers) {
         List<MemberRecord> members = machine.members().membership().isEmpty()
                 ? seedMembers

@@ -6,11 +6,11 @@ import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 
 /** Passes on only Raft frames. All others are dropped, which the protocol tolerates like network loss. */
-final class RaftFrames implements PeerHandler {
+public final class RaftFrames implements PeerHandler {
     private final PeerHandler handler;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
 
-    RaftFrames(PeerHandler handler) {
+    public RaftFrames(PeerHandler handler) {
         this.handler = handler;
     }
 

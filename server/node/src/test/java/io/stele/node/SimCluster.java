@@ -187,7 +187,7 @@ public final class SimCluster implements AutoCloseable {
         }
 
         /** Returns whether the start was cut off at that change of the disk. */
-        boolean startUntilStep(int step) {
+        public boolean startUntilStep(int step) {
             int[] remaining = {step};
             disk.plan((call, operation, name) -> remaining[0]-- == 0 ? DiskFault.CRASH_INSIDE : DiskFault.NONE);
             try {
@@ -503,13 +503,13 @@ public final class SimCluster implements AutoCloseable {
     public int electionTimeoutMs = 50;
 
     /** WAL retained for lagging followers. */
-    long walRetainedBytes = 1024 * 1024;
+    public long walRetainedBytes = 1024 * 1024;
 
     /** The members' --moved-members. */
     public String movedMembers = "";
 
     /** Whether members start with --force-new-cluster. */
-    boolean forcesNew;
+    public boolean forcesNew;
 
     /** Free bytes below which a disk counts as full. */
     long reserveBytes;

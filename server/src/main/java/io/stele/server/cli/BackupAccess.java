@@ -25,7 +25,7 @@ import org.agrona.concurrent.SystemNanoClock;
 import picocli.CommandLine.Option;
 
 /** How a backup command reaches its destination, and for how long it waits for one that fails. */
-final class BackupAccess {
+public final class BackupAccess {
     static final KeyFile.Access KEYS = new KeyFile.Access() {
         @Override
         public InputStream open(Path file) throws IOException {
@@ -68,7 +68,7 @@ final class BackupAccess {
     }
 
     /** {@code link}: what lies between the command and the destination. */
-    BackupAccess(UnaryOperator<BackupStore> link, NanoClock clock, LongConsumer sleepNs) {
+    public BackupAccess(UnaryOperator<BackupStore> link, NanoClock clock, LongConsumer sleepNs) {
         this.link = link;
         this.clock = clock;
         this.sleepNs = sleepNs;

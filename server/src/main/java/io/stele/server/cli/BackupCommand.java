@@ -17,4 +17,4 @@ import picocli.CommandLine.Command;
             BackupKeyCommand.class
         },
         synopsisSubcommandLabel = "COMMAND")
-final class BackupCommand {}
+public final class BackupCommand {}

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
         description = "Create a data directory for a new cluster with the state at a revision or a time; by default"
                 + " the newest. Run it once for each member, with the same point, --initial-cluster and"
                 + " --initial-cluster-token.")
-final class BackupRestoreCommand implements Callable<Integer> {
+public final class BackupRestoreCommand implements Callable<Integer> {
     @Mixin
     private BackupSelection backup;
 

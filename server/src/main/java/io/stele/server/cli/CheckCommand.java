@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "check",
         mixinStandardHelpOptions = true,
         description = "Verify every WAL record and page of a stopped member's data directory.")
-final class CheckCommand implements Callable<Integer> {
+public final class CheckCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", description = "The data directory of a stopped member.")
     private Path directory;
 

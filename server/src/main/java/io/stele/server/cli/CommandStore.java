@@ -16,7 +16,7 @@ import java.util.List;
  *
  * @param directory null for a bucket
  */
-record CommandStore(BackupStore store, Path directory) implements BackupStore {
+public record CommandStore(BackupStore store, Path directory) implements BackupStore {
     private interface Call<T> {
         T on(BackupStore store, String path) throws IOException;
     }

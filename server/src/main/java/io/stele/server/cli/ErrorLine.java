@@ -7,19 +7,19 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The one line with which a command fails. It holds no secret, wherever that was given. */
-final class ErrorLine {
+public final class ErrorLine {
     /** A flag, or a misspelt command. Anything else among unexpected arguments may be a password. */
     private static final Pattern QUOTABLE = Pattern.compile("--?[A-Za-z][\\w-]{0,60}|[a-z][a-z-]{0,15}");
 
     private ErrorLine() {}
 
-    static String of(String message, List<String> arguments) {
+    public static String of(String message, List<String> arguments) {
         String redacted = Secrets.of(System.getenv(), arguments).redact(message);
         return "stele: " + redacted.lines().findFirst().orElse(redacted);
     }
 
     /** picocli quotes all the arguments that it did not expect, with the values of unknown flags. */
-    static String messageOf(Exception failure) {
+    public static String messageOf(Exception failure) {
         if (failure instanceof AccessDeniedException denied && denied.getReason() == null) {
             return denied.getMessage() + ": permission denied";
         }

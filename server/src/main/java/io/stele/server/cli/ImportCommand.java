@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
             "Not copied: earlier history (it counts as compacted), users, roles, alarms and members.",
             "It refuses an etcd that has authentication enabled, unless you give --allow-auth-disabled."
         })
-final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand implements Callable<Integer> {
     private static final String AUTH_NOT_COPIED = "users and roles are not copied, and authentication is disabled in"
             + " the new cluster: create them and run 'stelectl auth enable' before opening it to clients";
 

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The CA and the certificates of {@code stele local --secure}: one for each member, and one for the user root. */
-final class LocalCertificates {
+public final class LocalCertificates {
     private final Path directory;
     private final Path caFile;
     private final CertificateFiles root;
     private final List<String> members;
 
     /** Reuses the files of an earlier start. */
-    LocalCertificates(Path directory, List<String> members) {
+    public LocalCertificates(Path directory, List<String> members) {
         this.directory = directory;
         this.members = List.copyOf(members);
         caFile = directory.resolve("ca.pem");
@@ -28,7 +28,7 @@ final class LocalCertificates {
     }
 
     /** Mutual TLS for clients and for peers. One CA signs both, so peers are told from clients by name. */
-    List<String> serverFlags(String member) {
+    public List<String> serverFlags(String member) {
         CertificateFiles files = CertificateFiles.named(directory, member);
         Stream<String> mutual = Stream.of("--", "--peer-")
                 .flatMap(prefix -> Stream.of(
@@ -41,7 +41,7 @@ final class LocalCertificates {
     }
 
     /** For stelectl and etcdctl. */
-    List<String> clientFlags() {
+    public List<String> clientFlags() {
         return List.of("--cacert=" + caFile, "--cert=" + root.certFile(), "--key=" + root.keyFile());
     }
 }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The flags for the log's destination and format. */
-final class LogOptions {
+public final class LogOptions {
     @Flag(topic = HelpTopic.LOGS, scope = FlagClass.HOST)
     @Option(
             names = "--log-format",
@@ -46,7 +46,7 @@ final class LogOptions {
     private String rotation;
 
     /** Throws {@link ConfigException} if a value is invalid. Returns the rotation, or null. */
-    LogRotation check() {
+    public LogRotation check() {
         if (!format.matches("console|json")) {
             throw new ConfigException("--log-format must be console or json, got '" + format + "'");
         }
@@ -54,7 +54,7 @@ final class LogOptions {
     }
 
     /** Also throws if a file cannot be written. */
-    void apply() {
+    public void apply() {
         List<String> targets = Stream.of(outputs.split(",", -1))
                 .map(target -> target.trim().replaceFirst("^file://(localhost)?", ""))
                 .distinct()

@@ -107,7 +107,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     /** Flushes and stops the log before the process exits. */
-    static void close() {
+    public static void close() {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
     }
 

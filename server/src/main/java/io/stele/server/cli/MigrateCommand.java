@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         description = "Follow a running etcd, and take over from it. First restore its snapshot with --follow-etcd.",
         subcommands = {MigrateCommand.Follow.class, MigrateCommand.Compare.class, MigrateCommand.Take.class},
         synopsisSubcommandLabel = "COMMAND")
-final class MigrateCommand {
+public final class MigrateCommand {
     /** The flags of all three commands. */
     static final class Both {
         @Option(names = "--endpoints", required = true, description = "Client URLs of etcd, comma-separated.")

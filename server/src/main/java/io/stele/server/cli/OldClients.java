@@ -15,17 +15,17 @@ import java.util.regex.Pattern;
  * @param certain those with a valid certificate of the present CA
  * @param possible those without a record, whose certificate may be from a release up to 0.8.0 or from the operator
  */
-record OldClients(Set<String> certain, Set<String> possible) {
+public record OldClients(Set<String> certain, Set<String> possible) {
     private static final int PIN_LENGTH = 12;
     private static final Pattern RECORD = Pattern.compile("(\\S{" + PIN_LENGTH + "}) ([0-9]{1,16}) (\\S+)");
 
     /** The record of a certificate. */
-    static String line(String pin, Instant expiry, String user) {
+    public static String line(String pin, Instant expiry, String user) {
         return pin.substring(0, PIN_LENGTH) + " " + expiry.getEpochSecond() + " " + user;
     }
 
     /** Whether the user has a certificate that is valid now, from the CA with this pin. */
-    static boolean hasCertificate(List<String> records, String user, String pin, Instant now) {
+    public static boolean hasCertificate(List<String> records, String user, String pin, Instant now) {
         return records.stream()
                 .map(RECORD::matcher)
                 .anyMatch(record -> record.matches()
@@ -35,7 +35,8 @@ record OldClients(Set<String> certain, Set<String> possible) {
     }
 
     /** {@code users}: those that the cluster has now. */
-    static OldClients of(List<String> records, List<String> users, String presentPin, String nextPin, Instant now) {
+    public static OldClients of(
+            List<String> records, List<String> users, String presentPin, String nextPin, Instant now) {
         Set<String> certain = new TreeSet<>();
         Set<String> possible = new TreeSet<>(users);
         Set<String> moved = new HashSet<>();

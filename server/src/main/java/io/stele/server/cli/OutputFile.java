@@ -8,10 +8,10 @@ import java.util.function.BiFunction;
 import org.agrona.CloseHelper;
 
 /** Creates a command's result, and the scratch files beside it, as the account of their directory. */
-final class OutputFile {
+public final class OutputFile {
     private OutputFile() {}
 
-    static <T> T create(Path output, FileAccess.Use<T> writer) throws IOException {
+    public static <T> T create(Path output, FileAccess.Use<T> writer) throws IOException {
         return FileAccess.use(
                 output.resolveSibling(""),
                 directory ->
@@ -22,7 +22,7 @@ final class OutputFile {
      * Root opens the input, so the output's account need not be able to read it. {@code conversion} takes the open
      * input and the output.
      */
-    static <I extends AutoCloseable, T> T convert(
+    public static <I extends AutoCloseable, T> T convert(
             Path input, Path output, FileAccess.Use<I> opener, BiFunction<I, Path, T> conversion) throws IOException {
         try (FileAccess source = FileAccess.toTarget(input)) {
             if (!source.exists() && source.account().isOther()) {

@@ -10,7 +10,7 @@ import java.util.Collections;
 import picocli.CommandLine.Option;
 
 /** The flags that name the operator's own CA. */
-final class OwnCaOptions {
+public final class OwnCaOptions {
     @Option(
             names = "--ca-cert",
             paramLabel = "FILE",
@@ -24,12 +24,12 @@ final class OwnCaOptions {
     private Path key;
 
     /** Null without the flag. */
-    Path key() {
+    public Path key() {
         return key;
     }
 
     /** Whether the flags name another key than the host's, or a certificate that the host does not have. */
-    boolean differsFrom(HostDirectory directory) {
+    public boolean differsFrom(HostDirectory directory) {
         return key != null
                 && (!FileAccess.read(key, Pem::privateKey).equals(Pem.privateKey(directory.caKey()))
                         || (certificate != null
@@ -39,12 +39,12 @@ final class OwnCaOptions {
     }
 
     /** Without the file's unrelated CAs. Null without the flags. */
-    ClusterCa.Authority readChain() {
+    public ClusterCa.Authority readChain() {
         return isGiven() ? ClusterCa.Authority.readChain(certificate, key) : null;
     }
 
     /** Null without the flags. */
-    ClusterCa.Authority read() {
+    public ClusterCa.Authority read() {
         return isGiven() ? ClusterCa.Authority.read(certificate, key) : null;
     }
 

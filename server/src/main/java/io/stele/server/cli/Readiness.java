@@ -7,14 +7,14 @@ import java.util.concurrent.locks.LockSupport;
  * Tells systemd when the start is over: once the member serves, or has had no leader for a while. So a rolling restart
  * waits for a member that catches up, and a host boots to the end without a quorum.
  */
-final class Readiness {
+public final class Readiness {
     private static final long LEADERLESS_NS_MAX = TimeUnit.SECONDS.toNanos(20);
 
     private final String socket = System.getenv(SystemdNotifier.VARIABLE);
     private volatile long ledNs = System.nanoTime();
     private boolean isWaiting = true;
 
-    Readiness() {
+    public Readiness() {
         if (socket != null) {
             Thread thread = new Thread(this::watch, "stele-readiness");
             thread.setDaemon(true);
@@ -23,25 +23,25 @@ final class Readiness {
     }
 
     /** Whether systemd runs the member. */
-    boolean isSupervised() {
+    public boolean isSupervised() {
         return socket != null;
     }
 
-    void onLeader() {
+    public void onLeader() {
         ledNs = System.nanoTime();
     }
 
-    void onServing() {
+    public void onServing() {
         SystemdNotifier.send(socket, "READY=1");
         SystemdNotifier.send(socket, "STATUS=");
     }
 
-    void onStopping() {
+    public void onStopping() {
         SystemdNotifier.send(socket, "STOPPING=1");
     }
 
     /** The member no longer waits for a quorum. */
-    synchronized void onLaunched() {
+    public synchronized void onLaunched() {
         isWaiting = false;
     }
 

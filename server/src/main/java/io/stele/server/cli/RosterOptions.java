@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The flags that all {@code stele cluster} commands share. */
-final class RosterOptions {
+public final class RosterOptions {
     @Option(
             names = "--roster",
             required = true,
@@ -38,7 +38,7 @@ final class RosterOptions {
             description = "How many of those, from the first, should be read replicas (default: all).")
     private Integer readReplicas;
 
-    Roster roster() {
+    public Roster roster() {
         List<InitialMember> members = InitialMember.parseList("--roster", pods);
         List<InitialMember> further = InitialMember.parseList("--replica-roster", replicaPods);
         return new Roster(
@@ -47,11 +47,11 @@ final class RosterOptions {
                 new ReplicaPods(members.size(), readReplicas == null ? further.size() : readReplicas));
     }
 
-    static long timeoutNs(String text) {
+    public static long timeoutNs(String text) {
         return durationNs("--timeout", text);
     }
 
-    static long durationNs(String flag, String text) {
+    public static long durationNs(String flag, String text) {
         long timeoutNs = GoDuration.parseNs(text);
         if (timeoutNs < 0) {
             throw new ConfigException(flag + " must be a duration such as 30s, got '" + text + "'");

@@ -14,4 +14,4 @@ import picocli.CommandLine.Command;
             SnapshotSalvageCommand.class
         },
         synopsisSubcommandLabel = "COMMAND")
-final class SnapshotCommand {}
+public final class SnapshotCommand {}

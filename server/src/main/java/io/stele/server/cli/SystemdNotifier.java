@@ -12,15 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reports the state of a {@code Type=notify} service. Uses Netty, as the JDK has no Unix datagram sockets. */
-final class SystemdNotifier {
-    static final String VARIABLE = "NOTIFY_SOCKET";
+public final class SystemdNotifier {
+    public static final String VARIABLE = "NOTIFY_SOCKET";
 
     private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
 
     private SystemdNotifier() {}
 
     /** {@code address}: the value of {@link #VARIABLE}, where {@code @} starts an abstract name; null if unset. */
-    static void send(String address, String state) {
+    public static void send(String address, String state) {
         if (address == null || address.isEmpty()) {
             return;
         }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One host's part of a {@link CaReplacement}. Every step can be repeated. The names are sent between members. */
-enum CaStep {
+public enum CaStep {
     /** Change nothing, and report whether the member would work under the next CA alone. */
     TRY,
     /** Trust the next CA too. */
@@ -51,7 +51,7 @@ enum CaStep {
                 .with(KEY, next.key());
     }
 
-    static Fields take(Host host, Fields request, Consumer<String> changes) throws IOException {
+    public static Fields take(Host host, Fields request, Consumer<String> changes) throws IOException {
         CaStep step = Stream.of(values())
                 .filter(each -> each.name().equals(request.text("step")))
                 .findAny()

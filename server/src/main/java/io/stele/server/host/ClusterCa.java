@@ -49,7 +49,7 @@ public final class ClusterCa {
     public static final String ROOT = "root";
 
     /** Of a certificate that only shows whether it is accepted. It allows for clocks that differ. */
-    static final Duration TRIAL_VALIDITY = Duration.ofHours(1);
+    public static final Duration TRIAL_VALIDITY = Duration.ofHours(1);
 
     private static final int KEY_CERT_SIGN = 5;
     private static final Duration VALIDITY = Duration.ofDays(30 * 365);
@@ -128,7 +128,7 @@ public final class ClusterCa {
     }
 
     /** Makes it the host's only CA. Returns whether a file has changed. */
-    static boolean write(HostDirectory directory, Authority authority) throws IOException {
+    public static boolean write(HostDirectory directory, Authority authority) throws IOException {
         boolean isNewKey = directory.owner().update(directory.caKey(), authority.key(), Owner.PRIVATE);
         Owner.delete(directory.keyless());
         return directory.owner().update(directory.caCertificate(), authority.certificates(), Owner.PUBLIC) || isNewKey;
@@ -138,7 +138,7 @@ public final class ClusterCa {
      * Locks out the member and other commands, because a key and its certificate are two files that must match. A
      * nested call is for the same directory, or for a private copy.
      */
-    static void exclusively(HostDirectory directory, Owner.Action change) throws IOException {
+    public static void exclusively(HostDirectory directory, Owner.Action change) throws IOException {
         if (Thread.holdsLock(ClusterCa.class)) {
             change.run();
             return;
@@ -164,7 +164,7 @@ public final class ClusterCa {
     }
 
     /** The CA that is being replaced. */
-    static ClusterCa loadPrevious(HostDirectory directory) {
+    public static ClusterCa loadPrevious(HostDirectory directory) {
         return load(directory, directory.caCertificate(), directory.previousCaKey());
     }
 
@@ -185,7 +185,7 @@ public final class ClusterCa {
     }
 
     /** Why a member would refuse a member's certificate with these names from this CA; empty if it would not. */
-    String problemWith(List<String> names) {
+    public String problemWith(List<String> names) {
         Instant now = Instant.now();
         X509Certificate leaf = new CertificateSigner(certificate, key)
                 .sign(
@@ -207,7 +207,7 @@ public final class ClusterCa {
     }
 
     /** Throws unless the present CA and the next can certify a new member at this address. */
-    static void requirePermitted(HostDirectory directory, String address) {
+    public static void requirePermitted(HostDirectory directory, String address) {
         for (ClusterCa ca : List.of(load(directory), loadNewest(directory))) {
             String problem = ca.problemWith(List.of(address));
             if (!problem.isEmpty()) {
@@ -217,7 +217,7 @@ public final class ClusterCa {
     }
 
     /** A host finds its CA by the key, so two CAs cannot share one. */
-    void requireDistinctFrom(ClusterCa other) {
+    public void requireDistinctFrom(ClusterCa other) {
         if (pin().equals(other.pin())
                 && !certificate.getSubjectX500Principal().equals(other.certificate.getSubjectX500Principal())) {
             throw new TlsException("it has the present CA's key under another name; keep the name, or use a new key");
@@ -239,7 +239,7 @@ public final class ClusterCa {
     }
 
     /** With the CAs above it, because strict clients want a path to a root. */
-    Authority authority() {
+    public Authority authority() {
         return new Authority(pem(chain()), pem(key));
     }
 
@@ -269,7 +269,7 @@ public final class ClusterCa {
     }
 
     /** Of all CAs that the host trusts. */
-    static String[] pins(HostDirectory directory) {
+    public static String[] pins(HostDirectory directory) {
         return Pem.certificates(directory.caCertificate()).stream()
                 .map(ClusterCa::pin)
                 .toArray(String[]::new);
@@ -298,14 +298,14 @@ public final class ClusterCa {
     }
 
     /** The certificate of a member whose host is keyless, followed by the CA's, as PEM. */
-    String issueKeyless(long memberId, List<String> names, PublicKey publicKey, Duration validity) {
+    public String issueKeyless(long memberId, List<String> names, PublicKey publicKey, Duration validity) {
         Instant now = Instant.now();
         X509Certificate issued = new CertificateSigner(certificate, key)
                 .signKeyless(memberId, MEMBER_NAME, names, publicKey, now.minus(BACKDATING), now.plus(validity));
         return pem(issued) + pem(certificate);
     }
 
-    boolean hasSigned(X509Certificate leaf) {
+    public boolean hasSigned(X509Certificate leaf) {
         return Certificates.isSignedBy(leaf, certificate);
     }
 
@@ -349,7 +349,8 @@ public final class ClusterCa {
      *
      * @param dropsOtherNames whether the member's certificate loses the names that are not among these
      */
-    List<Path> renew(List<String> names, boolean dropsOtherNames, Instant now, Duration validity) throws IOException {
+    public List<Path> renew(List<String> names, boolean dropsOtherNames, Instant now, Duration validity)
+            throws IOException {
         List<Path> renewed = new ArrayList<>();
         Path file = directory.member().certFile();
         Set<String> present = namesIn(file);
@@ -369,7 +370,7 @@ public final class ClusterCa {
     }
 
     /** None if the certificate is missing or damaged. */
-    static Set<String> namesIn(Path file) {
+    public static Set<String> namesIn(Path file) {
         try {
             return Certificates.hosts(Pem.certificates(file).get(0)).stream()
                     .map(ClusterCa::canonical)
@@ -379,7 +380,7 @@ public final class ClusterCa {
         }
     }
 
-    static String canonical(String name) {
+    public static String canonical(String name) {
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(name);
         return address == null
                 ? name.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "")
@@ -424,7 +425,7 @@ public final class ClusterCa {
     }
 
     /** Null if a file is missing or damaged, or a crash came between writing the two. */
-    static X509Certificate usable(CertificateFiles files) {
+    public static X509Certificate usable(CertificateFiles files) {
         try {
             X509Certificate leaf =
                     FileAccess.read(files.certFile(), Pem::certificates).get(0);
@@ -442,11 +443,11 @@ public final class ClusterCa {
         }
     }
 
-    static String pem(List<X509Certificate> certificates) {
+    public static String pem(List<X509Certificate> certificates) {
         return certificates.stream().map(ClusterCa::pem).collect(Collectors.joining());
     }
 
-    static String pem(PrivateKey key) {
+    public static String pem(PrivateKey key) {
         return Pem.text("PRIVATE KEY", key.getEncoded());
     }
 

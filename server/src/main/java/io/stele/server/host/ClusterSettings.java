@@ -34,17 +34,17 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 public final class ClusterSettings {
-    static final String NAMES = "host-san";
-    static final String MODE = "auto-compaction-mode";
-    static final String RETENTION = "auto-compaction-retention";
-    static final String BACKUP = "backup-dir";
+    public static final String NAMES = "host-san";
+    public static final String MODE = "auto-compaction-mode";
+    public static final String RETENTION = "auto-compaction-retention";
+    public static final String BACKUP = "backup-dir";
 
     /** Stands for the bundle in each member's host directory. */
-    static final String HOST_CA = "the CA of --host-dir";
+    public static final String HOST_CA = "the CA of --host-dir";
 
     // Further fields for a joining host, about what cannot be copied.
-    static final String OWN_CERTIFICATE = "own-certificate";
-    static final String BACKUP_MOUNT = "backup-mount";
+    public static final String OWN_CERTIFICATE = "own-certificate";
+    public static final String BACKUP_MOUNT = "backup-mount";
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSettings.class);
     private static final String FLAGS = "settings";
@@ -62,18 +62,18 @@ public final class ClusterSettings {
     private ClusterSettings() {}
 
     /** Whether the member writes to this path. All members should have one, but each may have its own. */
-    static boolean isDestination(String flag) {
+    public static boolean isDestination(String flag) {
         return flag.equals(BACKUP) || flag.equals("audit-log-file");
     }
 
-    static boolean hasOwnCertificate(Host host) {
+    public static boolean hasOwnCertificate(Host host) {
         return !host.directory()
                 .member()
                 .certFile()
                 .equals(host.config().clientTls().certFile());
     }
 
-    static Map<String, String> of(Host host) {
+    public static Map<String, String> of(Host host) {
         return of(host, host.flag(NAMES));
     }
 
@@ -141,11 +141,11 @@ public final class ClusterSettings {
         }
     }
 
-    static Fields addTo(Fields reply, Host host) {
+    public static Fields addTo(Fields reply, Host host) {
         return addTo(reply, host, JoinRole.VOTER);
     }
 
-    static Fields addTo(Fields reply, Host host, JoinRole receiver) {
+    public static Fields addTo(Fields reply, Host host, JoinRole receiver) {
         Map<String, String> values = inEffect(host);
         values.replace(RETENTION, "", UNSET_RETENTION);
         List<String> flags = ServerFlags.ofCluster().keySet().stream()
@@ -158,12 +158,12 @@ public final class ClusterSettings {
     }
 
     /** A plain replica's host can neither read, change or delete the backup, nor sign a JWT. */
-    static boolean mayKnow(JoinRole receiver, String flag, String value) {
+    public static boolean mayKnow(JoinRole receiver, String flag, String value) {
         return receiver.getsKeys()
                 || !(flag.startsWith("backup-") || (flag.equals("auth-token") && value.contains(",priv-key=")));
     }
 
-    static Fields addForJoin(Fields reply, Host host, JoinRole receiver) throws IOException {
+    public static Fields addForJoin(Fields reply, Host host, JoinRole receiver) throws IOException {
         Path backup = host.config().backup().directory();
         Path mount = backup == null
                 ? null
@@ -174,23 +174,23 @@ public final class ClusterSettings {
         return addTo(reply, host, receiver).with(OWN_CERTIFICATE, hasOwnCertificate(host));
     }
 
-    static List<SettingFile> files(Host host, JoinRole receiver) {
+    public static List<SettingFile> files(Host host, JoinRole receiver) {
         return of(host).entrySet().stream()
                 .filter(setting -> mayKnow(receiver, setting.getKey(), setting.getValue()))
                 .flatMap(setting -> SettingFile.in(setting.getKey(), setting.getValue()).stream())
                 .toList();
     }
 
-    static List<String> reportedIn(Fields report) {
+    public static List<String> reportedIn(Fields report) {
         return Host.items(report.text(FLAGS));
     }
 
-    static String valueIn(Fields report, String flag) {
+    public static String valueIn(Fields report, String flag) {
         String value = report.text(PREFIX + flag);
         return flag.equals(RETENTION) && value.equals(UNSET_RETENTION) ? "" : value;
     }
 
-    static String digestIn(Fields report, SettingFile file) {
+    public static String digestIn(Fields report, SettingFile file) {
         return report.text(DIGEST_PREFIX + file.name());
     }
 
@@ -206,7 +206,7 @@ public final class ClusterSettings {
         return lines;
     }
 
-    static List<String> differences(Fields own, Fields theirs, String member) {
+    public static List<String> differences(Fields own, Fields theirs, String member) {
         return reportedIn(theirs).stream()
                 .filter(ServerFlags.ofCluster()::containsKey)
                 .filter(flag -> !meaning(own, flag).equals(meaning(theirs, flag)))

@@ -72,7 +72,7 @@ public final class Convergence {
         }
     }
 
-    void certificates(boolean isStarting) throws IOException {
+    public void certificates(boolean isStarting) throws IOException {
         HostDirectory directory = host.directory();
         ClusterCa.exclusively(directory, () -> {
             keepOwnNames(host, List.of(directory.member().certFile()));

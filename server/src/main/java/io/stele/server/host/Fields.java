@@ -6,10 +6,10 @@ import java.io.StringWriter;
 import java.util.Properties;
 
 /** Named values as text: a message of the join port, or the record of a token. Unknown names are ignored. */
-final class Fields {
+public final class Fields {
     private final Properties values = new Properties();
 
-    static Fields parse(String text) throws IOException {
+    public static Fields parse(String text) throws IOException {
         Fields fields = new Fields();
         try {
             fields.values.load(new StringReader(text));
@@ -19,18 +19,18 @@ final class Fields {
         return fields;
     }
 
-    Fields with(String name, Object value) {
+    public Fields with(String name, Object value) {
         values.setProperty(name, value.toString());
         return this;
     }
 
     /** Empty if it is absent. */
-    String text(String name) {
+    public String text(String name) {
         return values.getProperty(name, "");
     }
 
     /** 0 if it is absent. */
-    long number(String name) throws IOException {
+    public long number(String name) throws IOException {
         try {
             return Long.parseLong(values.getProperty(name, "0"));
         } catch (NumberFormatException e) {
@@ -38,7 +38,7 @@ final class Fields {
         }
     }
 
-    boolean flag(String name) {
+    public boolean flag(String name) {
         return Boolean.parseBoolean(text(name));
     }
 

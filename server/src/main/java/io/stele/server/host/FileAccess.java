@@ -65,7 +65,7 @@ public final class FileAccess implements AutoCloseable {
     }
 
     /** For a directory that the settings name. It also follows a link that root owns in another user's directory. */
-    static FileAccess toConfigured(Path directory) throws IOException {
+    public static FileAccess toConfigured(Path directory) throws IOException {
         return open(directory, true);
     }
 
@@ -167,7 +167,7 @@ public final class FileAccess implements AutoCloseable {
         return named;
     }
 
-    boolean endsAtLink() {
+    public boolean endsAtLink() {
         return endsAtLink;
     }
 

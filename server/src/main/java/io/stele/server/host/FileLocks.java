@@ -10,11 +10,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 
 /** Locks between the processes of one host. Each ends with its process. */
-final class FileLocks {
+public final class FileLocks {
     private FileLocks() {}
 
     /** Opens a lock file that both root and the directory's owner can use. */
-    static FileChannel open(Path file) throws IOException {
+    public static FileChannel open(Path file) throws IOException {
         return FileAccess.use(
                 file.toAbsolutePath().getParent(),
                 directory -> FileChannel.open(
@@ -24,7 +24,7 @@ final class FileLocks {
     }
 
     /** The holder itself must not ask, because closing any channel of the file ends its lock. */
-    static boolean isHeld(Path file) throws IOException {
+    public static boolean isHeld(Path file) throws IOException {
         if (!Files.exists(file)) {
             return false;
         }

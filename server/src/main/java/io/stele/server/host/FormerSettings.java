@@ -44,14 +44,14 @@ public record FormerSettings(Path configFile) {
     }
 
     /** Those with which the host's member has started; null if they are not known. */
-    ConfigText started(HostDirectory directory) throws IOException {
+    public ConfigText started(HostDirectory directory) throws IOException {
         ConfigText started = Files.exists(hidden("started"))
                 ? new ConfigText(configFile, FileAccess.use(hidden("started"), Files::readString))
                 : null;
         return started != null && MemberStatus.isCurrent(directory, started) ? started : null;
     }
 
-    void beginSwitch(HostDirectory directory, ConfigText before, ConfigText after) throws IOException {
+    public void beginSwitch(HostDirectory directory, ConfigText before, ConfigText after) throws IOException {
         Fields undo = new Fields()
                 .with("host-dir", directory.path())
                 .with("before", before.text())
@@ -59,12 +59,12 @@ public record FormerSettings(Path configFile) {
         Owner.CALLER.write(hidden("undo"), undo.encode(), Owner.PRIVATE);
     }
 
-    void endSwitch() throws IOException {
+    public void endSwitch() throws IOException {
         Owner.delete(hidden("undo"));
     }
 
     /** Does nothing unless the file has the text {@code after}. */
-    void putBack(ConfigText before, ConfigText after, Consumer<String> warnings) throws IOException {
+    public void putBack(ConfigText before, ConfigText after, Consumer<String> warnings) throws IOException {
         if (!before.text().equals(after.text())
                 && Files.exists(configFile)
                 && HostSettings.read(configFile).text().equals(after.text())) {

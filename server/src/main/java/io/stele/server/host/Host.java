@@ -31,11 +31,11 @@ public record Host(
     private static final int JOIN_PORT_OFFSET = 2;
 
     /** The join port that belongs to a peer port. */
-    static ListenUrl joinUrl(ListenUrl peerUrl) {
+    public static ListenUrl joinUrl(ListenUrl peerUrl) {
         return peerUrl.withPort(peerUrl.port() + JOIN_PORT_OFFSET);
     }
 
-    static ListenUrl peerUrlOf(ListenUrl joinUrl) {
+    public static ListenUrl peerUrlOf(ListenUrl joinUrl) {
         return joinUrl.withPort(joinUrl.port() - JOIN_PORT_OFFSET);
     }
 
@@ -109,7 +109,7 @@ public record Host(
                 .toList();
     }
 
-    ListenUrl listenPeerUrl() {
+    public ListenUrl listenPeerUrl() {
         return config.cluster().listenPeerUrls().get(0);
     }
 
@@ -150,7 +150,7 @@ public record Host(
     }
 
     /** The names that the settings ask for in the member's certificate. */
-    List<String> certificateNames() {
+    public List<String> certificateNames() {
         Stream<String> advertised = Stream.concat(
                         config.advertiseClientUrls().stream(), config.cluster().advertisePeerUrls().stream())
                 .filter(url -> !url.isUnix())
@@ -160,7 +160,7 @@ public record Host(
                 .toList();
     }
 
-    List<ListenUrl> listenUrls() {
+    public List<ListenUrl> listenUrls() {
         return Stream.of(
                         config.listenClientUrls(),
                         config.frontEnds().listenHttpUrls(),
@@ -171,7 +171,7 @@ public record Host(
     }
 
     /** The directories of the backup, the logs and the Unix sockets. */
-    List<Path> outputDirectories() {
+    public List<Path> outputDirectories() {
         Stream<String> logs = items(flag("log-outputs")).stream()
                 .filter(target -> !target.matches("default|std(err|out)|systemd/journal"))
                 .map(target -> target.replaceFirst("^file://(localhost)?", ""));

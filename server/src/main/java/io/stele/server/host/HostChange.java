@@ -28,7 +28,7 @@ public record HostChange(Step trial, Step change, Step verification, Step wayBac
     }
 
     /** For a part of a larger change, which may run in a member. */
-    void runAsPart() throws IOException {
+    public void runAsPart() throws IOException {
         run(() -> {});
     }
 

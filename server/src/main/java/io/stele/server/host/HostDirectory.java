@@ -68,11 +68,11 @@ public record HostDirectory(Path path) {
         return path.resolve("ca.key");
     }
 
-    Path nextCaKey() {
+    public Path nextCaKey() {
         return path.resolve("ca-next.key");
     }
 
-    Path previousCaKey() {
+    public Path previousCaKey() {
         return path.resolve("ca-previous.key");
     }
 
@@ -80,20 +80,20 @@ public record HostDirectory(Path path) {
         return path.resolve("keyless");
     }
 
-    Path nextMemberKey() {
+    public Path nextMemberKey() {
         return path.resolve("member-next.key");
     }
 
-    Path role() {
+    public Path role() {
         return path.resolve("role");
     }
 
-    KeptFiles keepCredentials() throws IOException {
+    public KeptFiles keepCredentials() throws IOException {
         return new KeptFiles(path, CREDENTIALS);
     }
 
     /** Also what an adoption writes. */
-    KeptFiles keepSetUp() throws IOException {
+    public KeptFiles keepSetUp() throws IOException {
         return new KeptFiles(
                 path,
                 Stream.concat(CREDENTIALS.stream(), Stream.of("names", "context", "setup", "members"))
@@ -101,7 +101,7 @@ public record HostDirectory(Path path) {
     }
 
     /** The place of one of the host's certificates or keys in a copy of this directory. Other files, and null, stay. */
-    Path inCopy(Path file, Path copy) {
+    public Path inCopy(Path file, Path copy) {
         return file != null
                         && path.equals(file.getParent())
                         && CREDENTIALS.contains(file.getFileName().toString())
@@ -114,7 +114,7 @@ public record HostDirectory(Path path) {
         return Files.exists(caCertificate()) && !Files.exists(keyless());
     }
 
-    Path names() {
+    public Path names() {
         return path.resolve("names");
     }
 
@@ -122,11 +122,11 @@ public record HostDirectory(Path path) {
         return path.resolve("served-with");
     }
 
-    Path startedWith() {
+    public Path startedWith() {
         return path.resolve("started-with");
     }
 
-    Path status() {
+    public Path status() {
         return path.resolve("status");
     }
 
@@ -134,7 +134,7 @@ public record HostDirectory(Path path) {
         return new CertificateFiles(path.resolve("member.crt"), path.resolve("member.key"));
     }
 
-    CertificateFiles admin() {
+    public CertificateFiles admin() {
         return new CertificateFiles(path.resolve("admin.crt"), path.resolve("admin.key"));
     }
 
@@ -221,7 +221,7 @@ public record HostDirectory(Path path) {
      * Moves an existing CA that has another key to a subdirectory, because this host may have its last copy.
      * Returns that subdirectory, or null.
      */
-    Path keepCaUnless(String key) throws IOException {
+    public Path keepCaUnless(String key) throws IOException {
         if (!Files.exists(caKey())
                 || Files.readString(caKey(), StandardCharsets.ISO_8859_1).equals(key)) {
             return null;
@@ -263,12 +263,12 @@ public record HostDirectory(Path path) {
     }
 
     /** Empty if there is none yet. */
-    String hostId() throws IOException {
+    public String hostId() throws IOException {
         return read("host-id");
     }
 
     /** A new token gets a new ID, so that hosts which were cloned from one image differ. */
-    String hostIdFor(JoinToken token) throws IOException {
+    public String hostIdFor(JoinToken token) throws IOException {
         if (!hostId().startsWith(token.id())) {
             owner().write(path.resolve("host-id"), token.id() + " " + UUID.randomUUID() + "\n", Owner.PRIVATE);
         }
@@ -290,7 +290,7 @@ public record HostDirectory(Path path) {
                 : InitialMember.parseList(path.resolve("unlisted").toString(), text);
     }
 
-    void saveUnlisted(List<InitialMember> members) throws IOException {
+    public void saveUnlisted(List<InitialMember> members) throws IOException {
         if (members.isEmpty()) {
             Owner.delete(path.resolve("unlisted"));
         } else {
@@ -298,11 +298,11 @@ public record HostDirectory(Path path) {
         }
     }
 
-    void saveLineage(String text) throws IOException {
+    public void saveLineage(String text) throws IOException {
         owner().update(lineage(), text + "\n", Owner.PUBLIC);
     }
 
-    String read(String name) throws IOException {
+    public String read(String name) throws IOException {
         Path file = path.resolve(name);
         return Files.exists(file) ? Files.readString(file).strip() : "";
     }

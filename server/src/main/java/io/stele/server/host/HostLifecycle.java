@@ -120,7 +120,7 @@ public final class HostLifecycle implements HostStop.Site {
     }
 
     /** Those of these members, after the first, that serve with a quorum. None if the host's TLS files are unusable. */
-    static List<InitialMember> serving(Host host, List<InitialMember> members) {
+    public static List<InitialMember> serving(Host host, List<InitialMember> members) {
         try {
             Survey survey = members.size() > 1 ? surveyor(host, members).survey() : null;
             return IntStream.range(1, members.size())
@@ -251,7 +251,7 @@ public final class HostLifecycle implements HostStop.Site {
                 : survey();
     }
 
-    Survey survey() {
+    public Survey survey() {
         return surveyor(host, members).survey();
     }
 

@@ -45,7 +45,7 @@ public final class HostSettings {
     }
 
     /** What a set-up chooses by itself. */
-    static HostSettings usual(HostDirectory directory) {
+    public static HostSettings usual(HostDirectory directory) {
         HostSettings settings = new HostSettings(new ConfigText(directory.path(), HEADER));
         settings.completeAt(ANY, PORT_DEFAULT, directory);
         return settings;
@@ -56,7 +56,7 @@ public final class HostSettings {
         return new ConfigText(path, FileAccess.read(path, ConfigText::read).text());
     }
 
-    static boolean isWildcard(String host) {
+    public static boolean isWildcard(String host) {
         return host.equals(ANY) || host.equals("::");
     }
 
@@ -135,7 +135,7 @@ public final class HostSettings {
     }
 
     /** The host directory has the members, and such a member never begins a cluster by a setting. */
-    void useDirectory(HostDirectory directory) {
+    public void useDirectory(HostDirectory directory) {
         putIfAbsent("host-dir", directory.path());
         put("initial-cluster-state", "existing");
         file.values().keySet().stream()
@@ -143,7 +143,7 @@ public final class HostSettings {
                 .forEach(flag -> put(flag, ""));
     }
 
-    void useCertificates(HostDirectory directory) {
+    public void useCertificates(HostDirectory directory) {
         putIfAbsent("max-learners", 4);
         for (String prefix : List.of("", "peer-")) {
             put(prefix + "cert-file", directory.member().certFile());

@@ -27,21 +27,21 @@ import javax.net.ssl.X509TrustManager;
  * A TLS 1.3 connection to or from a join port. Each message is {@link Fields} of less than 64 KiB, after its length. A
  * reply with the field {@code refused} ends the connection. It also has {@code about-token}.
  */
-final class JoinConnection implements Closeable {
+public final class JoinConnection implements Closeable {
     static final int CONNECT_TIMEOUT_MS = 5_000;
-    static final int HANDSHAKE_TIMEOUT_MS = 20_000;
+    public static final int HANDSHAKE_TIMEOUT_MS = 20_000;
     static final int REPLY_TIMEOUT_MS = 120_000;
 
     private final SSLSocket socket;
 
-    JoinConnection(SSLSocket socket) {
+    public JoinConnection(SSLSocket socket) {
         this.socket = socket;
         socket.setEnabledProtocols(new String[] {"TLSv1.3"});
         socket.setWantClientAuth(true);
     }
 
     /** Presents this member's certificate, and accepts only another member's. */
-    static TlsContext memberTls(HostDirectory directory) {
+    public static TlsContext memberTls(HostDirectory directory) {
         return TlsContext.forClient(TlsSettings.builder()
                 .certificate(directory.member().certFile(), directory.member().keyFile())
                 .trustedCaFile(directory.caCertificate())
@@ -50,13 +50,13 @@ final class JoinConnection implements Closeable {
     }
 
     /** With mutual TLS. */
-    static JoinConnection openAsMember(ListenUrl url, HostDirectory directory) throws IOException {
+    public static JoinConnection openAsMember(ListenUrl url, HostDirectory directory) throws IOException {
         return new JoinConnection((SSLSocket) new PeerDialer(memberTls(directory))
                 .connect(new PeerAddress(url.host(), url.port(), true), HANDSHAKE_TIMEOUT_MS));
     }
 
     /** Whether the other end has presented a certificate that {@link #memberTls} accepts. */
-    boolean isWithMember() {
+    public boolean isWithMember() {
         try {
             return socket.getSession().getPeerCertificates().length > 0;
         } catch (SSLPeerUnverifiedException e) {
@@ -65,12 +65,12 @@ final class JoinConnection implements Closeable {
     }
 
     /** Whether the other end is a member whose host lacks the CA's key. It must be sent no secret. */
-    boolean isWithKeyless() throws IOException {
+    public boolean isWithKeyless() throws IOException {
         return Certificates.keylessMemberId(peerCertificate()) != 0;
     }
 
     /** Returns only once the other end has proved that it is a member of a pinned CA. */
-    static JoinConnection open(ListenUrl url, String... pins) throws IOException {
+    public static JoinConnection open(ListenUrl url, String... pins) throws IOException {
         PinnedMember trust = new PinnedMember(List.of(pins));
         Socket plain = new Socket();
         try {
@@ -101,7 +101,7 @@ final class JoinConnection implements Closeable {
     }
 
     /** The names in the other end's certificate. */
-    List<String> namesOfMember() throws IOException {
+    public List<String> namesOfMember() throws IOException {
         return Certificates.hosts(peerCertificate());
     }
 
@@ -109,11 +109,11 @@ final class JoinConnection implements Closeable {
         return (X509Certificate) socket.getSession().getPeerCertificates()[0];
     }
 
-    InetAddress localAddress() {
+    public InetAddress localAddress() {
         return socket.getLocalAddress();
     }
 
-    Fields call(Fields request) throws IOException {
+    public Fields call(Fields request) throws IOException {
         send(request);
         Fields reply = receive();
         if (reply == null) {
@@ -125,12 +125,12 @@ final class JoinConnection implements Closeable {
         return reply;
     }
 
-    void send(Fields message) throws IOException {
+    public void send(Fields message) throws IOException {
         new DataOutputStream(socket.getOutputStream()).writeUTF(message.encode());
     }
 
     /** Null once the other end has closed the connection. */
-    Fields receive() throws IOException {
+    public Fields receive() throws IOException {
         try {
             return Fields.parse(new DataInputStream(socket.getInputStream()).readUTF());
         } catch (EOFException e) {

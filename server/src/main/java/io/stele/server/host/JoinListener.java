@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The join port. It is apart from the others, because they refuse a host that has no certificate yet. */
-final class JoinListener implements Closeable {
+public final class JoinListener implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(JoinListener.class);
     private static final int CONNECTIONS_MAX = 32;
     private static final int CONNECTIONS_PER_ADDRESS_MAX = 8;
@@ -29,7 +29,7 @@ final class JoinListener implements Closeable {
     private final JoinRequests requests;
     private volatile long nextRefusalLogNs = System.nanoTime();
 
-    JoinListener(Host host) throws IOException {
+    public JoinListener(Host host) throws IOException {
         ListenUrl url = Host.joinUrl(host.listenPeerUrl());
         tls = JoinConnection.memberTls(host.directory());
         requests = new JoinRequests(host);

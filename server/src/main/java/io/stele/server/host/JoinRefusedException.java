@@ -3,22 +3,22 @@ package io.stele.server.host;
 import java.io.IOException;
 
 /** A member has refused a request on its join port. The message names the remedy. */
-final class JoinRefusedException extends IOException {
+public final class JoinRefusedException extends IOException {
     private static final long serialVersionUID = 1;
 
     private final boolean isAboutToken;
 
-    JoinRefusedException(String message) {
+    public JoinRefusedException(String message) {
         this(message, false);
     }
 
-    JoinRefusedException(String message, boolean isAboutToken) {
+    public JoinRefusedException(String message, boolean isAboutToken) {
         super(message);
         this.isAboutToken = isAboutToken;
     }
 
     /** Whether the join token is unknown, used, expired or for another cluster. */
-    boolean isAboutToken() {
+    public boolean isAboutToken() {
         return isAboutToken;
     }
 }

@@ -9,15 +9,15 @@ public enum JoinRole {
     REPLICA;
 
     /** Empty is what releases up to 0.9.0 record. */
-    static JoinRole parse(String name) {
+    public static JoinRole parse(String name) {
         return name.isEmpty() ? VOTER : valueOf(name);
     }
 
-    boolean isReplica() {
+    public boolean isReplica() {
         return this != VOTER;
     }
 
-    boolean getsKeys() {
+    public boolean getsKeys() {
         return this != REPLICA;
     }
 }

@@ -9,12 +9,12 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** Lets its holder have one peer URL checked, for a short time, by any member whose host has the CA's key. */
-final class JoinTicket {
+public final class JoinTicket {
     private static final Duration VALIDITY = Duration.ofMinutes(15);
 
     private JoinTicket() {}
 
-    static Fields issue(Host host, ListenUrl peerUrl) {
+    public static Fields issue(Host host, ListenUrl peerUrl) {
         long expiryMs = Instant.now().plus(VALIDITY).toEpochMilli();
         return new Fields()
                 .with("peer-url", peerUrl)
@@ -22,7 +22,7 @@ final class JoinTicket {
                 .with("ticket", code(host, peerUrl, expiryMs));
     }
 
-    static void check(Host host, Fields request, ListenUrl peerUrl) throws IOException {
+    public static void check(Host host, Fields request, ListenUrl peerUrl) throws IOException {
         long expiryMs = request.number("ticket-expiry");
         if (!MessageDigest.isEqual(
                 code(host, peerUrl, expiryMs).getBytes(UTF_8),

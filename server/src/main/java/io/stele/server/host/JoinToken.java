@@ -79,7 +79,7 @@ public record JoinToken(ListenUrl issuer, String pin, String secret) {
         return sha256(secret.getBytes(UTF_8));
     }
 
-    static String sha256(byte[] bytes) {
+    public static String sha256(byte[] bytes) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
         } catch (NoSuchAlgorithmException e) {

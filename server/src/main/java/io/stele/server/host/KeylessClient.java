@@ -30,28 +30,28 @@ import org.slf4j.LoggerFactory;
  * The requests of a host that has joined as a plain replica. It has neither the CA's key nor root's certificate, so it
  * asks a member that has them; see {@link KeylessRequests}.
  */
-final class KeylessClient {
-    static final String SIGNATURE_ALGORITHM = "SHA256withECDSA";
+public final class KeylessClient {
+    public static final String SIGNATURE_ALGORITHM = "SHA256withECDSA";
 
     private static final Logger LOG = LoggerFactory.getLogger(KeylessClient.class);
 
     private final Host host;
     private final HostDirectory directory;
 
-    KeylessClient(Host host) {
+    public KeylessClient(Host host) {
         this.host = host;
         directory = host.directory();
     }
 
     /** Adds a key that the issuer may certify. */
-    static Fields offer(Fields request, KeyPair keys) {
+    public static Fields offer(Fields request, KeyPair keys) {
         return request.with(
                 "public-key",
                 Base64.getEncoder().encodeToString(keys.getPublic().getEncoded()));
     }
 
     /** Erases the keys of the CA and root. The key of another CA is kept, as it may be the last copy. */
-    static void install(
+    public static void install(
             HostDirectory directory, String trusted, String certificate, KeyPair keys, Consumer<String> changes)
             throws IOException {
         Owner owner = directory.owner();
@@ -90,7 +90,7 @@ final class KeylessClient {
      *
      * @return whether the certificate was renewed
      */
-    boolean renewIfDue(List<String> names, boolean dropsOtherNames) throws IOException {
+    public boolean renewIfDue(List<String> names, boolean dropsOtherNames) throws IOException {
         X509Certificate present = certificate();
         Set<String> presentNames = ClusterCa.namesIn(directory.member().certFile());
         Set<String> wanted = new LinkedHashSet<>(dropsOtherNames ? Set.of() : presentNames);
@@ -112,7 +112,7 @@ final class KeylessClient {
     }
 
     /** The caller holds the lock of {@link ClusterCa#exclusively}. */
-    void renew(Set<String> names) throws IOException {
+    public void renew(Set<String> names) throws IOException {
         certificate();
         KeyPair keys = CertificateSigner.newKeys();
         Fields reply = call(offer(action("renew"), keys).with("names", String.join(",", names)));
@@ -120,7 +120,7 @@ final class KeylessClient {
     }
 
     /** Like {@link LocalAdmin#publish}. */
-    boolean publish() throws IOException {
+    public boolean publish() throws IOException {
         if (isPublished()) {
             return false;
         }
@@ -129,7 +129,7 @@ final class KeylessClient {
     }
 
     /** Like {@link LocalAdmin#obstacle}. */
-    String obstacle() {
+    public String obstacle() {
         try {
             return isPublished() ? null : "the member list has another address for it";
         } catch (IOException e) {
@@ -147,7 +147,7 @@ final class KeylessClient {
         call(action("leave"));
     }
 
-    Fields settings(JoinConnection member) throws IOException {
+    public Fields settings(JoinConnection member) throws IOException {
         return member.call(signed(action("settings")));
     }
 

@@ -50,7 +50,7 @@ public final class LocalAdmin implements Members {
      * Puts the member's peer URLs into the member list, and returns whether that had others. A quorum must confirm the
      * list first: otherwise a copy of the member could take over its entry.
      */
-    boolean publish() throws IOException {
+    public boolean publish() throws IOException {
         return call(member -> {
             if (isPublished(member, member.members(true))) {
                 return false;
@@ -60,7 +60,7 @@ public final class LocalAdmin implements Members {
         });
     }
 
-    void update(long memberId, String peerUrls) throws IOException {
+    public void update(long memberId, String peerUrls) throws IOException {
         change(member -> member.update(memberId, peerUrls), null);
     }
 
@@ -70,7 +70,7 @@ public final class LocalAdmin implements Members {
                         each.memberId() != member.memberId() || each.peerUrls().containsAll(host.peerUrls()));
     }
 
-    void remove(long memberId) throws IOException {
+    public void remove(long memberId) throws IOException {
         change(member -> member.remove(memberId), ApiError.MEMBER_NOT_FOUND);
     }
 
@@ -123,7 +123,7 @@ public final class LocalAdmin implements Members {
     }
 
     /** Why the member does not serve as a voter or a replica; null if it does. */
-    String obstacle() {
+    public String obstacle() {
         try (AdminConnection member = open()) {
             AdminConnection.MemberList list = member.members(true);
             boolean isReplica =

@@ -28,11 +28,12 @@ public final class MemberLists {
     private MemberLists() {}
 
     /** Asks a peer port, which needs no user. */
-    static AdminConnection.MemberList ask(Host host, ListenUrl peerUrl, boolean linearizable) throws IOException {
+    public static AdminConnection.MemberList ask(Host host, ListenUrl peerUrl, boolean linearizable)
+            throws IOException {
         return ask(host, host.config().peerTls(), peerUrl, linearizable);
     }
 
-    static AdminConnection.MemberList ask(Host host, TlsSettings tls, ListenUrl peerUrl, boolean linearizable)
+    public static AdminConnection.MemberList ask(Host host, TlsSettings tls, ListenUrl peerUrl, boolean linearizable)
             throws IOException {
         PeerDialer dialer =
                 PeerNetwork.newDialer(host.config().cluster(), peerUrl.isTls() ? PeerNetwork.clientTls(tls) : null);
@@ -84,7 +85,7 @@ public final class MemberLists {
     }
 
     /** {@code self} first. A member that has not started, or whose name does not fit the form, is named by its ID. */
-    static List<InitialMember> of(InitialMember self, List<MemberRecord> members) {
+    public static List<InitialMember> of(InitialMember self, List<MemberRecord> members) {
         Map<String, InitialMember> named = new LinkedHashMap<>(Map.of(self.name(), self));
         for (MemberRecord member : members) {
             List<ListenUrl> urls = List.of(url(member));
@@ -97,12 +98,12 @@ public final class MemberLists {
         return List.copyOf(named.values());
     }
 
-    static ListenUrl url(MemberRecord member) {
+    public static ListenUrl url(MemberRecord member) {
         return ListenUrl.parse("peer URL", member.peerUrls().get(0));
     }
 
     /** The host's member: by its ID once it has served, and by its address until then. Null if it is not listed. */
-    static MemberRecord self(Host host, List<MemberRecord> members) throws IOException {
+    public static MemberRecord self(Host host, List<MemberRecord> members) throws IOException {
         long id = host.records().memberId();
         return id == 0
                 ? at(members, host.members().get(0).peerUrls().get(0))
@@ -113,14 +114,14 @@ public final class MemberLists {
     }
 
     /** Null if no member has this peer URL. */
-    static MemberRecord at(List<MemberRecord> members, ListenUrl url) {
+    public static MemberRecord at(List<MemberRecord> members, ListenUrl url) {
         return members.stream()
                 .filter(member -> member.peerUrls().contains(url.toString()))
                 .findFirst()
                 .orElse(null);
     }
 
-    static String format(List<InitialMember> members) {
+    public static String format(List<InitialMember> members) {
         return members.stream()
                 .map(member -> member.name() + "=" + member.peerUrls().get(0))
                 .collect(Collectors.joining(","));

@@ -16,8 +16,8 @@ import java.util.Objects;
  * @param hasBackup whether the backup can be restored; true if none is configured
  * @param backupProblem empty while the destination works
  */
-record MemberStatus(boolean isReady, boolean hasBackup, String backupProblem) {
-    static MemberStatus of(Node node) {
+public record MemberStatus(boolean isReady, boolean hasBackup, String backupProblem) {
+    public static MemberStatus of(Node node) {
         BackupProgress backup =
                 node.backupFeed() == null ? null : node.backupFeed().progress();
         return new MemberStatus(
@@ -26,13 +26,13 @@ record MemberStatus(boolean isReady, boolean hasBackup, String backupProblem) {
                 backup == null ? "" : Objects.requireNonNullElse(backup.problem, ""));
     }
 
-    static MemberStatus read(HostDirectory directory) throws IOException {
+    public static MemberStatus read(HostDirectory directory) throws IOException {
         Fields fields = Fields.parse(Files.exists(directory.status()) ? Files.readString(directory.status()) : "");
         return new MemberStatus(fields.flag("ready"), fields.flag("backup"), fields.text("backup-problem"));
     }
 
     /** Replaces the status of the member's last run. */
-    static void onStart(Host host) throws IOException {
+    public static void onStart(Host host) throws IOException {
         new MemberStatus(false, false, "").save(host.directory());
         if (!host.flag("config-file").isEmpty()) {
             host.directory()
@@ -45,7 +45,7 @@ record MemberStatus(boolean isReady, boolean hasBackup, String backupProblem) {
     }
 
     /** Whether the member has started since its settings and its sandbox last changed. */
-    static boolean isCurrent(HostDirectory directory, ConfigText settings) throws IOException {
+    public static boolean isCurrent(HostDirectory directory, ConfigText settings) throws IOException {
         return hasHash(directory.startedWith(), settings);
     }
 
@@ -62,7 +62,7 @@ record MemberStatus(boolean isReady, boolean hasBackup, String backupProblem) {
         return JoinToken.sha256(settings.values().toString().getBytes(UTF_8));
     }
 
-    void save(HostDirectory directory) throws IOException {
+    public void save(HostDirectory directory) throws IOException {
         if (!equals(read(directory))) {
             if (isReady && Files.exists(directory.startedWith())) {
                 directory

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** The membership, as a quorum confirms it. */
-interface Members {
+public interface Members {
     List<MemberRecord> list() throws IOException;
 
     /** Adds a learner that the leader promotes, in place of a member unless that is 0. */

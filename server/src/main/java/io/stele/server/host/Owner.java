@@ -145,7 +145,7 @@ public record Owner(int uid, int gid) {
     }
 
     /** Writes the file unless it has this text. Returns whether it did. */
-    boolean update(Path file, String text, String mode) throws IOException {
+    public boolean update(Path file, String text, String mode) throws IOException {
         if (FileAccess.use(
                 file, path -> Files.exists(path) && Arrays.equals(Files.readAllBytes(path), text.getBytes(UTF_8)))) {
             return false;
@@ -154,7 +154,7 @@ public record Owner(int uid, int gid) {
         return true;
     }
 
-    void write(Path file, byte[] content, String mode) throws IOException {
+    public void write(Path file, byte[] content, String mode) throws IOException {
         create(
                 DurableFiles.partialFor(file),
                 mode,
@@ -265,7 +265,7 @@ public record Owner(int uid, int gid) {
     }
 
     /** Whether the file's mode lets this account read it, or enter it if it is a directory. */
-    boolean mayRead(Path file) throws IOException {
+    public boolean mayRead(Path file) throws IOException {
         PosixFileAttributes found = FileAccess.use(file, path -> Files.readAttributes(path, PosixFileAttributes.class));
         int offset = equals(CALLER) || user().equals(found.owner()) ? 0 : group().equals(found.group()) ? 3 : 6;
         return PosixFilePermissions.toString(found.permissions()).charAt(offset + (found.isDirectory() ? 2 : 0)) != '-';
@@ -288,11 +288,11 @@ public record Owner(int uid, int gid) {
         return null;
     }
 
-    static boolean isRoots(Path file) throws IOException {
+    public static boolean isRoots(Path file) throws IOException {
         return Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(0);
     }
 
-    static void delete(Path file) throws IOException {
+    public static void delete(Path file) throws IOException {
         FileAccess.use(file.toAbsolutePath().getParent(), directory -> {
             Path path = directory.resolve(file.getFileName());
             if (Files.deleteIfExists(path)) {
@@ -302,7 +302,7 @@ public record Owner(int uid, int gid) {
         });
     }
 
-    static PosixFileAttributeView view(Path file) {
+    public static PosixFileAttributeView view(Path file) {
         return Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
     }
 }

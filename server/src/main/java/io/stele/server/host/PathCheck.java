@@ -30,13 +30,13 @@ import org.slf4j.LoggerFactory;
  * @param wantedMtu the sender's {@code --peer-mtu}
  * @param mtu the longest IP packet that was answered, of those that were tried; 0 if none was
  */
-record PathCheck(String source, boolean isTcpOpen, int wantedMtu, int mtu) {
+public record PathCheck(String source, boolean isTcpOpen, int wantedMtu, int mtu) {
     private static final Logger LOG = LoggerFactory.getLogger(PathCheck.class);
     private static final List<Integer> SMALLER_MTUS = List.of(8900, 1500, 1400, 1280, 1200, 1100, 1000, 800, 576, 128);
     private static final int ATTEMPTS = 8;
     private static final int ATTEMPT_MS = 500;
 
-    static PathCheck of(ListenUrl url, ClusterConfig sender) {
+    public static PathCheck of(ListenUrl url, ClusterConfig sender) {
         InetSocketAddress address = url.address();
         PeerDialer dialer = PeerNetwork.newDialer(sender, null);
         return address.isUnresolved()
@@ -44,7 +44,7 @@ record PathCheck(String source, boolean isTcpOpen, int wantedMtu, int mtu) {
                 : of(url, dialer.resolveSourceFor(address.getAddress()), sender.peerMtu());
     }
 
-    static PathCheck of(ListenUrl url, InetSocketAddress from, int wantedMtu) {
+    public static PathCheck of(ListenUrl url, InetSocketAddress from, int wantedMtu) {
         boolean isTcpOpen = isOpen(url, from);
         String source = "";
         try (DatagramSocket socket = new DatagramSocket(from)) {
@@ -60,12 +60,12 @@ record PathCheck(String source, boolean isTcpOpen, int wantedMtu, int mtu) {
         }
     }
 
-    static PathCheck from(Fields fields) throws IOException {
+    public static PathCheck from(Fields fields) throws IOException {
         return new PathCheck(fields.text("source"), fields.flag("tcp"), (int) fields.number("wanted-mtu"), (int)
                 fields.number("mtu"));
     }
 
-    Fields toFields() {
+    public Fields toFields() {
         return new Fields()
                 .with("source", source)
                 .with("tcp", isTcpOpen)
@@ -73,7 +73,7 @@ record PathCheck(String source, boolean isTcpOpen, int wantedMtu, int mtu) {
                 .with("mtu", mtu);
     }
 
-    static boolean isOpen(ListenUrl url) {
+    public static boolean isOpen(ListenUrl url) {
         return isOpen(url, new InetSocketAddress(0));
     }
 

@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stands in for the member on the peer port, while the members check their paths to a new host. */
-final class PathCheckResponder implements Closeable {
+public final class PathCheckResponder implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(PathCheckResponder.class);
 
     private final ServerSocket tcp = new ServerSocket();
     private final DatagramChannel udp = DatagramChannel.open();
     private final Thread thread = new Thread(this::answer, "stele-path-check");
 
-    PathCheckResponder(ListenUrl url) throws IOException {
+    public PathCheckResponder(ListenUrl url) throws IOException {
         try {
             tcp.bind(url.address()); // the kernel completes connections without an accept
             udp.bind(url.address());

@@ -209,7 +209,7 @@ public final class Preflight {
                                         || !Collections.disjoint(addresses, addressesOf(listener.host()))));
     }
 
-    void checkMember(InitialMember member, String pin, Fields ticket) {
+    public void checkMember(InitialMember member, String pin, Fields ticket) {
         ListenUrl url = member.peerUrls().get(0);
         PathCheck outward = PathCheck.of(url, host.config().cluster());
         assessPath("this host", member.name(), url, outward);
@@ -269,7 +269,7 @@ public final class Preflight {
         }
     }
 
-    void warn(String finding) {
+    public void warn(String finding) {
         out.accept("warning: " + finding);
     }
 
@@ -293,7 +293,7 @@ public final class Preflight {
     }
 
     /** None if the name does not resolve. */
-    static List<String> addressesOf(String name) {
+    public static List<String> addressesOf(String name) {
         try {
             return Stream.of(InetAddress.getAllByName(name))
                     .map(NetUtil::toAddressString)

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The drop-in that opens the packaged unit's sandbox for what the settings need. */
-final class Sandbox {
-    static final Path FILE = Path.of("/etc/systemd/system/stele.service.d/host.conf");
+public final class Sandbox {
+    public static final Path FILE = Path.of("/etc/systemd/system/stele.service.d/host.conf");
 
     /** It sorts before the derived file, so it cannot empty that one's lists. */
-    static final String EDITS = "host-edits.conf";
+    public static final String EDITS = "host-edits.conf";
 
     private static final String DERIVED = "(RequiresMountsFor=\"|(ReadWrite|Bind)Paths=\"-)([^\"\\\\]|\\\\.|\" \")*\""
             + "|ProtectHome=tmpfs|AmbientCapabilities=CAP_NET_BIND_SERVICE|# (Derived from|Written by) .*";
@@ -26,7 +26,7 @@ final class Sandbox {
     private Sandbox() {}
 
     /** The member waits for the mounts of its data, also behind a link, but not for those of its backup. */
-    static String text(Host host, List<Path> writable) {
+    public static String text(Host host, List<Path> writable) {
         StringBuilder text = new StringBuilder("# Derived from stele.yaml. Put your own settings into another file.\n");
         text.append("[Unit]\n");
         Stream.concat(
@@ -58,7 +58,7 @@ final class Sandbox {
     }
 
     /** Copies the lines that an operator has written in the drop-in to {@link #EDITS}. False if it has none. */
-    static boolean keepEdits(Path file) throws IOException {
+    public static boolean keepEdits(Path file) throws IOException {
         List<String> lines = new ArrayList<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
         lines.removeIf(Sandbox::isDerived);
         if (lines.stream().allMatch(line -> line.isBlank() || line.startsWith("["))) {
@@ -76,7 +76,7 @@ final class Sandbox {
     }
 
     /** Whether the service sees this path only through a mount of its own. */
-    static boolean isHidden(Path path) {
+    public static boolean isHidden(Path path) {
         return isBelow(path, HOMES) || isBelow(path, TEMPORARY);
     }
 

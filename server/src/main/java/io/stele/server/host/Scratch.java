@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A private temporary directory, which is deleted on closing. */
-record Scratch(Path path) implements Closeable {
-    static Scratch create() throws IOException {
+public record Scratch(Path path) implements Closeable {
+    public static Scratch create() throws IOException {
         return new Scratch(Files.createTempDirectory("stele-trial"));
     }
 

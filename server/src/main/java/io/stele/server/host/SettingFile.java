@@ -16,19 +16,19 @@ import org.slf4j.LoggerFactory;
  *
  * @param name the same on all members, such as {@code backup-key-file} or {@code auth-token-priv-key}
  */
-record SettingFile(String name, Path path) {
-    static final int LENGTH_MAX = 16 * 1024 * 1024;
+public record SettingFile(String name, Path path) {
+    public static final int LENGTH_MAX = 16 * 1024 * 1024;
 
     private static final Pattern TOKEN_KEY = Pattern.compile("(?<=,)(pub-key|priv-key)=([^,]+)");
 
-    static List<SettingFile> in(String flag, String value) {
+    public static List<SettingFile> in(String flag, String value) {
         List<SettingFile> files = new ArrayList<>();
         replace(flag, value, files::add);
         return files;
     }
 
     /** The value with another text in the place of each file. */
-    static String replace(String flag, String value, Function<SettingFile, Object> text) {
+    public static String replace(String flag, String value, Function<SettingFile, Object> text) {
         if (flag.equals("auth-token")) {
             return TOKEN_KEY
                     .matcher(value)
@@ -52,7 +52,7 @@ record SettingFile(String name, Path path) {
     }
 
     /** Empty if the file cannot be read. */
-    String digest() {
+    public String digest() {
         try {
             return JoinToken.sha256(read());
         } catch (IOException e) {

@@ -34,7 +34,7 @@ public final class SystemdUnit {
     private static final Duration BACKUP_TIMEOUT = Duration.ofSeconds(5);
 
     /** How well the member runs, from worst to best. */
-    enum Condition {
+    public enum Condition {
         /** The service is stopped, or fails. */
         DOWN,
         /** The member waits, as for a quorum. */
@@ -44,7 +44,7 @@ public final class SystemdUnit {
         /** It serves, and has no problem with a backup. */
         HEALTHY;
 
-        boolean isAtLeast(Condition other) {
+        public boolean isAtLeast(Condition other) {
             return compareTo(other) >= 0;
         }
     }
@@ -116,7 +116,7 @@ public final class SystemdUnit {
     }
 
     /** Also after a change that an interrupted run has made. */
-    static void reload(boolean isChanged) throws IOException {
+    public static void reload(boolean isChanged) throws IOException {
         if (hasSystemd()
                 && (isChanged
                         || state(SystemdUnit::execute).text("NeedDaemonReload").equals("yes"))) {
@@ -143,7 +143,7 @@ public final class SystemdUnit {
     }
 
     /** A member that was installed by hand writes no status. */
-    Condition condition(Host host) throws IOException {
+    public Condition condition(Host host) throws IOException {
         if (!isManaged || !isActive(state())) {
             return Condition.DOWN;
         }
@@ -157,12 +157,12 @@ public final class SystemdUnit {
     }
 
     /** How far {@link #start} has seen the member get. */
-    Condition reached() {
+    public Condition reached() {
         return reached;
     }
 
     /** Whether {@link #start} has asked for a start or a restart. */
-    boolean hasStarted() {
+    public boolean hasStarted() {
         return hasStarted;
     }
 
@@ -191,7 +191,7 @@ public final class SystemdUnit {
     }
 
     /** Starts the service after going back. It waits only for a member that has served before. */
-    void resume(Host host, Condition before) throws IOException, InterruptedException {
+    public void resume(Host host, Condition before) throws IOException, InterruptedException {
         launch(host, isActive(state()));
         if (before.isAtLeast(Condition.SERVING)) {
             await(() -> obstacleToServing(host));
@@ -240,7 +240,7 @@ public final class SystemdUnit {
     }
 
     /** Throws if the service would wait for ever. */
-    void requireData(Host host) throws IOException {
+    public void requireData(Host host) throws IOException {
         if (isManaged && !host.hasData() && host.members().size() == 1) {
             throw new IOException(host.config().dataDirectory() + " has no data, and there is no other member to copy"
                     + " it from; correct data-dir, mount its disk, or run 'stele restore'");

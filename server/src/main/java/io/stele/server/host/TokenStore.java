@@ -28,7 +28,7 @@ public final class TokenStore {
      * @param hostHash of the ID of the host that has claimed the token; empty until then, as are the next two
      * @param memberId the member that the token has added, or 0
      */
-    record Entry(
+    public record Entry(
             String id,
             Instant expiry,
             long replacedId,
@@ -41,11 +41,11 @@ public final class TokenStore {
             return !hostHash.isEmpty();
         }
 
-        Entry claimedBy(String hostId, String memberName, String url) {
+        public Entry claimedBy(String hostId, String memberName, String url) {
             return new Entry(id, expiry, replacedId, role, JoinToken.idOf(hostId), memberName, url, memberId);
         }
 
-        Entry admitted(long addedId) {
+        public Entry admitted(long addedId) {
             return new Entry(id, expiry, replacedId, role, hostHash, name, peerUrl, addedId);
         }
     }
@@ -77,7 +77,7 @@ public final class TokenStore {
     }
 
     /** The record of a token that this host ID may use now. */
-    Entry check(String secret, String hostId, Instant now) throws IOException {
+    public Entry check(String secret, String hostId, Instant now) throws IOException {
         Path file = directory.tokens().resolve(JoinToken.idOf(secret));
         if (!Files.exists(file)) {
             throw refusal("is unknown: it was revoked, or the cluster was recovered or restored since");
@@ -92,12 +92,12 @@ public final class TokenStore {
         return entry;
     }
 
-    static JoinRefusedException used(Entry entry) {
+    public static JoinRefusedException used(Entry entry) {
         return refusal(
                 "was already used, by " + entry.name() + (entry.peerUrl().isEmpty() ? "" : " at " + entry.peerUrl()));
     }
 
-    void save(Entry entry) throws IOException {
+    public void save(Entry entry) throws IOException {
         Fields fields = new Fields()
                 .with("expiry", entry.expiry().toEpochMilli())
                 .with("replaces", entry.replacedId())
@@ -109,7 +109,7 @@ public final class TokenStore {
         directory.owner().write(directory.tokens().resolve(entry.id()), fields.encode(), Owner.PRIVATE);
     }
 
-    List<Entry> all() throws IOException {
+    public List<Entry> all() throws IOException {
         List<Entry> entries = new ArrayList<>();
         for (Path file : files()) {
             entries.add(read(file));

@@ -53,7 +53,7 @@ public final class TrialHandshakes {
     }
 
     /** {@code addedCa}: certificates that the operator will be asked to add to bundles of their own. */
-    static void tryOut(Host host, Edit edit, boolean isStarting, String addedCa) throws IOException {
+    public static void tryOut(Host host, Edit edit, boolean isStarting, String addedCa) throws IOException {
         try (Scratch scratch = Scratch.create()) {
             Host copy = new Host(
                     host.config(), new HostDirectory(scratch.path()), host.certificateValidity(), host.flags());
@@ -79,7 +79,7 @@ public final class TrialHandshakes {
     }
 
     /** With the host's files as they are. */
-    static void check(Host host) {
+    public static void check(Host host) {
         check(host, host.config().clientTls(), host.config().peerTls());
     }
 

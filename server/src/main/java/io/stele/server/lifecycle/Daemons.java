@@ -1,10 +1,10 @@
 package io.stele.server.lifecycle;
 
 /** Threads that do not keep the process alive. */
-final class Daemons {
+public final class Daemons {
     private Daemons() {}
 
-    static void start(String name, Runnable task) {
+    public static void start(String name, Runnable task) {
         Thread thread = new Thread(task, "stele-" + name);
         thread.setDaemon(true);
         thread.start();

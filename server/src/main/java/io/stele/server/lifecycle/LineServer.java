@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers one line of text with another on each TCP connection. The commands tell each other their state with it. */
-final class LineServer implements AutoCloseable {
+public final class LineServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LineServer.class);
     private static final int LINE_LENGTH_MAX = 4_096;
     private static final int CONNECTION_COUNT_MAX = 32;
@@ -23,7 +23,7 @@ final class LineServer implements AutoCloseable {
     private final AcceptLoop loop;
 
     /** The handler runs on several threads at once. */
-    LineServer(InetSocketAddress address, UnaryOperator<String> handler) throws IOException {
+    public LineServer(InetSocketAddress address, UnaryOperator<String> handler) throws IOException {
         try {
             loop = new AcceptLoop("command", address);
         } catch (IOException e) {
@@ -33,7 +33,7 @@ final class LineServer implements AutoCloseable {
     }
 
     /** The reply of the server at this address; null if there is none, which is the usual state of these ports. */
-    static String ask(String host, int port, String request) {
+    public static String ask(String host, int port, String request) {
         try {
             return call(host, port, request);
         } catch (IOException e) {

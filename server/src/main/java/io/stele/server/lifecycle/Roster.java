@@ -66,7 +66,7 @@ public record Roster(List<InitialMember> pods, int replicas, ReplicaPods replica
     }
 
     /** The pod of a member with these peer URLs, or {@link ListedMember#NO_POD}. */
-    int podOf(List<String> peerUrls) {
+    public int podOf(List<String> peerUrls) {
         List<String> addresses = peerUrls.stream().map(Roster::address).toList();
         return IntStream.range(0, pods.size())
                 .filter(pod -> addresses.contains(address(url(pod).toString())))

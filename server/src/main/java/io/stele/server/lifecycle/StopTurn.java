@@ -8,16 +8,16 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /** One member's request to stop, on a host or in a pod. It gathers what {@code StopRule} decides by. */
-final class StopTurn {
+public final class StopTurn {
     /** The timeout for joining the queue, which may need an election. */
-    static final long JOIN_NS = TimeUnit.SECONDS.toNanos(15);
+    public static final long JOIN_NS = TimeUnit.SECONDS.toNanos(15);
 
     private static final long POLL_MS = 1_000;
     private static final long PENDING_POLL_MS = 200;
 
     /** The place was read before the survey began. */
-    record Round(StopPlace place, Survey survey) {
-        void pause() throws InterruptedException {
+    public record Round(StopPlace place, Survey survey) {
+        public void pause() throws InterruptedException {
             Thread.sleep(place.isPending() ? PENDING_POLL_MS : POLL_MS);
         }
     }
@@ -27,13 +27,13 @@ final class StopTurn {
     private long ledNs = System.nanoTime();
 
     /** {@code directory}: as for {@link StopRequests#listen}. */
-    StopTurn(int self, Path directory) {
+    public StopTurn(int self, Path directory) {
         this.self = self;
         this.directory = directory;
     }
 
     /** Takes a place in the replicated stop queue, or keeps it, and asks all members. */
-    Round next(Surveyor surveyor) throws IOException {
+    public Round next(Surveyor surveyor) throws IOException {
         StopPlace place = StopRequests.join(directory);
         Survey survey = surveyor.surveyForStop(self);
         long nowNs = System.nanoTime();
@@ -46,7 +46,7 @@ final class StopTurn {
         return new Round(place, survey);
     }
 
-    void leave() throws IOException {
+    public void leave() throws IOException {
         StopRequests.leave(directory);
     }
 }

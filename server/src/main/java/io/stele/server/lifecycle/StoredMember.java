@@ -40,7 +40,7 @@ public final class StoredMember {
     private StoredMember() {}
 
     /** {@code isHere} tests the member's peer URLs. Damage is left to the server; other failures are thrown. */
-    static Data read(Path directory, Path walDirectory, Roster roster, Predicate<List<String>> isHere) {
+    public static Data read(Path directory, Path walDirectory, Roster roster, Predicate<List<String>> isHere) {
         Data known = Data.UNREADABLE;
         List<MemberRecord> members;
         List<ListedMember> voters;

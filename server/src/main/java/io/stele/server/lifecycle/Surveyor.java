@@ -87,7 +87,7 @@ public final class Surveyor {
     }
 
     /** For a pod that knows that its own member is not running. */
-    Survey surveyWithout(int self, boolean asksVolumes) {
+    public Survey surveyWithout(int self, boolean asksVolumes) {
         return collect(askAll(self, asksVolumes));
     }
 
@@ -144,14 +144,14 @@ public final class Surveyor {
     }
 
     /** Asks a pod's member for its timeline, as the {@code sender}'s own process would. */
-    LineageReport query(int pod, MemberTimeline sender) throws IOException {
+    public LineageReport query(int pod, MemberTimeline sender) throws IOException {
         try (AdminConnection member = AdminConnection.open(dialer, PeerNetwork.address(roster.url(pod)), TIMEOUT_MS)) {
             return member.lineage(sender);
         }
     }
 
     /** The client URLs that a member has published, as of the last survey in which it answered. */
-    List<String> clientUrls(long memberId) {
+    public List<String> clientUrls(long memberId) {
         return clientUrls.getOrDefault(memberId, List.of());
     }
 

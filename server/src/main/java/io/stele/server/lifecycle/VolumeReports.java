@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Like a refused connection, a report is not authenticated. It only answers an operator's command.
  */
-final class VolumeReports implements AutoCloseable {
+public final class VolumeReports implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeReports.class);
 
     /** "stelevol" in ASCII. */
@@ -45,14 +45,14 @@ final class VolumeReports implements AutoCloseable {
     private final String peerUrl;
     private volatile VolumeReport report;
 
-    VolumeReports(InetSocketAddress listen, ListenUrl peerUrl) throws IOException {
+    public VolumeReports(InetSocketAddress listen, ListenUrl peerUrl) throws IOException {
         this.peerUrl = peerUrl.toString();
         socket = new DatagramSocket(listen);
         Daemons.start("volume-reports", this::serve);
     }
 
     /** With null, the pod does not answer. */
-    void publish(VolumeReport value) {
+    public void publish(VolumeReport value) {
         report = value;
     }
 

@@ -19,7 +19,7 @@ import java.util.List;
  * Converts messages to and from etcd's JSON: proto field names, 64-bit numbers as strings, bytes in base64, and no
  * fields with default values.
  */
-final class Json {
+public final class Json {
     /** The longest text that goes through the parser: enough for a request of 8 MiB. */
     private static final int PARSED_LENGTH_MAX = 12 * 1024 * 1024;
 
@@ -27,10 +27,10 @@ final class Json {
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
     /** The requests of a text, and the heap that they take. */
-    record Parsed<Q>(List<Q> requests, long size) {}
+    public record Parsed<Q>(List<Q> requests, long size) {}
 
     /** A text has more values than the limit {@code request-elements} allows. */
-    static final class TooManyValuesException extends InvalidProtocolBufferException {
+    public static final class TooManyValuesException extends InvalidProtocolBufferException {
         private static final long serialVersionUID = 1;
 
         TooManyValuesException(String message) {
@@ -41,24 +41,24 @@ final class Json {
     private Json() {}
 
     /** Whether a response should be printed only as fast as the client reads it. */
-    static boolean isLong(Object response) {
+    public static boolean isLong(Object response) {
         return WireMessage.lengthOf(response) > PacedOutput.PIECE_LENGTH;
     }
 
     /** Takes ownership of the response. */
-    static <R> JsonPrinter printer(Method<?, R> method, R response) {
+    public static <R> JsonPrinter printer(Method<?, R> method, R response) {
         return response instanceof Message message
                 ? new JsonPrinter(message.getDescriptorForType(), WireMessage.of(message))
                 : new JsonPrinter(Prototypes.response(method).getDescriptorForType(), (WireMessage) response);
     }
 
     /** A printer for a response of this length, which it gets in parts. */
-    static JsonPrinter printer(Method<?, ?> method, long length) {
+    public static JsonPrinter printer(Method<?, ?> method, long length) {
         return new JsonPrinter(Prototypes.response(method).getDescriptorForType(), length);
     }
 
     /** Prints a whole response between two strings. Takes ownership of the response; the caller owns the result. */
-    static <R> WireMessage text(String before, Method<?, R> method, R response, String after) {
+    public static <R> WireMessage text(String before, Method<?, R> method, R response, String after) {
         if (response instanceof Message message && !isLong(response)) {
             return WireMessage.json(before + of(message) + after);
         }
@@ -70,7 +70,7 @@ final class Json {
 
     /** Like {@link #requests(Method, String)}, for a body of any length that the server accepts. */
     @SuppressWarnings("unchecked") // a message with other values keeps its type
-    static <Q> Parsed<Q> requests(Method<Q, ?> method, ByteBuf body) throws InvalidProtocolBufferException {
+    public static <Q> Parsed<Q> requests(Method<Q, ?> method, ByteBuf body) throws InvalidProtocolBufferException {
         if (body.readableBytes() <= PARSED_LENGTH_MAX) {
             return requests(method, body.toString(StandardCharsets.UTF_8));
         }
@@ -96,7 +96,7 @@ final class Json {
      * method takes all values. An empty text is one empty request, or none for a stream.
      */
     @SuppressWarnings("unchecked") // the prototype is the method's own
-    static <Q> Parsed<Q> requests(Method<Q, ?> method, String text) throws InvalidProtocolBufferException {
+    public static <Q> Parsed<Q> requests(Method<Q, ?> method, String text) throws InvalidProtocolBufferException {
         boolean isOne = method.descriptor().getType().clientSendsOneMessage();
         List<Q> requests = new ArrayList<>();
         JsonFields values = new JsonFields(text, Prototypes.request(method));
@@ -110,7 +110,7 @@ final class Json {
     }
 
     /** An error body in the format of etcd's JSON gateway. */
-    static String failure(Status status) {
+    public static String failure(Status status) {
         String text = status.getDescription() == null ? status.getCode().name() : status.getDescription();
         JsonObject json = new JsonObject();
         json.addProperty("code", status.getCode().value());

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Maps the paths of etcd's JSON gateway to API methods. */
-final class JsonRoutes {
+public final class JsonRoutes {
     private static final String[] VERSIONS = {"/v3/", "/v3beta/"};
 
     private final Map<String, String> methods = new HashMap<>();
@@ -14,7 +14,7 @@ final class JsonRoutes {
     private final boolean isServed;
 
     /** {@code isServed}: false if the JSON gateway is turned off, so that no path matches. */
-    JsonRoutes(boolean isServed) {
+    public JsonRoutes(boolean isServed) {
         this.isServed = isServed;
         if (isServed) {
             addAll();
@@ -76,7 +76,7 @@ final class JsonRoutes {
     }
 
     /** The path without empty and dot segments. Go's HTTP server redirects other paths to this form. */
-    String clean(String path) {
+    public String clean(String path) {
         boolean mayHave = path.startsWith("/") && (path.contains("//") || path.contains("/."));
         String clean = mayHave ? withoutDots(path) : path;
         return isServed && clean.equals("/v3") ? VERSIONS[0] : clean;
@@ -96,12 +96,12 @@ final class JsonRoutes {
     }
 
     /** Whether the path is under the API's prefix, even if it names no method. */
-    boolean isIn(String path) {
+    public boolean isIn(String path) {
         return isServed && path.startsWith(VERSIONS[0]);
     }
 
     /** The full name of the path's method, or null. */
-    String method(String path) {
+    public String method(String path) {
         return methods.get(path);
     }
 }

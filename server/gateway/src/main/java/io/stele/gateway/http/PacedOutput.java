@@ -12,9 +12,9 @@ import java.util.function.BooleanSupplier;
  * Writes one call's JSON texts in order, a piece at a time and only while the channel is writable. Neither the printer
  * nor TLS then holds more than a piece for a slow client, and other connections get their turn between pieces.
  */
-final class PacedOutput {
+public final class PacedOutput {
     /** A text up to this length is one piece. */
-    static final int PIECE_LENGTH = 64 * 1024;
+    public static final int PIECE_LENGTH = 64 * 1024;
 
     private static final int PIECES_PER_TURN = 8;
 
@@ -25,7 +25,7 @@ final class PacedOutput {
     private boolean isTurnDue;
 
     /** Writes a piece to the channel, without a flush. */
-    interface Framing {
+    public interface Framing {
         void write(ByteBuf piece, boolean isFirst, boolean isLast);
     }
 
@@ -33,13 +33,13 @@ final class PacedOutput {
     private record Step(BooleanSupplier write, Runnable release) {}
 
     /** {@code onTurn} must call {@link #resume}, as the owner also does when the channel becomes writable. */
-    PacedOutput(Channel channel, Runnable onTurn) {
+    public PacedOutput(Channel channel, Runnable onTurn) {
         this.channel = channel;
         this.onTurn = onTurn;
     }
 
     /** Takes ownership of the text, which is not empty. */
-    void add(WireMessage text, Framing framing) {
+    public void add(WireMessage text, Framing framing) {
         int length = text.length();
         BooleanSupplier write = () -> {
             boolean isFirst = text.length() == length;
@@ -52,7 +52,7 @@ final class PacedOutput {
     }
 
     /** Writes what the printer can print from the bytes that it has, and takes ownership of those. */
-    void add(JsonPrinter printer, Framing framing) {
+    public void add(JsonPrinter printer, Framing framing) {
         BooleanSupplier write = () -> {
             if (printer.hasNext()) {
                 boolean isFirst = !printer.hasBegun();
@@ -66,7 +66,7 @@ final class PacedOutput {
     }
 
     /** Runs the task once all texts have been written, unless the connection closes first. */
-    void then(Runnable task) {
+    public void then(Runnable task) {
         if (steps.isEmpty()) {
             task.run();
             return;
@@ -78,11 +78,11 @@ final class PacedOutput {
         steps.add(new Step(run, () -> {}));
     }
 
-    boolean isReady() {
+    public boolean isReady() {
         return steps.isEmpty() && channel.isWritable();
     }
 
-    void resume() {
+    public void resume() {
         if (isWriting || isTurnDue) {
             return;
         }
@@ -119,7 +119,7 @@ final class PacedOutput {
     }
 
     /** The connection has closed. */
-    void clear() {
+    public void clear() {
         while (!steps.isEmpty()) {
             steps.poll().release.run();
         }

@@ -33,7 +33,7 @@ public final class JsonFuzzTarget implements FuzzTarget {
                 .toList();
     }
 
-    static Method<?, ?> methodOf(byte[] input) {
+    public static Method<?, ?> methodOf(byte[] input) {
         return METHODS.get(input.length == 0 ? 0 : Math.floorMod(input[0], METHODS.size()));
     }
 

@@ -56,7 +56,7 @@ public final class CompactedVersions {
     }
 
     /** Lists a version. False if it was listed before. */
-    boolean add(DirectBuffer version, int bytes) {
+    public boolean add(DirectBuffer version, int bytes) {
         value.putInt(0, bytes, LITTLE_ENDIAN);
         if (!listed.put(version, 0, KEY_LENGTH, value, 0, Integer.BYTES, true)) {
             return false;
@@ -66,7 +66,7 @@ public final class CompactedVersions {
     }
 
     /** Replaces a key by that of the first listed version from it on. False if there is none. */
-    boolean advance(MutableDirectBuffer version) {
+    public boolean advance(MutableDirectBuffer version) {
         boolean exists = cursor.seek(version, 0, KEY_LENGTH);
         if (exists) {
             version.putBytes(0, cursor.key().buffer(), cursor.key().offset(), KEY_LENGTH);
@@ -75,13 +75,13 @@ public final class CompactedVersions {
     }
 
     /** The listed versions in the pruner's current leaf. */
-    int countIn(LeafPruner leaf) {
+    public int countIn(LeafPruner leaf) {
         cover(leaf);
         return (int) listed.countRange(from, 0, KEY_LENGTH, to, 0, KEY_LENGTH + 1);
     }
 
     /** Takes the versions in the pruner's current leaf off the list, and marks them for removal. Returns how many. */
-    int moveToMarks(LeafPruner leaf) {
+    public int moveToMarks(LeafPruner leaf) {
         cover(leaf);
         int count = 0;
         long bytes = 0;
@@ -102,7 +102,7 @@ public final class CompactedVersions {
     }
 
     /** In a dry run: what the other methods read for the pruner's current leaf. Returns its listed versions. */
-    int fetch(LeafPruner leaf) {
+    public int fetch(LeafPruner leaf) {
         cover(leaf);
         int count = 0;
         for (boolean on = cursor.seek(from, 0, KEY_LENGTH); on && isCovered(cursor.key()); on = cursor.next()) {

@@ -18,9 +18,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>The head is the version's header and key, and without a place also its value. If main is
  * {@link #ENCODED}, it is a KeyValue message instead.
  */
-final class FoundVersions {
+public final class FoundVersions {
     /** No version has this revision. */
-    static final long ENCODED = 0;
+    public static final long ENCODED = 0;
 
     private static final int SUB = 8;
     private static final int HEAD_LENGTH = 12;
@@ -71,26 +71,26 @@ final class FoundVersions {
         }
     }
 
-    FoundVersions(Pool pool, long poolBytesMax) {
+    public FoundVersions(Pool pool, long poolBytesMax) {
         this.pool = pool;
         this.poolBytesMax = poolBytesMax;
     }
 
     /** Whether it has had room for every pair since it was cleared. */
-    boolean isComplete() {
+    public boolean isComplete() {
         return isComplete;
     }
 
-    int count() {
+    public int count() {
         return count;
     }
 
-    void addEncoded(DirectBuffer pair, int offset, int length) {
+    public void addEncoded(DirectBuffer pair, int offset, int length) {
         add(ENCODED, 0, encoded.wrap(pair, offset, length), null);
     }
 
     /** {@code place} is null if {@code head} is the whole version. */
-    void add(long main, int sub, Slice head, ExtentPlace place) {
+    public void add(long main, int sub, Slice head, ExtentPlace place) {
         int headLength = head.length();
         int placeLength = place == null ? 0 : ExtentPlace.ENCODED_LENGTH;
         Chunk chunk = isComplete ? chunkFor(HEAD + headLength + placeLength) : null;
@@ -124,16 +124,16 @@ final class FoundVersions {
     }
 
     /** Of the first version. */
-    long main() {
+    public long main() {
         return chunks.getFirst().buffer.getLong(chunks.getFirst().begin);
     }
 
-    int sub() {
+    public int sub() {
         return chunks.getFirst().buffer.getInt(chunks.getFirst().begin + SUB);
     }
 
     /** Takes the first version; true if it has a place. Its head is valid until the next {@link #add} to any queue. */
-    boolean take(Slice head, ExtentPlace place) {
+    public boolean take(Slice head, ExtentPlace place) {
         Chunk chunk = chunks.getFirst();
         int headLength = chunk.buffer.getInt(chunk.begin + HEAD_LENGTH);
         boolean hasPlace = chunk.buffer.getInt(chunk.begin + PLACE_LENGTH) > 0;
@@ -150,7 +150,7 @@ final class FoundVersions {
     }
 
     /** In a dry run: looks up the values that the first versions lack, for a slice of these rows and bytes. */
-    void fetch(Prefetcher lookups, int rows, int bytes) {
+    public void fetch(Prefetcher lookups, int rows, int bytes) {
         int rowsLeft = rows;
         for (Chunk chunk : chunks) {
             for (int at = chunk.begin; at < chunk.end; at = chunk.after(at)) {
@@ -166,7 +166,7 @@ final class FoundVersions {
         }
     }
 
-    void clear() {
+    public void clear() {
         while (!chunks.isEmpty()) {
             pool.giveBack(chunks.removeLast());
         }

@@ -12,7 +12,7 @@ import org.agrona.DirectBuffer;
  * The node thread's offers to the key index. Only reads add keys, so loading and replay pay for no insertion. An entry
  * is encoded only when the index asks for it.
  */
-final class KeyEntries {
+public final class KeyEntries {
     private final KeyIndex index;
     private final BTree revisions;
     private final ExtentPlace place = new ExtentPlace();
@@ -32,7 +32,7 @@ final class KeyEntries {
      * A read has found a key's newest version in the trees. {@code version} is what the tree of revisions found last,
      * or null if the read did not want the value.
      */
-    void onFound(KeyRange single, KeyRecord newest, RevisionView version) {
+    public void onFound(KeyRange single, KeyRecord newest, RevisionView version) {
         if (single.keyLength() <= KeyIndex.KEY_LENGTH_MAX) {
             key = single;
             record = newest;
@@ -41,7 +41,7 @@ final class KeyEntries {
         }
     }
 
-    void onAbsent(KeyRange single, long newestRevision) {
+    public void onAbsent(KeyRange single, long newestRevision) {
         absent.modRevision = newestRevision;
         onFound(single, absent, null);
     }

@@ -91,7 +91,7 @@ public final class KeyEntry {
     }
 
     /** Fills in the revisions, the version and the lease. */
-    void describe(KeyRecord into) {
+    public void describe(KeyRecord into) {
         into.createRevision = pair.createRevision();
         into.modRevision = pair.modRevision();
         into.modSubRevision = buffer.getInt(SUB);
@@ -117,29 +117,29 @@ public final class KeyEntry {
                         || Bytes.equal(buffer, valueOffset, length, content.buffer(), content.valueOffset(), length));
     }
 
-    boolean hasValue() {
+    public boolean hasValue() {
         return hasValue;
     }
 
-    boolean hasPlace() {
+    public boolean hasPlace() {
         return hasPlace;
     }
 
-    ExtentPlace place(ExtentPlace into) {
+    public ExtentPlace place(ExtentPlace into) {
         return into.decode(buffer, pair.limit());
     }
 
     /** Adds the pair of an entry that {@link #hasPlace}. The caller fills in the value. */
-    void writeKeyAndGap(ReplyEncoder reply) {
+    public void writeKeyAndGap(ReplyEncoder reply) {
         reply.keyAndGap(buffer, PAIR, pair.limit() - PAIR, valueLength(), pair.modRevision(), buffer.getInt(SUB));
     }
 
-    int valueLength() {
+    public int valueLength() {
         return buffer.getInt(VALUE_LENGTH);
     }
 
     /** Adds the pair of an entry that {@link #hasValue}. */
-    void writePair(ReplyEncoder reply) {
+    public void writePair(ReplyEncoder reply) {
         reply.append(buffer, PAIR, pair.limit() - PAIR);
     }
 }

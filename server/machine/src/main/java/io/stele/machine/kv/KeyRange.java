@@ -39,7 +39,7 @@ public final class KeyRange {
     }
 
     /** Whether a key at or after the start lies before the end. */
-    boolean isBeforeEnd(DirectBuffer key, int offset, int length) {
+    public boolean isBeforeEnd(DirectBuffer key, int offset, int length) {
         if (isSingleKey()) {
             return Bytes.equal(key, offset, length, buffer, keyOffset, keyLength);
         }
@@ -52,7 +52,7 @@ public final class KeyRange {
     }
 
     /** Whether the end is at or before the key, so that no key can match. */
-    boolean isEmptyRange() {
+    public boolean isEmptyRange() {
         return !isSingleKey()
                 && !isUnbounded()
                 && Bytes.compare(buffer, endOffset, endLength, buffer, keyOffset, keyLength) <= 0;

@@ -104,19 +104,19 @@ public final class KeySpace {
         revision = metadata.revision();
     }
 
-    KeyEntries entries() {
+    public KeyEntries entries() {
         return entries;
     }
 
-    FoundVersions.Pool foundPool() {
+    public FoundVersions.Pool foundPool() {
         return foundPool;
     }
 
-    SharedExtents extents() {
+    public SharedExtents extents() {
         return extents;
     }
 
-    VersionChain chain() {
+    public VersionChain chain() {
         return chain;
     }
 
@@ -126,7 +126,7 @@ public final class KeySpace {
     }
 
     /** The changes of {@link #revision} that have been made, if more may follow; otherwise {@link #ALL_CHANGES}. */
-    int changeCount() {
+    public int changeCount() {
         return changes > 0 ? changes : ALL_CHANGES;
     }
 
@@ -140,7 +140,7 @@ public final class KeySpace {
     }
 
     /** For any thread: the compact revision after the last whole entry. */
-    long sharedCompactRevision() {
+    public long sharedCompactRevision() {
         return sharedCompactRevision;
     }
 
@@ -164,7 +164,7 @@ public final class KeySpace {
     }
 
     /** On any thread. */
-    ExtentAccess newExtentAccess() {
+    public ExtentAccess newExtentAccess() {
         return store.sharedExtents().newAccess();
     }
 
@@ -178,7 +178,7 @@ public final class KeySpace {
         observer = value;
     }
 
-    KeyObserver observer() {
+    public KeyObserver observer() {
         return observer;
     }
 
@@ -222,7 +222,7 @@ public final class KeySpace {
     }
 
     /** The newest version of a live key. */
-    boolean find(DirectBuffer key, int offset, int length, KeyRecord into) {
+    public boolean find(DirectBuffer key, int offset, int length, KeyRecord into) {
         if (!keys.get(key, offset, length, slice)) {
             return false;
         }
@@ -240,7 +240,7 @@ public final class KeySpace {
     }
 
     /** Like {@link #find}, for a comparison, whose key the transaction usually puts. */
-    boolean findCompared(DirectBuffer key, int offset, int length, KeyRecord into) {
+    public boolean findCompared(DirectBuffer key, int offset, int length, KeyRecord into) {
         if (!keys.getRecent(key, offset, length, slice)) {
             return false;
         }
@@ -262,7 +262,7 @@ public final class KeySpace {
     }
 
     /** From a key's newest version, or its tombstone, goes back to its version at a revision. */
-    boolean findOlder(KeyRecord record, long atRevision, RevisionView content) {
+    public boolean findOlder(KeyRecord record, long atRevision, RevisionView content) {
         if (record.modRevision <= atRevision || !chain.find(record.modRevision, record.modSubRevision, atRevision)) {
             return false;
         }
@@ -273,7 +273,7 @@ public final class KeySpace {
     }
 
     /** The tombstone of a deleted key. */
-    boolean findTombstone(DirectBuffer key, int offset, int length, KeyRecord into) {
+    public boolean findTombstone(DirectBuffer key, int offset, int length, KeyRecord into) {
         if (tombstones.entryCount() == 0 || !tombstones.get(key, offset, length, slice)) {
             return false;
         }
@@ -283,7 +283,7 @@ public final class KeySpace {
     }
 
     /** Completes a record of which only the revision is known. */
-    void fill(KeyRecord record, RevisionView content) {
+    public void fill(KeyRecord record, RevisionView content) {
         header(record.modRevision, record.modSubRevision, content);
         record.createRevision = content.createRevision();
         record.version = content.version();
@@ -291,7 +291,7 @@ public final class KeySpace {
     }
 
     /** The header and key of a version that must exist. Its value may be missing from the view. */
-    RevisionView header(long main, int sub, RevisionView into) {
+    public RevisionView header(long main, int sub, RevisionView into) {
         RevisionDescriptor.encodeKey(revisionKeyScratch, 0, main, sub);
         if (!revisions.get(revisionKeyScratch, 0, RevisionDescriptor.KEY_LENGTH, null)) {
             throw new IllegalStateException("revision " + main + "." + sub + " is missing");
@@ -482,7 +482,7 @@ public final class KeySpace {
     }
 
     /** Counts the keys in a range without reading them. A single key counts as 1, even if it is absent. */
-    long count(KeyRange range) {
+    public long count(KeyRange range) {
         if (range.isSingleKey()) {
             return 1;
         }

@@ -26,7 +26,7 @@ public final class Prefetcher {
     private static final long BYTES_MAX = 64L * 1024 * 1024;
 
     /** Visits the keys of a range. */
-    interface Rows {
+    public interface Rows {
         /** Returns false to end the visit. The arguments point into the page store. */
         boolean onRow(Slice key, KeyRecord newest);
     }
@@ -95,7 +95,7 @@ public final class Prefetcher {
     }
 
     /** A version without its value, as far as the two are stored apart. */
-    void header(long main, int sub) {
+    public void header(long main, int sub) {
         RevisionDescriptor.encodeKey(revisionKey, 0, main, sub);
         if (space.revisions.get(revisionKey, 0, RevisionDescriptor.KEY_LENGTH, null)
                 && !space.revisions.foundSummary(slice)) {
@@ -104,7 +104,7 @@ public final class Prefetcher {
     }
 
     /** Like {@link #versionAt}, for the version's {@link #header}. */
-    void headerAt(KeyRecord newest, long revision) {
+    public void headerAt(KeyRecord newest, long revision) {
         if (newest.modRevision <= revision) {
             header(newest.modRevision, newest.modSubRevision);
         } else if (space.chain().find(newest.modRevision, newest.modSubRevision, revision)) {
@@ -129,7 +129,7 @@ public final class Prefetcher {
     }
 
     /** From a key's newest version or its tombstone, the links to its version at a revision. */
-    void versionAt(KeyRecord newest, long revision, boolean wantsValue) {
+    public void versionAt(KeyRecord newest, long revision, boolean wantsValue) {
         if (newest.modRevision > revision) {
             if (space.chain().find(newest.modRevision, newest.modSubRevision, revision)) {
                 version(space.chain().main(), space.chain().sub());
@@ -140,7 +140,7 @@ public final class Prefetcher {
     }
 
     /** Visits the live keys of a range from a key on. */
-    void liveKeys(KeyRange range, DirectBuffer from, int offset, int length, Rows rows) {
+    public void liveKeys(KeyRange range, DirectBuffer from, int offset, int length, Rows rows) {
         boolean on = !range.isEmptyRange() && keys.seek(from, offset, length);
         while (on && isWanted(range, keys.key())) {
             KeyDescriptor.decode(keys.value(), row);
@@ -149,7 +149,7 @@ public final class Prefetcher {
     }
 
     /** Likewise the deleted keys, with their tombstones. */
-    void deletedKeys(KeyRange range, DirectBuffer from, int offset, int length, Rows rows) {
+    public void deletedKeys(KeyRange range, DirectBuffer from, int offset, int length, Rows rows) {
         boolean on = !range.isEmptyRange() && tombstones.seek(from, offset, length);
         while (on && isWanted(range, tombstones.key())) {
             TombstoneDescriptor.decode(tombstones.value(), row);

@@ -7,7 +7,7 @@ import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 
 /** The lookups of a range's next slice, for a dry run. */
-final class RangePrefetcher {
+public final class RangePrefetcher {
     private final KeySpace space;
     private final Prefetcher prefetcher;
     private final Prefetcher.Rows onLive = this::onLive;
@@ -26,7 +26,7 @@ final class RangePrefetcher {
     /** The live key at which the dry run stopped; null if it reached the end of the range. */
     private Slice lastKey;
 
-    RangePrefetcher(KeySpace space) {
+    public RangePrefetcher(KeySpace space) {
         this.space = space;
         prefetcher = space.prefetcher;
     }
@@ -38,7 +38,8 @@ final class RangePrefetcher {
      * @param isCounted whether the count is known, so that the scan ends after those rows
      * @param isWhole whether a sorted range is delivered without another dry run
      */
-    RangePrefetcher of(RangeQuery newQuery, long atRevision, long pairsLeft, boolean isCounted, boolean isWhole) {
+    public RangePrefetcher of(
+            RangeQuery newQuery, long atRevision, long pairsLeft, boolean isCounted, boolean isWhole) {
         query = newQuery;
         revision = atRevision;
         this.pairsLeft = pairsLeft;
@@ -50,7 +51,7 @@ final class RangePrefetcher {
     }
 
     /** Says whether the scan only measures its pairs, and so needs their headers in place of their values. */
-    RangePrefetcher measuring(boolean value) {
+    public RangePrefetcher measuring(boolean value) {
         isMeasuring = value && !query.isSorted();
         return this;
     }

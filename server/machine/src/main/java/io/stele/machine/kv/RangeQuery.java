@@ -53,7 +53,7 @@ public final class RangeQuery {
     }
 
     /** Becomes a query for all keys of a range, in their order. The range must stay as it is. */
-    void wrapKeys(KeyRange keys, boolean omitsValues) {
+    public void wrapKeys(KeyRange keys, boolean omitsValues) {
         range.wrap(keys.buffer(), keys.keyOffset(), keys.keyLength(), keys.endOffset(), keys.endLength());
         revision = 0;
         pairLimit = Long.MAX_VALUE;
@@ -114,7 +114,7 @@ public final class RangeQuery {
     }
 
     /** The rows that it reads at most, at the newest revision, of a range with this many keys. */
-    long rowsRead(long keyCount) {
+    public long rowsRead(long keyCount) {
         if (countOnly) {
             return 0; // the branches hold the count
         }
@@ -126,7 +126,7 @@ public final class RangeQuery {
         return keysOnly && sortTarget != SortTarget.VALUE.value();
     }
 
-    short sortTarget() {
+    public short sortTarget() {
         return sortTarget;
     }
 }

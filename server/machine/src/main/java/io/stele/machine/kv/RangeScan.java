@@ -230,7 +230,7 @@ public final class RangeScan implements SlicedRead {
     }
 
     /** Likewise for {@link #runNested}. */
-    void fetchWhole() {
+    public void fetchWhole() {
         fetchFromStart(Integer.MAX_VALUE, limits.wholeReplyLength(), true);
     }
 
@@ -303,7 +303,7 @@ public final class RangeScan implements SlicedRead {
     }
 
     /** Rises with the {@link Steps} that it takes to count, find, sort and deliver rows. */
-    long stepCount() {
+    public long stepCount() {
         return stepCount + counter.stepCount() + (pageCounts == null ? 0 : pageCounts.stepCount());
     }
 
@@ -381,7 +381,7 @@ public final class RangeScan implements SlicedRead {
      * Writes the range that the sequence is on as one part of a transaction's reply, until that reply is cut. It cuts
      * the reply itself if it is unfinished when its {@link #stepCount} reaches {@code stepsEnd}.
      */
-    void runNested(MessageSequence request, ReplyEncoder reply, long stepsEnd, YieldHook yieldHook) {
+    public void runNested(MessageSequence request, ReplyEncoder reply, long stepsEnd, YieldHook yieldHook) {
         int at = reply.beginRange(0, headerRevision, true);
         reply.sources().addRange(at, request, revision, query.revision <= 0 ? space.changeCount() : changeCount);
         isNested = true;

@@ -48,7 +48,7 @@ public final class RecentCompactions {
         return null;
     }
 
-    void onCompacted(long revision, long previousRevision) {
+    public void onCompacted(long revision, long previousRevision) {
         if (compactions.size() == COUNT_MAX) {
             compactions.remove(0);
         }
@@ -56,7 +56,7 @@ public final class RecentCompactions {
     }
 
     /** {@code supersededAt}: the revision of the key's next version; for a tombstone, its own. */
-    void onRemoved(long main, long supersededAt, long hash) {
+    public void onRemoved(long main, long supersededAt, long hash) {
         for (int i = 0; i < compactions.size(); i++) {
             Compaction compaction = compactions.get(i);
             long previous = compaction.previousRevision;

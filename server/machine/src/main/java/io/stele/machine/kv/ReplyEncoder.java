@@ -153,11 +153,11 @@ public final class ReplyEncoder {
         raftTerm = term;
     }
 
-    List<CutValues.Value> longValues() {
+    public List<CutValues.Value> longValues() {
         return longValues;
     }
 
-    ReplyOutline sources() {
+    public ReplyOutline sources() {
         return sources;
     }
 
@@ -267,7 +267,7 @@ public final class ReplyEncoder {
     }
 
     /** Says that the reply was built without its pairs. */
-    void cut() {
+    public void cut() {
         isCut = true;
     }
 
@@ -287,12 +287,12 @@ public final class ReplyEncoder {
     }
 
     /** Has the items that follow measured and not written, until the next reset; null ends that. */
-    void measure(ReplyLengths into) {
+    public void measure(ReplyLengths into) {
         measured = into;
     }
 
     /** Null unless items are being measured. */
-    ReplyLengths measured() {
+    public ReplyLengths measured() {
         return measured;
     }
 
@@ -302,7 +302,7 @@ public final class ReplyEncoder {
     }
 
     /** Abandons this reply: {@link #finish} will report an error with this text. */
-    void abandon(String text) {
+    public void abandon(String text) {
         failure = text;
         isCut = true;
     }
@@ -341,7 +341,7 @@ public final class ReplyEncoder {
                 encoder.putData(piece.buffer(), piece.offset(), piece.length()).limit();
     }
 
-    void error(ErrorCode code, byte[] text, long correlationId, long revision, boolean notApplied) {
+    public void error(ErrorCode code, byte[] text, long correlationId, long revision, boolean notApplied) {
         clear();
         errorReply.wrapAndApplyHeader(buffer, 0, header);
         errorReply
@@ -409,7 +409,7 @@ public final class ReplyEncoder {
         deleteReply.revision(revision).kvCount(kvCount).deleted(deleted);
     }
 
-    int beginTxn(long correlationId, boolean nested, boolean succeeded, long replyCount) {
+    public int beginTxn(long correlationId, boolean nested, boolean succeeded, long replyCount) {
         int at = position;
         txnReply.wrapAndApplyHeader(buffer, at, header);
         txnReply.correlationId(correlationId).revision(0).raftTerm(nested ? 0 : raftTerm);
@@ -419,7 +419,7 @@ public final class ReplyEncoder {
         return at;
     }
 
-    void endTxn(int at, long revision) {
+    public void endTxn(int at, long revision) {
         txnReply.wrap(buffer, at + MessageHeaderEncoder.ENCODED_LENGTH);
         txnReply.revision(revision);
     }
@@ -578,14 +578,14 @@ public final class ReplyEncoder {
     }
 
     /** A pair whose content lies in the page store. */
-    void keyValue(RevisionView content, long modRevision, int sub) {
+    public void keyValue(RevisionView content, long modRevision, int sub) {
         int length = content.valueLength();
         keyAndGap(content, length, modRevision, sub);
         buffer.putBytes(position - length, content.buffer(), content.valueOffset(), length);
     }
 
     /** Writes a pair whose value joins the {@link #loan}, or returns false. {@code head} has its header and key. */
-    boolean tryLend(SharedExtents extents, ExtentPlace place, RevisionView head, long modRevision, int sub) {
+    public boolean tryLend(SharedExtents extents, ExtentPlace place, RevisionView head, long modRevision, int sub) {
         int offset = nextValueOffset(head.keyLength());
         int length = place.length() - head.slice.length();
         if (!takesLoan || !extents.canLend(place)) {
@@ -646,7 +646,7 @@ public final class ReplyEncoder {
     }
 
     /** Writes such a pair even while items are being measured. */
-    void encodeKeyOnly(
+    public void encodeKeyOnly(
             DirectBuffer key, int offset, int length, long createRevision, long modRevision, long version, long lease) {
         keyValue.wrapAndApplyHeader(buffer, position, header);
         keyValue.createRevision(createRevision).modRevision(modRevision);

@@ -30,7 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>An instance collects the sources while a reply is built.
  */
-final class ReplyOutline {
+public final class ReplyOutline {
     private static final int KEPT_LENGTH = 64 * 1024;
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -55,7 +55,7 @@ final class ReplyOutline {
     }
 
     /** The pairs of the head at {@code headAt} are those of the range that the sequence is on. */
-    void addRange(int headAt, MessageSequence request, long revision, int changeCount) {
+    public void addRange(int headAt, MessageSequence request, long revision, int changeCount) {
         sources.putBytes(length, request.buffer(), request.messageOffset(), request.messageLength());
         source.wrap(sources, length + MessageHeaderEncoder.ENCODED_LENGTH)
                 .correlationId(changeCount)

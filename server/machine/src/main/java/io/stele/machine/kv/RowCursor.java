@@ -69,7 +69,7 @@ public final class RowCursor {
     }
 
     /** Likewise for the state after the first changes of a revision, and without reading: {@link #resume} follows. */
-    void openSuspended(KeyRange newRange, long atRevision, int visibleChanges) {
+    public void openSuspended(KeyRange newRange, long atRevision, int visibleChanges) {
         range = newRange;
         revision = atRevision;
         changeCount = visibleChanges;
@@ -79,7 +79,7 @@ public final class RowCursor {
     }
 
     /** Saves the position: after the current row, or where the cursor paused. */
-    void suspend() {
+    public void suspend() {
         int length = 0;
         if (onRow) {
             resumeKey.putBytes(0, keyBuffer, keyOffset, keyLength);
@@ -109,12 +109,12 @@ public final class RowCursor {
     }
 
     /** Returns to the saved position after the page store has changed. Not after the end. */
-    void resume() {
+    public void resume() {
         seek(resumeKey, 0, keyLength);
     }
 
     /** In a dry run: looks up the rows after the saved position. */
-    void fetchResumed(RangePrefetcher prefetcher, int rows, int bytes) {
+    public void fetchResumed(RangePrefetcher prefetcher, int rows, int bytes) {
         prefetcher.rows(resumeKey, 0, keyLength, rows, bytes);
     }
 

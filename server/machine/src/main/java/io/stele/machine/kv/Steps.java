@@ -4,20 +4,20 @@ package io.stele.machine.kv;
  * The unit in which slices and limits count the work of a read. A step is the visit of one short key in a scan. The
  * weights decide which transactions are refused when they are applied, so they must be the same on all members.
  */
-final class Steps {
+public final class Steps {
     /** A value takes a search in another tree. */
     private static final int VALUE_LOOKUP = 15;
 
     /** All bytes that are read are verified against their checksum. */
-    static final int BYTES = 512;
+    public static final int BYTES = 512;
 
     private Steps() {}
 
-    static int ofKey(int length) {
+    public static int ofKey(int length) {
         return 1 + length / BYTES;
     }
 
-    static int ofValue(int length) {
+    public static int ofValue(int length) {
         return VALUE_LOOKUP + length / BYTES;
     }
 }

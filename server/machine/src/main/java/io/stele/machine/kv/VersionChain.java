@@ -34,7 +34,7 @@ public final class VersionChain {
     private static final int FAN = 16;
 
     /** Finds a version's header in the tree of revisions, or in a read view of it. */
-    interface Headers {
+    public interface Headers {
         boolean load(DirectBuffer revisionKey, RevisionView into);
     }
 
@@ -45,11 +45,11 @@ public final class VersionChain {
     private long main;
     private int sub;
 
-    VersionChain(BTree revisions, MachineMetadata metadata) {
+    public VersionChain(BTree revisions, MachineMetadata metadata) {
         this((key, into) -> load(revisions, key, into), metadata);
     }
 
-    VersionChain(Headers headers, MachineMetadata metadata) {
+    public VersionChain(Headers headers, MachineMetadata metadata) {
         this.headers = headers;
         this.metadata = metadata;
     }
@@ -69,7 +69,7 @@ public final class VersionChain {
     }
 
     /** Sets depth and anchor of the version that follows a key's newest one, or of a key's first where that is null. */
-    void extend(KeyRecord newest, KeyRecord next) {
+    public void extend(KeyRecord newest, KeyRecord next) {
         // The depth wraps to 0 on overflow; the links still lead to the older versions.
         next.depth = newest == null ? 0 : Math.max(0, newest.depth + 1);
         next.anchorRevision = 0;
@@ -108,12 +108,12 @@ public final class VersionChain {
      * From a version after {@code atRevision}, finds the newest one that is not. False if there is none, or if it is a
      * tombstone; else {@link #main()} and {@link #sub()} say where it is.
      */
-    boolean find(long fromMain, int fromSub, long atRevision) {
+    public boolean find(long fromMain, int fromSub, long atRevision) {
         return find(fromMain, fromSub, atRevision, KeySpace.ALL_CHANGES);
     }
 
     /** Whether a version was written after the first {@code changeCount} changes of a revision. */
-    static boolean isAfter(long main, int sub, long revision, int changeCount) {
+    public static boolean isAfter(long main, int sub, long revision, int changeCount) {
         return main > revision || (main == revision && sub >= changeCount);
     }
 
@@ -144,7 +144,7 @@ public final class VersionChain {
      * read: its create revision and its number follow from its successor. If that is a tombstone, the number is not
      * positive, and both are unknown.
      */
-    boolean goBack(KeyRecord record, long atRevision, int changeCount) {
+    public boolean goBack(KeyRecord record, long atRevision, int changeCount) {
         // Only a first version can follow a tombstone. A tombstone has the number 0.
         boolean anchorIsPrevious = record.version != 1 && record.depth % FAN == 1 && record.anchorRevision != 0;
         if (anchorIsPrevious && !isAfter(record.anchorRevision, record.anchorSubRevision, atRevision, changeCount)) {
@@ -162,11 +162,11 @@ public final class VersionChain {
         return true;
     }
 
-    long main() {
+    public long main() {
         return main;
     }
 
-    int sub() {
+    public int sub() {
         return sub;
     }
 

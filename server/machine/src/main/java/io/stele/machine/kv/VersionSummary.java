@@ -64,7 +64,7 @@ public final class VersionSummary implements ValueSummary {
     }
 
     /** The header and key of the version at the cursor. The view's value may be missing. */
-    static RevisionView header(Cursor revisions, RevisionView into) {
+    public static RevisionView header(Cursor revisions, RevisionView into) {
         Slice summary = revisions.summary();
         Slice found = summary == null ? revisions.value() : summary;
         int skipped = summary == null ? 0 : HEADER;
@@ -84,7 +84,7 @@ public final class VersionSummary implements ValueSummary {
     }
 
     /** Likewise of a version in the pruner's current leaf. Returns whether the view has the value too. */
-    static boolean header(LeafPruner leaf, int index, RevisionView into) {
+    public static boolean header(LeafPruner leaf, int index, RevisionView into) {
         Slice slice = into.slice;
         boolean hasSummary = leaf.summary(index, slice);
         if (hasSummary) {
@@ -97,7 +97,7 @@ public final class VersionSummary implements ValueSummary {
     }
 
     /** The {@link HistoryHash} of a version in the pruner's current leaf. The view gets its header and key. */
-    static long hash(LeafPruner leaf, int index, long main, int sub, RevisionView into) {
+    public static long hash(LeafPruner leaf, int index, long main, int sub, RevisionView into) {
         return header(leaf, index, into)
                 ? HistoryHash.hash(main, sub, into)
                 : into.buffer().getLong(into.slice.offset() - HEADER, LITTLE_ENDIAN);

@@ -85,7 +85,7 @@ public final class FileGuard {
     }
 
     /** Runs a step that may sync, unless files were lost. Returns its work count. */
-    int runUnlessLost(IntSupplier step) {
+    public int runUnlessLost(IntSupplier step) {
         long stamp = steps.readLock();
         try {
             return isLost() ? 0 : step.getAsInt();
@@ -95,7 +95,7 @@ public final class FileGuard {
     }
 
     /** Space agent: checks the names if that is due. It goes on after a loss, since a cleaner may come again. */
-    void poll() {
+    public void poll() {
         long nowNs = clock.nanoTime();
         if (nowNs - nextCheckNs >= 0) {
             save();

@@ -20,5 +20,5 @@ public record BackupStatus(
         long errorCount,
         long gapCount,
         long damagedCount) {
-    static final BackupStatus OFF = new BackupStatus(false, null, 0, 0, 0, 0, 0, 0, 0, 0);
+    public static final BackupStatus OFF = new BackupStatus(false, null, 0, 0, 0, 0, 0, 0, 0, 0);
 }

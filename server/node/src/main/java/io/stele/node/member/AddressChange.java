@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * operator can, by naming the new addresses ({@link RequestedMoves}). The member that was told passes them on to the
  * peers that it reaches, and a member at such an address counts as listed.
  */
-final class AddressChange {
+public final class AddressChange {
     private static final Logger LOG = LoggerFactory.getLogger(AddressChange.class);
     /** A peer at the listed address connects sooner, and so does one that finds this process to be a duplicate. */
     private static final long UNREACHED_NS = TimeUnit.SECONDS.toNanos(2);
@@ -44,7 +44,7 @@ final class AddressChange {
     private boolean hasMoved;
     private boolean hasLoggedWait;
 
-    AddressChange(
+    public AddressChange(
             NodeConfig config,
             MemberMetadata metadata,
             StateView state,
@@ -77,7 +77,7 @@ final class AddressChange {
     }
 
     /** Announcements go on after the member list has changed, because a peer may not have applied that yet. */
-    void doWork(boolean isAcknowledged, long nowNs) {
+    public void doWork(boolean isAcknowledged, long nowNs) {
         if (!peers.requestedMoves().isEmpty() && nowNs - nextRelayNs >= 0) {
             nextRelayNs = nowNs + ANNOUNCE_INTERVAL_NS;
             peers.requestedMoves().pending(this::isListedAt, nowNs).forEach(this::relay);
@@ -104,12 +104,12 @@ final class AddressChange {
     }
 
     /** Whether the peers reach this member only because it has announced its address. */
-    boolean isUnlisted() {
+    public boolean isUnlisted() {
         return hasMoved && !isListed();
     }
 
     /** Whether every quorum of which this member is a part includes one of the given voters. */
-    boolean isInEveryQuorum(LongPredicate isGiven) {
+    public boolean isInEveryQuorum(LongPredicate isGiven) {
         Membership membership = state.machine().members().membership();
         int rest = 0;
         for (long voter : membership.voters()) {

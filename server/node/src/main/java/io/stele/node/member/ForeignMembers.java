@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Counts and logs the running members of other timelines that queries have found. */
-final class ForeignMembers {
+public final class ForeignMembers {
     private static final Logger LOG = LoggerFactory.getLogger(ForeignMembers.class);
     private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -23,7 +23,7 @@ final class ForeignMembers {
 
     private final Long2ObjectHashMap<PodStatus> statuses = new Long2ObjectHashMap<>();
 
-    void onLostMember(MemberTimeline member, long nowNs) {
+    public void onLostMember(MemberTimeline member, long nowNs) {
         if (note(member.memberId(), nowNs)) {
             LOG.error(
                     "cluster origin mismatch: member {} of cluster {} still runs, although a recovery or restore has"
@@ -33,7 +33,7 @@ final class ForeignMembers {
         }
     }
 
-    void onOtherCluster(MemberTimeline own, MemberTimeline other, List<String> peerUrls, long nowNs) {
+    public void onOtherCluster(MemberTimeline own, MemberTimeline other, List<String> peerUrls, long nowNs) {
         if (note(other.memberId(), nowNs)) {
             LOG.error(
                     "cluster origin mismatch: member {} of cluster {} (origin {}) runs at the peer URL {} of cluster {}"
@@ -48,7 +48,7 @@ final class ForeignMembers {
         }
     }
 
-    void expire(long nowNs) {
+    public void expire(long nowNs) {
         statuses.values().removeIf(status -> nowNs - status.seenNs() >= AGE_NS_MAX);
     }
 

@@ -71,13 +71,13 @@ public final class ListedAddresses {
     }
 
     /** This member's listed URLs; empty while its state lacks it. */
-    List<String> ownUrls() {
+    public List<String> ownUrls() {
         MemberRecord self = state.machine().members().member(selfId);
         return self == null ? List.of() : self.peerUrls();
     }
 
     /** Whether a query of its listed URL has reached this process. */
-    boolean isSelfConfirmed() {
+    public boolean isSelfConfirmed() {
         return !Collections.disjoint(ownUrls(), urlsOfThisProcess);
     }
 
@@ -85,7 +85,7 @@ public final class ListedAddresses {
      * Whether this member should query its own listed URL in this round. Peers challenge that URL, but a sole voter has
      * none. The URL may never answer, so the pause between queries doubles until the URL changes or a request waits.
      */
-    boolean takeOwnQuery() {
+    public boolean takeOwnQuery() {
         if (!ownUrls().equals(queriedUrls)) {
             queriedUrls = ownUrls();
             roundCount = 0;
@@ -101,14 +101,14 @@ public final class ListedAddresses {
     }
 
     /** A query that has this member's ID as its sender was sent to these URLs. */
-    void onOwnQuery(List<String> urls) {
+    public void onOwnQuery(List<String> urls) {
         if (!Collections.disjoint(ownUrls(), urls)) {
             urlsOfThisProcess = urls;
         }
     }
 
     /** A process with this member's ID has answered at these URLs. */
-    void onOwnAnswer(List<String> urls) {
+    public void onOwnAnswer(List<String> urls) {
         if (Collections.disjoint(urls, urlsOfThisProcess) && !urls.equals(urlsOfAnotherProcess)) {
             urlsOfAnotherProcess = urls;
             LOG.warn(

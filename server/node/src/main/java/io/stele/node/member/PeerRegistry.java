@@ -108,7 +108,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return bootIds.get(memberId);
     }
 
-    void onBootId(long memberId, long bootId) {
+    public void onBootId(long memberId, long bootId) {
         if (bootId != 0) {
             bootIds.put(memberId, bootId);
         }
@@ -132,7 +132,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     /** Whether it is one of the other members as of the applied index, or a seed member. */
-    boolean knows(long memberId) {
+    public boolean knows(long memberId) {
         return connected.containsLong(memberId);
     }
 
@@ -175,7 +175,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     /** From now on no frame is sent or delivered, so this member is part of no quorum and its data stays as it is. */
-    void isolate() {
+    public void isolate() {
         isIsolated = true;
     }
 
@@ -188,11 +188,11 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return link.usesAnnouncedAddress(memberId);
     }
 
-    ForeignMembers foreign() {
+    public ForeignMembers foreign() {
         return foreign;
     }
 
-    UnlistedMembers unlisted() {
+    public UnlistedMembers unlisted() {
         return unlisted;
     }
 
@@ -202,19 +202,19 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     /** The members whose streams are connected in both directions, and whose present process was admitted. */
-    List<Long> linkedIds() {
+    public List<Long> linkedIds() {
         return others.stream()
                 .map(MemberRecord::memberId)
                 .filter(id -> isConnected(id) && isHeard(id) && versions.containsKey(id) && !isIsolated)
                 .toList();
     }
 
-    boolean hasUnlisted() {
+    public boolean hasUnlisted() {
         return !unlisted.isEmpty() && unlistedIds().findAny().isPresent();
     }
 
     /** Whether the applied state has no record of the member, so that an entry which it lacks has added that member. */
-    boolean isUnknown(long memberId) {
+    public boolean isUnknown(long memberId) {
         return memberId != 0
                 && memberId != selfId
                 && !knows(memberId)
@@ -223,16 +223,16 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     /** A peer has told this process which incarnation it remembers. */
-    void onAnswer() {
+    public void onAnswer() {
         hasAnyAnswered = true;
     }
 
     /** Stops all Raft messages until the next answer. */
-    void forgetAnswers() {
+    public void forgetAnswers() {
         hasAnyAnswered = false;
     }
 
-    boolean hasAnyAnswered() {
+    public boolean hasAnyAnswered() {
         return hasAnyAnswered;
     }
 
@@ -245,7 +245,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     /** As the member last reported it; -1 if it has not. */
-    long appliedIndex(long memberId) {
+    public long appliedIndex(long memberId) {
         return appliedIndexes.get(memberId);
     }
 
@@ -340,7 +340,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     /** Nothing that a refused peer has reported counts. */
-    void onRelation(long memberId, Relation relation) {
+    public void onRelation(long memberId, Relation relation) {
         if (!relation.isAdmitted()) {
             versions.remove(memberId);
             acknowledgedBy.remove(memberId);
@@ -363,11 +363,11 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     /** Maintained by the {@link OriginCheck}. */
-    LongHashSet refused() {
+    public LongHashSet refused() {
         return refused;
     }
 
-    void onVersion(long memberId, PeerVersion version) {
+    public void onVersion(long memberId, PeerVersion version) {
         versions.put(memberId, version);
     }
 
@@ -397,7 +397,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     /** The seed members that count as voters for a member without a state. */
-    long[] seedVoterIds() {
+    public long[] seedVoterIds() {
         return seedMembers.stream()
                 .filter(member -> !member.isReplica())
                 .mapToLong(MemberRecord::memberId)
@@ -414,12 +414,12 @@ public final class PeerRegistry implements Peers, AutoCloseable {
                         .toList();
     }
 
-    long[] seedIds() {
+    public long[] seedIds() {
         return seedIds.clone();
     }
 
     /** Maintained by the {@link Witnesses}. */
-    LongHashSet acknowledgedBy() {
+    public LongHashSet acknowledgedBy() {
         return acknowledgedBy;
     }
 

@@ -67,16 +67,16 @@ public final class ProvisionalPeers {
         return published;
     }
 
-    int count() {
+    public int count() {
         return provisionalPeers.size();
     }
 
-    long memberId(int index) {
+    public long memberId(int index) {
         return provisionalPeers.get(index).memberId;
     }
 
     /** Sends the member list to a peer that has applied less and has another membership. */
-    void onState(long memberId, long appliedIndex, long memberDigest) {
+    public void onState(long memberId, long appliedIndex, long memberDigest) {
         peers.onApplied(memberId, appliedIndex);
         if (peers.isUnknown(memberId)) {
             peers.unlisted().onHeard(memberId, null);

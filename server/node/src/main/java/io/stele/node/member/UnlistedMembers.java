@@ -7,7 +7,7 @@ import java.util.stream.LongStream;
 import org.agrona.collections.Long2LongHashMap;
 
 /** The members of this timeline that have lately been heard of, although the applied member list has never had them. */
-final class UnlistedMembers {
+public final class UnlistedMembers {
     /** Several rounds of queries and handshakes. */
     private static final long AGE_NS_MAX = TimeUnit.SECONDS.toNanos(10);
 
@@ -26,7 +26,7 @@ final class UnlistedMembers {
     }
 
     /** {@code peerUrl} is null unless the member itself has given one. */
-    void onHeard(long memberId, String peerUrl) {
+    public void onHeard(long memberId, String peerUrl) {
         if (heardNs.size() < COUNT_MAX || heardNs.containsKey(memberId)) {
             heardNs.put(memberId, roundNs);
             if (peerUrl != null) {
@@ -41,7 +41,7 @@ final class UnlistedMembers {
     }
 
     /** Call with each round of queries. */
-    void expire(long nowNs) {
+    public void expire(long nowNs) {
         roundNs = nowNs;
         for (var each = heardNs.values().iterator(); each.hasNext(); ) {
             if (nowNs - each.nextValue() >= AGE_NS_MAX) {

@@ -11,9 +11,9 @@ import io.stele.protocol.codec.MessageHeaderEncoder;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Answers the queries that arrive on the peer port. */
-record LineageRequests(LineageCheck check, Responder responder) {
+public record LineageRequests(LineageCheck check, Responder responder) {
 
-    void answer(Envelope request, long nowNs) {
+    public void answer(Envelope request, long nowNs) {
         MemberTimeline sender = LineageRequestDescriptor.decode(request.buffer(), request.offset());
         byte[] report = LineageDescriptor.encode(check.answer(sender, nowNs));
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();

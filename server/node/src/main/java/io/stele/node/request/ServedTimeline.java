@@ -8,27 +8,27 @@ import io.stele.storage.wal.ClusterOrigin;
 import java.util.function.Consumer;
 
 /** Tells the clients' link which timeline this member serves, so that clients notice a restore or a recovery. */
-final class ServedTimeline {
+public final class ServedTimeline {
     private final Consumer<TimelineMark> clients;
     private final ReplicatedLog log;
     private final StateView state;
     private TimelineMark reported = TimelineMark.PENDING;
     private boolean hasCaughtUp;
 
-    ServedTimeline(Consumer<TimelineMark> clients, ReplicatedLog log, StateView state) {
+    public ServedTimeline(Consumer<TimelineMark> clients, ReplicatedLog log, StateView state) {
         this.clients = clients;
         this.log = log;
         this.state = state;
     }
 
     /** Call before the member serves its first client. */
-    void onCaughtUp() {
+    public void onCaughtUp() {
         hasCaughtUp = true;
         update();
     }
 
     /** Call after each entry, before a client can learn of it, and in each duty cycle. */
-    void update() {
+    public void update() {
         MachineView machine = state.machine();
         if (!hasCaughtUp || !state.serves() || machine.followsEtcd()) {
             if (!reported.isPending()) {

@@ -278,7 +278,7 @@ public final class SnapshotSenders {
      * The index after which the WAL must be retained for members that are receiving or have just installed a snapshot,
      * given a checkpoint up to {@code coveredIndex}. Nothing is retained on a full disk.
      */
-    long oldestIndex(boolean withReplicas, long coveredIndex, long nowNs) {
+    public long oldestIndex(boolean withReplicas, long coveredIndex, long nowNs) {
         if (state.isDiskFull()) {
             return Long.MAX_VALUE;
         }
