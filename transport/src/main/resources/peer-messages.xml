@@ -52,8 +52,8 @@
         | Introduction{incarnation, bootId, asks=1}  ====> |    persisted if it is higher
         | <====   Introduction{knownIncarnation, knownBootId} |
 
-  ORIGIN. Each Introduction carries the origin of the sender's timeline.
-  Until a peer's Introduction has shown an acceptable origin, a member sends it no Raft message and drops what it sends.
+  TIMELINE. Each Introduction carries the ID of the sender's timeline.
+  Until a peer's Introduction has shown an acceptable timeline ID, a member sends it no Raft message and drops what it sends.
 
   PROVISIONAL PEERS. A member that was down while others were added does not know them, and one of them may lead. If its
   Introduction shows a different membership at an older log index, the peer sends it all members. It exchanges messages with
@@ -260,7 +260,7 @@
     </sbe:message>
 
     <sbe:message name="Introduction" id="16" description="The incarnation handshake">
-        <field name="incarnation" id="1" type="int64" description="The sender's incarnation number; 0: this process has none yet, or does not know the receiver's origin"/>
+        <field name="incarnation" id="1" type="int64" description="The sender's incarnation number; 0: this process has none yet, or does not know the receiver's timeline ID"/>
         <field name="bootId" id="2" type="int64" description="The sender's boot ID, as in the frame header; may be 0 with incarnation 0"/>
         <field name="knownIncarnation" id="3" type="int64" description="The receiver's highest incarnation that the sender has seen; 0: none"/>
         <field name="knownBootId" id="4" type="int64" description="The boot ID of that incarnation"/>
@@ -273,7 +273,7 @@
         <field name="diskLevel" id="11" type="uint16" sinceVersion="4" description="Feature level in the sender's superblock"/>
         <field name="clusterLevel" id="12" type="uint16" sinceVersion="4" description="Feature level that the sender has applied"/>
         <field name="release" id="13" type="releaseName" sinceVersion="4" description="The sender's version"/>
-        <field name="originId" id="14" type="int64" sinceVersion="6" description="ID of the sender's ClusterOrigin"/>
+        <field name="originId" id="14" type="int64" sinceVersion="6" description="ID of the sender's timeline"/>
         <field name="originStatus" id="15" type="uint8" sinceVersion="6" description="0: legacy; 1: provisional; 2: settled"/>
         <field name="leads" id="16" type="int8" sinceVersion="6" description="1: the sender is the leader of its term"/>
         <field name="hasHistory" id="17" type="int8" sinceVersion="6" description="1: the sender has, or has lost, log entries other than entry 1 of term 1"/>

@@ -660,7 +660,7 @@
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="clusterId" id="2" type="int64" description="The sender's"/>
         <field name="memberId" id="3" type="int64" description="The sender's"/>
-        <field name="originId" id="4" type="int64" description="ID of the sender's cluster origin"/>
+        <field name="originId" id="4" type="int64" description="ID of the sender's timeline"/>
         <field name="originStatus" id="5" type="int32" description="Its status"/>
     </sbe:message>
     <sbe:message name="WatchCreateRequest" id="40" semanticType="REQUEST" description="Creates a watch">
@@ -834,7 +834,7 @@
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
         <field name="memberId" id="5" type="int64" description="Member that replies"/>
-        <field name="origin" id="6" type="int64" description="ID of its cluster origin; 0 for the legacy origin"/>
+        <field name="origin" id="6" type="int64" description="ID of its timeline; 0 for the legacy timeline ID"/>
         <field name="commitIndex" id="7" type="int64" description="Its commit index"/>
         <field name="confirms" id="8" type="uint8" description="1: its term and its commit index count; 0: it may be rolled back, or does not serve"/>
         <data name="voters" id="9" type="varBytes" description="An int64 for each voter, from a leader that has committed in its term, outside a joint configuration; else empty"/>
@@ -1030,7 +1030,7 @@
         <field name="revision" id="2" type="int64" description="0"/>
         <field name="raftTerm" id="3" type="int64" description="0"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
-        <data name="report" id="5" type="varBytes" description="See LineageDescriptor"/>
+        <data name="report" id="5" type="varBytes" description="See TimelineReportDescriptor"/>
     </sbe:message>
     <sbe:message name="FollowReply" id="147" semanticType="REPLY" sinceVersion="6" description="The state after a FollowRequest">
         <field name="correlationId" id="1" type="int64" description="The request's"/>

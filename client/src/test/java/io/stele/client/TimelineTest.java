@@ -27,8 +27,8 @@ final class TimelineTest {
         return LongStream.range(0, Tier.count(6, 60));
     }
 
-    private static TimelineMark origin(long originId) {
-        return new TimelineMark(originId, 0, 0, false);
+    private static TimelineMark mark(long timelineId) {
+        return new TimelineMark(timelineId, 0, 0, false);
     }
 
     private void start(long seed, TimelineMark timeline) {
@@ -57,25 +57,25 @@ final class TimelineTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void shouldNoticeARecoveryThatKeepsTheClusterId(long seed) {
-        start(seed, seed % 2 == 0 ? origin(1) : origin(TimelineMark.LEGACY_ORIGIN_ID));
+        start(seed, seed % 2 == 0 ? mark(1) : mark(TimelineMark.LEGACY_TIMELINE_ID));
         restart(node -> {});
         assertRestores(0);
 
-        restart(node -> node.timeline = origin(2));
+        restart(node -> node.timeline = mark(2));
         assertRestores(1);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
     void shouldLearnATimelineThatItsMemberNamesOnlyLater(long seed) {
-        start(seed, seed % 2 == 0 ? TimelineMark.PENDING : origin(0));
-        cluster.nodes.forEach(node -> node.timeline = origin(1));
+        start(seed, seed % 2 == 0 ? TimelineMark.PENDING : mark(0));
+        cluster.nodes.forEach(node -> node.timeline = mark(1));
         assertRestores(0);
 
         restart(node -> node.timeline = TimelineMark.PENDING);
         cluster.park(SECOND);
         assertEquals(0, client.restoreCount());
-        cluster.nodes.forEach(node -> node.timeline = origin(2));
+        cluster.nodes.forEach(node -> node.timeline = mark(2));
         assertRestores(1);
     }
 
@@ -85,7 +85,7 @@ final class TimelineTest {
         start(seed, TimelineMark.UNKNOWN);
         for (int i = 0; i < 10; i++) {
             Node node = cluster.nodes.get(cluster.random.nextInt(3));
-            node.timeline = cluster.random.nextBoolean() ? origin(1) : TimelineMark.UNKNOWN;
+            node.timeline = cluster.random.nextBoolean() ? mark(1) : TimelineMark.UNKNOWN;
             cluster.disconnect(node);
             assertRestores(0);
         }
@@ -109,7 +109,7 @@ final class TimelineTest {
         takeOver(seed, ETCD_ID, 0);
         assertRestores(0);
 
-        restart(node -> node.timeline = origin(2));
+        restart(node -> node.timeline = mark(2));
         assertRestores(1);
     }
 
@@ -124,13 +124,13 @@ final class TimelineTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void shouldReturnToASupersededTimelineOnlyIfThatHasAQuorum(long seed) {
-        start(seed, origin(1));
-        restart(node -> node.timeline = origin(2));
+        start(seed, mark(1));
+        restart(node -> node.timeline = mark(2));
         assertRestores(1);
         LeaseKeeping later = client.lease().keepAlive(2, why -> {});
 
         for (Node lost : cluster.nodes.subList(1, 3)) {
-            lost.timeline = origin(1);
+            lost.timeline = mark(1);
             lost.isCutOff = true;
         }
         for (int i = 0; i < 5; i++) {
@@ -140,7 +140,7 @@ final class TimelineTest {
         assertTrue(later.isLive());
 
         cluster.nodes.forEach(cluster::heal);
-        restart(node -> node.timeline = origin(1));
+        restart(node -> node.timeline = mark(1));
         assertRestores(2);
     }
 }

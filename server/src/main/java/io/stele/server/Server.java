@@ -24,7 +24,7 @@ import io.stele.server.directory.DataDirectory;
 import io.stele.server.directory.EtcdRestore;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.join.ClusterInquiry;
-import io.stele.server.join.LineageInquiry;
+import io.stele.server.join.TimelineInquiry;
 import io.stele.server.lifecycle.KnownRevision;
 import io.stele.server.network.ClientListeners;
 import io.stele.server.network.NodeSleep;
@@ -293,7 +293,7 @@ public final class Server implements AutoCloseable {
                     .peers(identity -> peers.openLink(identity, !isScratch))
                     .ballastBytes(isScratch ? 0 : -1)
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
-                    .lineageQuery(isScratch ? null : new LineageInquiry(peers.dialer()))
+                    .timelineQuery(isScratch ? null : new TimelineInquiry(peers.dialer()))
                     .recovers(settings.recovers() && !isScratch)
                     .keptMembers(settings.keptMembers())
                     .knownRevision(others -> KnownRevision.find(config, peers.dialer(), others))

@@ -193,7 +193,7 @@ class ArchitectureTest {
         onlyCalledBy("stageCommit", "DurableCommit");
         onlyCalledBy("fence|unfence", "StateIntegrity");
         onlyCalledBy("(raise|stage)FeatureLevel", "MemberLevel");
-        onlyCalledBy("(save|stage)Origin", "OriginCheck");
+        onlyCalledBy("(save|stage)TimelineId", "PeerTimelines");
         onlyCalledBy("begin.*|reset.*|stage.*Incarnation", "OwnIncarnation");
         onlyCalledBy("recordPeer", "PeerIncarnations");
         onlyCalledBy("publishStaged", "IncarnationHandshake");

@@ -25,11 +25,11 @@ public record Leader(int member, long term) {
         }
     }
 
-    private static Leader await(ProcessCluster cluster, int witness, Predicate<Leader> isAwaited, String complaint)
+    private static Leader await(ProcessCluster cluster, int bystander, Predicate<Leader> isAwaited, String complaint)
             throws InterruptedException {
         long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         try (SteleClient client = SteleClient.connect(
-                new ClientContext().endpoints(cluster.endpoint(witness)).requestTimeout(TIMEOUT))) {
+                new ClientContext().endpoints(cluster.endpoint(bystander)).requestTimeout(TIMEOUT))) {
             while (System.nanoTime() - deadlineNs < 0) {
                 StatusResult status = client.maintenance().status().join();
                 var leader = IntStream.range(0, cluster.count())

@@ -27,7 +27,7 @@ import io.stele.server.cli.Main;
 import io.stele.server.follow.Clusters;
 import io.stele.server.follow.Comparison;
 import io.stele.server.follow.Consent;
-import io.stele.server.follow.Follower;
+import io.stele.server.follow.Mirror;
 import io.stele.server.follow.TakeOver;
 import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceException;
@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code stele migrate}, with a node of this build as the etcd that it follows. */
 @Tag("slow")
 final class MigrateTest {
-    private static final String FENCED = "etcd is fenced at";
+    private static final String READ_ONLY_LINE = "etcd is fenced at";
 
     @TempDir
     private Path directory;
@@ -110,7 +110,7 @@ final class MigrateTest {
 
         takeOver(line -> {
             assertFalse(waiting.isDone());
-            assertFails("corrupt cluster", () -> etcd.put("fenced", "1"));
+            assertFails("corrupt cluster", () -> etcd.put("read-only", "1"));
             stopEtcd();
         });
 
@@ -129,7 +129,7 @@ final class MigrateTest {
     }
 
     @Test
-    void shouldLiftTheFenceAfterAFailureBeforeThePointOfNoReturn() throws Exception {
+    void shouldDisarmTheAlarmAfterAFailureBeforeThePointOfNoReturn() throws Exception {
         AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(etcd.channel());
         assertFails("users or roles were changed", () -> takeOver(line -> auth.roleAdd(role("unexpected"))));
         etcd.put("after", "a change of roles");
@@ -137,13 +137,13 @@ final class MigrateTest {
     }
 
     @Test
-    void shouldFenceAgainAndCopyTheWriteOnceTheStopCommandHasStarted() throws Exception {
+    void shouldRaiseTheAlarmAgainAndCopyTheWriteOnceTheStopCommandHasStarted() throws Exception {
         List<String> lines = new ArrayList<>();
         TakeOver.of(clusters, "exit 3", Consent.NONE, line -> {
                     lines.add(line);
                     if (line.contains("exit code 3")) {
-                        assertFails("corrupt cluster", () -> etcd.put("fenced", "1"));
-                        if (lines.stream().anyMatch(each -> each.startsWith(FENCED + " revision 3"))) {
+                        assertFails("corrupt cluster", () -> etcd.put("read-only", "1"));
+                        if (lines.stream().anyMatch(each -> each.startsWith(READ_ONLY_LINE + " revision 3"))) {
                             stopEtcd();
                         } else {
                             disarm();
@@ -172,7 +172,7 @@ final class MigrateTest {
         }
         etcd.kv().txn(many.build());
         assertFails(", and a transaction of 129 puts (revision 6)", command(clusters, null)::dryRun);
-        etcd.kv().compact(compaction(etcd.put("not", "fenced")).build());
+        etcd.kv().compact(compaction(etcd.put("not", "read-only")).build());
         assertFails("taken: a transaction of 129 puts (revision 6)", command(clusters, null)::dryRun);
     }
 
@@ -180,7 +180,7 @@ final class MigrateTest {
     void shouldRefuseAStopCommandThatCannotRun() {
         assertFails("'./absent.sh' is not a program", command(clusters, "./absent.sh e1 e2")::run);
         assertFails("not a valid shell command", command(clusters, "kill 'unclosed")::run);
-        assertEquals(3, etcd.put("not", "fenced"));
+        assertEquals(3, etcd.put("not", "read-only"));
     }
 
     @Test
@@ -192,8 +192,8 @@ final class MigrateTest {
         });
         assertFails("a backlog of 20001 revisions", command(ahead, "true")::run);
         for (boolean isAllowed : List.of(false, true)) {
-            try (Follower follower = new Follower(ahead, isAllowed, line -> {})) {
-                assertFails(isAllowed ? "it watches" : "restore a new snapshot", follower::follow);
+            try (Mirror mirror = new Mirror(ahead, isAllowed, line -> {})) {
+                assertFails(isAllowed ? "it watches" : "restore a new snapshot", mirror::follow);
             }
         }
     }
@@ -236,8 +236,8 @@ final class MigrateTest {
     void shouldSayThatEtcdHasCompactedWhatItNeeds() {
         etcd.put("a", "1");
         etcd.kv().compact(compaction(etcd.put("a", "2")).build());
-        try (Follower follower = new Follower(clusters, false, line -> {})) {
-            assertFails("compacted its history up to revision 4, and Stele has only revision 2", follower::follow);
+        try (Mirror mirror = new Mirror(clusters, false, line -> {})) {
+            assertFails("compacted its history up to revision 4, and Stele has only revision 2", mirror::follow);
         }
     }
 
@@ -250,7 +250,7 @@ final class MigrateTest {
             KeySourceException failure = assertThrows(
                     KeySourceException.class, () -> command(wrong, "true").run());
             assertTrue(failure.getMessage().contains("differ at revision 2: etcd has 'first'"), failure.getMessage());
-            assertEquals(3, other.put("not", "fenced"));
+            assertEquals(3, other.put("not", "read-only"));
         }
     }
 
@@ -260,8 +260,8 @@ final class MigrateTest {
             Clusters wrong = new Clusters(clusters.provider(), clusters.etcd(), access(ordinary));
             assertFails("but etcd runs at", () -> command(wrong, "true").run());
             assertFails("but etcd runs at", () -> command(wrong, null).finish(1));
-            try (Follower follower = new Follower(wrong, false, line -> {})) {
-                assertFails("but etcd runs at", follower::follow);
+            try (Mirror mirror = new Mirror(wrong, false, line -> {})) {
+                assertFails("but etcd runs at", mirror::follow);
             }
         }
     }
@@ -273,8 +273,8 @@ final class MigrateTest {
             other.put("foreign too", "1");
             Clusters wrong = new Clusters(clusters.provider(), access(other), clusters.stele());
             assertFails("check --endpoints", () -> command(wrong, "true").run());
-            try (Follower follower = new Follower(wrong, false, line -> fail(line))) {
-                assertFails("check --endpoints", follower::follow);
+            try (Mirror mirror = new Mirror(wrong, false, line -> fail(line))) {
+                assertFails("check --endpoints", mirror::follow);
             }
         }
         assertEquals("etcd and Stele have the same 1 keys at revision 2", Comparison.run(clusters));
@@ -282,21 +282,21 @@ final class MigrateTest {
     }
 
     @Test
-    void shouldKeepALeaseThatASecondFollowersMemberHasNotAppliedYet() throws Exception {
+    void shouldKeepALeaseThatASecondMirrorsMemberHasNotAppliedYet() throws Exception {
         Runnable overtake = () -> {
             etcd.grant(8, 800);
             assertDoesNotThrow(() -> command(clusters, null).dryRun());
         };
         Clusters lagging = new Clusters(new Lagging(overtake), clusters.etcd(), clusters.stele());
-        try (Follower follower = new Follower(lagging, false, line -> {})) {
-            assertFails("one round", follower::follow);
+        try (Mirror mirror = new Mirror(lagging, false, line -> {})) {
+            assertFails("one round", mirror::follow);
         }
         stopEtcd();
         command(clusters, null).finish(2);
         assertEquals(800, grantedTtl(8));
     }
 
-    /** A member that lists the leases as of its last linearizable read. It ends the follower after a round. */
+    /** A member that lists the leases as of its last linearizable read. It ends the mirror after a round. */
     private static final class Lagging implements KeySourceProvider {
         private final KeySourceProvider real = new EtcdSourceProvider();
         private final Runnable onWatch;
@@ -371,10 +371,10 @@ final class MigrateTest {
         return TakeOver.of(both, stopCommand, Consent.NONE, line -> {});
     }
 
-    private void takeOver(Consumer<String> onFenced) throws IOException, InterruptedException {
+    private void takeOver(Consumer<String> onReadOnly) throws IOException, InterruptedException {
         TakeOver.of(clusters, null, new Consent(false, true, false), line -> {
-                    if (line.startsWith(FENCED)) {
-                        onFenced.accept(line);
+                    if (line.startsWith(READ_ONLY_LINE)) {
+                        onReadOnly.accept(line);
                     }
                 })
                 .run();

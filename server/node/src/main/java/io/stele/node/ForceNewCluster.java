@@ -6,9 +6,9 @@ import io.stele.machine.StateMachine;
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
 import io.stele.node.lineage.KeptMember;
-import io.stele.node.lineage.LineageFile;
-import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.TimelineFile;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.node.snapshot.RevisionJump;
 import io.stele.node.state.OpenState;
@@ -18,7 +18,7 @@ import io.stele.settings.ServerConfig;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStore;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import io.stele.storage.wal.Wal;
 import java.util.Arrays;
 import java.util.List;
@@ -52,15 +52,15 @@ public final class ForceNewCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
 
     private final MemberMetadata metadata;
-    private final LineageFile lineage;
+    private final TimelineFile timelineFile;
     private final Wal wal;
     private final OpenState state;
     private final PageStore store;
     private final StateMachine machine;
     private final long memberId;
 
-    public ForceNewCluster(MemberMetadata metadata, LineageFile lineage, Wal wal, OpenState state) {
-        this.lineage = lineage;
+    public ForceNewCluster(MemberMetadata metadata, TimelineFile timelineFile, Wal wal, OpenState state) {
+        this.timelineFile = timelineFile;
         this.metadata = metadata;
         this.wal = wal;
         this.state = state;
@@ -69,14 +69,14 @@ public final class ForceNewCluster {
         memberId = metadata.memberId();
     }
 
-    /** Whether a recovery has crashed after it saved its origin. The old member list must not run under that. */
+    /** Whether a recovery has crashed after it saved its timeline ID. The old member list must not run under that. */
     public static boolean isInterrupted(FileStore files, MemberMetadata metadata) {
-        LineageReport begun = LineageFile.read(files, LineageFile.RECOVERY);
-        return begun != null && !begun.member().origin().matches(metadata.origin());
+        TimelineReport begun = TimelineFile.read(files, TimelineFile.RECOVERY);
+        return begun != null && !begun.member().timelineId().matches(metadata.timelineId());
     }
 
     /** Does nothing for a member that has no cluster yet. Afterwards the state must be opened again. */
-    public void begin(Start start, ClusterOrigin origin) {
+    public void begin(Start start, TimelineId timelineId) {
         ServerConfig config = start.config();
         if (metadata.isFenced()) {
             throw new StorageException(
@@ -98,7 +98,7 @@ public final class ForceNewCluster {
         long revisionBump = revisionBump(start);
         if (!isInterrupted(start.files(), metadata)) {
             supersede(start);
-            metadata.beginTimeline(origin); // before the state, so that no crash leaves that under the old origin
+            metadata.beginTimeline(timelineId); // first, so that no crash leaves the new state under the old ID
         }
         metadata.clearVoteFloor(); // of a WAL that was cut after such a crash: a sole voter with a floor never leads
         if (membership.memberIds().length > 1) {
@@ -141,16 +141,16 @@ public final class ForceNewCluster {
                 : RevisionJump.amount(machine.revision(), start.knownRevision().applyAsLong(others), bump);
     }
 
-    /** Before the origin changes, because a crash would then lose the one that is superseded. */
+    /** Before the timeline ID changes, because a crash would then lose the one that is superseded. */
     private void supersede(Start start) {
         MemberTimeline former = OwnTimeline.of(start.config().cluster(), metadata, machine, List.of());
         List<KeptMember> kept = start.keptMembers().stream()
                 .filter(member -> machine.members().member(member.memberId()) != null)
                 .toList();
-        LineageReport report =
-                new LineageReport(former, lineage.read().after(former, metadata.hasUnboundedVoteFloor(), kept));
-        LineageFile.save(start.files(), LineageFile.RECOVERY, report);
-        lineage.save(report);
+        TimelineReport report =
+                new TimelineReport(former, timelineFile.read().after(former, metadata.hasUnboundedVoteFloor(), kept));
+        TimelineFile.save(start.files(), TimelineFile.RECOVERY, report);
+        timelineFile.save(report);
         if (former.isCopy() && former.members().size() > 1) {
             LOG.warn(
                     "--force-new-cluster runs at {}, which is not this member's listed address, so it is taken for a"
@@ -161,7 +161,7 @@ public final class ForceNewCluster {
 
     /** The kept members, each marked for the role that it is to have. */
     private List<MemberRecord> learners(FileStore files) {
-        return LineageFile.read(files, LineageFile.RECOVERY).lineage().kept().stream()
+        return TimelineFile.read(files, TimelineFile.RECOVERY).timelines().kept().stream()
                 .map(this::learner)
                 .toList();
     }

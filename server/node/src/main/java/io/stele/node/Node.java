@@ -21,14 +21,14 @@ import io.stele.node.backup.BackupHooks;
 import io.stele.node.counters.NodeCounters;
 import io.stele.node.diagnostics.Diagnostics;
 import io.stele.node.leadership.WarmUpPolicy;
-import io.stele.node.lineage.LineageFile;
-import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.TimelineFile;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.node.log.RaftSetup;
 import io.stele.node.log.ReplicatedLog;
-import io.stele.node.member.LineageCheck;
 import io.stele.node.member.PeerRegistry;
 import io.stele.node.member.RemovalCheck;
+import io.stele.node.member.TimelineCheck;
 import io.stele.node.metadata.MemberLevel;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.node.request.RequestPipeline;
@@ -66,7 +66,7 @@ public final class Node implements AutoCloseable {
     private final StateStore state;
     private final PeerRegistry peers;
     private final NodeCounters counters;
-    private final LineageCheck lineage;
+    private final TimelineCheck timelineCheck;
     private final CycleTime time;
     private final RequestPipeline pipeline;
     private final NodeAgent nodeAgent;
@@ -95,7 +95,7 @@ public final class Node implements AutoCloseable {
         syncAgent = new SyncAgent(wal, metadata, fileGuard, context.clock);
         BackgroundBudget backgroundBudget = new BackgroundBudget(nowNs);
         checkpointAgent = new CheckpointAgent(wal, fileGuard, context.clock);
-        spaceAgent = new SpaceAgent(metadata, storage.lineage(), wal, storage.space(), fileGuard);
+        spaceAgent = new SpaceAgent(metadata, storage.timelineFile(), wal, storage.space(), fileGuard);
 
         time = new CycleTime(context.clock, new CycleQuota(context.cycleQuotaNs));
         state = new StateStore(
@@ -125,24 +125,24 @@ public final class Node implements AutoCloseable {
         Diagnostics diagnostics = new Diagnostics(
                 config, log, state, peers, backup::status, context.threadUsage, context.requestTraces, time.nanoTime());
         counters = diagnostics.counters();
-        lineage = lineageCheck(context, storage, log, diagnostics);
-        pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics, lineage);
+        timelineCheck = newTimelineCheck(context, storage, log, diagnostics);
+        pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics, timelineCheck);
         nodeAgent = new NodeAgent(
-                new Owners(config, time, log, state, peers, pipeline, diagnostics, backup, lineage),
+                new Owners(config, time, log, state, peers, pipeline, diagnostics, backup, timelineCheck),
                 metadata,
                 new SnapshotReceiver(
                         log, state, peers, checkpointAgent, writerAgent, storage.exchange(), counters.snapshots()),
                 context.cpuClock);
     }
 
-    private LineageCheck lineageCheck(
+    private TimelineCheck newTimelineCheck(
             NodeContext context, StorageRecovery.Recovered storage, ReplicatedLog log, Diagnostics diagnostics) {
 
         ClusterConfig cluster = context.config.cluster();
         List<MemberRecord> seedMembers = storage.seedMembers();
-        LineageFile file = storage.lineage();
-        return new LineageCheck(
-                context.lineageQuery,
+        TimelineFile file = storage.timelineFile();
+        return new TimelineCheck(
+                context.timelineQuery,
                 () -> OwnTimeline.of(cluster, metadata, state.machine(), seedMembers),
                 file.read(),
                 report -> {
@@ -151,7 +151,7 @@ public final class Node implements AutoCloseable {
                 },
                 peers,
                 memberId -> diagnostics.peerMonitor().isActive(memberId, time.nanoTime()),
-                new LineageCheck.Consequences(
+                new TimelineCheck.Consequences(
                         state.integrity(), new RemovalCheck(metadata, raft, state, peers, time.nanoTime()), log),
                 time.nanoTime());
     }
@@ -309,7 +309,7 @@ public final class Node implements AutoCloseable {
 
     /** Whether a recovery has kept this member, which must be closed and opened again to follow it; any thread. */
     public boolean isKept() {
-        return lineage.successor() != null;
+        return timelineCheck.successor() != null;
     }
 
     /** When this read replica last had all acknowledged writes, on the node's clock; empty if never. Any thread. */
@@ -317,14 +317,14 @@ public final class Node implements AutoCloseable {
         return pipeline.currentAsOfNs();
     }
 
-    /** This member's timeline and lineage, at most a few seconds old; any thread. */
-    public LineageReport lineage() {
-        return lineage.published();
+    /** This member's timeline and those that it supersedes, at most a few seconds old; any thread. */
+    public TimelineReport timelineReport() {
+        return timelineCheck.published();
     }
 
-    /** What the peer port answers to a lineage query; for the thread that runs the agents. */
-    public LineageReport answerQuery(MemberTimeline sender) {
-        return lineage.answer(sender, time.nanoTime());
+    /** What the peer port answers to a timeline query; for the thread that runs the agents. */
+    public TimelineReport answerQuery(MemberTimeline sender) {
+        return timelineCheck.answer(sender, time.nanoTime());
     }
 
     /** Whether the member is fenced: it serves no requests until it has installed a snapshot. Any thread. */
@@ -387,7 +387,7 @@ public final class Node implements AutoCloseable {
                 state.finalCheckpoint();
             }
             if (isKept()) {
-                LineageFile.save(files, LineageFile.SUCCESSOR, lineage.successor());
+                TimelineFile.save(files, TimelineFile.SUCCESSOR, timelineCheck.successor());
             }
         } finally {
             AutoCloseable log = fileGuard.isLost() ? wal::closeFiles : wal;

@@ -12,7 +12,7 @@ import io.stele.node.backup.BackupHooks;
 import io.stele.node.diagnostics.Diagnostics;
 import io.stele.node.diagnostics.PhaseTimes.Phase;
 import io.stele.node.integrity.CorruptionCheck;
-import io.stele.node.integrity.StateRecovery;
+import io.stele.node.integrity.StateRepair;
 import io.stele.node.leadership.DiskHealth;
 import io.stele.node.leadership.LeaderHealth;
 import io.stele.node.leadership.LeadershipTransfer;
@@ -28,9 +28,9 @@ import io.stele.node.maintenance.IndexBuilder;
 import io.stele.node.maintenance.SessionExpiry;
 import io.stele.node.maintenance.StopQueueKeeper;
 import io.stele.node.member.IncarnationHandshake;
-import io.stele.node.member.LineageCheck;
 import io.stele.node.member.PeerRegistry;
 import io.stele.node.member.ProvisionalPeers;
+import io.stele.node.member.TimelineCheck;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.node.read.ViewPublisher;
 import io.stele.node.request.RequestPipeline;
@@ -96,7 +96,7 @@ public final class NodeAgent implements Agent {
     private final IncarnationHandshake handshake;
     private final CorruptionCheck corruptionCheck;
     private final NodeConfig config;
-    private final StateRecovery recovery;
+    private final StateRepair recovery;
     private final DiskHealth disk;
     private final LeaderHealth health;
     private final LeadershipTransfer transfer;
@@ -111,7 +111,7 @@ public final class NodeAgent implements Agent {
     private final StopQueueKeeper stopQueue;
     private final Checkpoints checkpoints;
     private final BackupHooks backup;
-    private final LineageCheck lineage;
+    private final TimelineCheck timelineCheck;
     private final LogListener logOutput = new LogOutput();
     private final Runnable acknowledgeFsync = this::acknowledgeFsync;
     private Wakeable waker = Wakeable.NEVER_ASLEEP;
@@ -140,7 +140,7 @@ public final class NodeAgent implements Agent {
         views = pipeline.views();
         diagnostics = owners.diagnostics();
         backup = owners.backup();
-        lineage = owners.lineage();
+        timelineCheck = owners.timelineCheck();
 
         long nowNs = time.advance();
         SnapshotSenders snapshots = new SnapshotSenders(
@@ -152,7 +152,7 @@ public final class NodeAgent implements Agent {
         provisionalPeers = new ProvisionalPeers(raft, state, peers);
         handshake = new IncarnationHandshake(config, metadata, log, state, peers, provisionalPeers, nowNs);
         corruptionCheck = new CorruptionCheck(raft, state, state.integrity(), state.digests(), peers, tickNs, nowNs);
-        recovery = new StateRecovery(log, state, peers, snapshots, pipeline::onFenced);
+        recovery = new StateRepair(log, state, peers, snapshots, pipeline::onFenced);
         traffic = new PeerTraffic(
                 sender,
                 snapshots,
@@ -345,7 +345,7 @@ public final class NodeAgent implements Agent {
     private int runTimers(long nowNs) {
         areTimersDue = false;
         diagnostics.onTick(disk.stall(), disk.isHung(), disk.slowness(), disk.fsyncWaitNs(), nowNs);
-        lineage.onTick(nowNs);
+        timelineCheck.onTick(nowNs);
         stopQueue.onTick(nowNs);
         diskReporter.onTick(nowNs);
         warmUp.onTick(nowNs);
@@ -415,7 +415,7 @@ public final class NodeAgent implements Agent {
                 appliedIndex,
                 led,
                 transfer.isNeededAsLeader(nowNs) || pipeline.hasRequestsOfEarlierTerm(),
-                lineage.isRemoved(nowNs),
+                timelineCheck.isRemoved(nowNs),
                 traffic.isDuplicate());
     }
 

@@ -11,7 +11,7 @@ import io.stele.node.agent.SpaceListener;
 import io.stele.node.backup.BackupContext;
 import io.stele.node.diagnostics.RequestTraces;
 import io.stele.node.lineage.KeptMember;
-import io.stele.node.lineage.LineageQuery;
+import io.stele.node.lineage.TimelineQuery;
 import io.stele.node.platform.ThreadUsage;
 import io.stele.node.settings.NodeConfig;
 import io.stele.node.snapshot.RevisionJump;
@@ -46,7 +46,7 @@ public final class NodeContext {
     Supplier<Joining> joining = () -> {
         throw new IllegalStateException("no cluster to join is configured");
     };
-    LineageQuery lineageQuery;
+    TimelineQuery timelineQuery;
     boolean recovers;
     List<KeptMember> keptMembers = List.of();
     ToLongFunction<List<MemberRecord>> knownRevision = others -> RevisionJump.UNKNOWN;
@@ -125,9 +125,9 @@ public final class NodeContext {
         return this;
     }
 
-    /** How the node asks its peers' addresses for their lineage; null for a node that asks none. */
-    public NodeContext lineageQuery(LineageQuery value) {
-        lineageQuery = value;
+    /** How the node asks its peers' addresses for their timelines; null for a node that asks none. */
+    public NodeContext timelineQuery(TimelineQuery value) {
+        timelineQuery = value;
         return this;
     }
 

@@ -22,7 +22,7 @@ public final class OwnTimeline {
         MemberRecord listed = machine.members().member(metadata.memberId());
         return new MemberTimeline(
                 metadata.clusterId(),
-                metadata.origin(),
+                metadata.timelineId(),
                 metadata.memberId(),
                 urls.isEmpty() && listed != null ? listed.peerUrls() : urls,
                 members,

@@ -4,8 +4,8 @@ import io.stele.node.agent.CycleTime;
 import io.stele.node.backup.BackupHooks;
 import io.stele.node.diagnostics.Diagnostics;
 import io.stele.node.log.ReplicatedLog;
-import io.stele.node.member.LineageCheck;
 import io.stele.node.member.PeerRegistry;
+import io.stele.node.member.TimelineCheck;
 import io.stele.node.request.RequestPipeline;
 import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateStore;
@@ -20,4 +20,4 @@ record Owners(
         RequestPipeline pipeline,
         Diagnostics diagnostics,
         BackupHooks backup,
-        LineageCheck lineage) {}
+        TimelineCheck timelineCheck) {}

@@ -10,11 +10,11 @@ import io.stele.node.diagnostics.PeerMonitor;
 import io.stele.node.identity.PeerAdmission;
 import io.stele.node.identity.PeerAdmission.Verdict;
 import io.stele.node.integrity.CorruptionCheck;
-import io.stele.node.integrity.StateRecovery;
+import io.stele.node.integrity.StateRepair;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.member.IncarnationHandshake;
-import io.stele.node.member.OriginCheck;
 import io.stele.node.member.PeerRegistry;
+import io.stele.node.member.PeerTimelines;
 import io.stele.node.member.ProvisionalPeers;
 import io.stele.node.peer.MessageReader;
 import io.stele.node.request.RequestPipeline;
@@ -61,15 +61,15 @@ final class PeerTraffic implements PeerHandler {
     private static final long REPEATED_LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
     /** The parts that find and repair wrong or lost data. */
-    record Repairs(CorruptionCheck corruptionCheck, StateRecovery recovery) {}
+    record Repairs(CorruptionCheck corruptionCheck, StateRepair recovery) {}
 
     private final RaftSender sender;
     private final SnapshotSenders snapshots;
     private final SnapshotReceiver receiver;
     private final CorruptionCheck corruptionCheck;
-    private final StateRecovery recovery;
+    private final StateRepair recovery;
     private final IncarnationHandshake handshake;
-    private final OriginCheck origins;
+    private final PeerTimelines peerTimelines;
     private final ProvisionalPeers provisionalPeers;
     private final ReplicatedLog log;
     private final RaftStatus raft;
@@ -107,7 +107,7 @@ final class PeerTraffic implements PeerHandler {
         corruptionCheck = repairs.corruptionCheck();
         recovery = repairs.recovery();
         this.handshake = handshake;
-        origins = handshake.origins();
+        peerTimelines = handshake.peerTimelines();
         this.provisionalPeers = provisionalPeers;
         log = owners.log();
         raft = log.status();
@@ -165,7 +165,7 @@ final class PeerTraffic implements PeerHandler {
         if (oldPeers.refuses(memberId, templateId, buffer, offset, length, time.nanoTime())) {
             return;
         }
-        if (!origins.isRefused(memberId)) {
+        if (!peerTimelines.isRefused(memberId)) {
             monitor.onFrame(memberId, time.nanoTime());
         }
         try {
@@ -178,7 +178,7 @@ final class PeerTraffic implements PeerHandler {
     }
 
     private void dispatch(long from, int templateId, DirectBuffer buffer, int offset, int length, long nowNs) {
-        origins.observeSaved();
+        peerTimelines.observeSaved();
         if (MessageReader.isRaft(templateId)) {
             onMessage(checked(reader.read(from, raft.memberId(), buffer, offset, length)), nowNs);
             return;
@@ -215,10 +215,10 @@ final class PeerTraffic implements PeerHandler {
         return switch (templateId) {
             case IntroductionDecoder.TEMPLATE_ID -> true;
             case ProvisionalPeerDecoder.TEMPLATE_ID ->
-                !origins.isRefused(from); // a moved member may need it for its handshake
+                !peerTimelines.isRefused(from); // a moved member may need it for its handshake
             case SnapshotChunkDecoder.TEMPLATE_ID ->
-                PeerAdmission.admitsSnapshot(handshake.self(), origins.reportOf(from));
-            default -> origins.isAdmitted(from);
+                PeerAdmission.admitsSnapshot(handshake.self(), peerTimelines.reportOf(from));
+            default -> peerTimelines.isAdmitted(from);
         };
     }
 
@@ -238,16 +238,17 @@ final class PeerTraffic implements PeerHandler {
 
     private void admit(Message message, long nowNs) {
         long from = message.from();
-        Verdict verdict = PeerAdmission.RULES.decide(handshake.self(), origins.reportOf(from), message, hasSpace());
+        Verdict verdict =
+                PeerAdmission.RULES.decide(handshake.self(), peerTimelines.reportOf(from), message, hasSpace());
         switch (verdict) {
             case STEP -> step(message, message.entryCount(), nowNs);
             case STEP_WITHOUT_ENTRIES -> step(message, 0, nowNs);
             case STEP_WITHOUT_COMMIT_INDEX -> step(message.commit(0), 0, nowNs);
-            case ADOPT_ORIGIN -> {
-                origins.adoptFrom(from);
+            case ADOPT_TIMELINE_ID -> {
+                peerTimelines.adoptFrom(from);
                 admit(message, nowNs);
             }
-            case REFUSE_PEER -> origins.onContradiction(from, message.term(), nowNs);
+            case REFUSE_PEER -> peerTimelines.onContradiction(from, message.term(), nowNs);
             case NOTIFY_REMOVED -> notifyRemovedMember(message, nowNs);
             case DROP -> {}
         }

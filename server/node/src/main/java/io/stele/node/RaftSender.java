@@ -144,7 +144,7 @@ final class RaftSender {
         drain(outbox, nowNs);
     }
 
-    /** Queued appends were meant for the member's previous process, which may have had another origin. */
+    /** Queued appends were meant for the member's previous process, which may have had another timeline ID. */
     void onPeerRestarted(long memberId) {
         forget(outbox(memberId));
     }

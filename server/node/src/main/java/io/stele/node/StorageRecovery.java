@@ -5,10 +5,10 @@ import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MemberRecord;
 import io.stele.node.agent.SpaceGuard;
-import io.stele.node.identity.OriginRules;
-import io.stele.node.legacy.SetAsideRequest;
-import io.stele.node.lineage.LineageFile;
-import io.stele.node.lineage.LineageReport;
+import io.stele.node.identity.TimelineIdRules;
+import io.stele.node.legacy.LegacySetAsideRequest;
+import io.stele.node.lineage.TimelineFile;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.node.log.RaftSetup;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.node.state.NodeIdentity;
@@ -25,8 +25,8 @@ import io.stele.storage.file.BallastedFileStore;
 import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.TimelineId;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalContext;
 import io.stele.storage.wal.WalSalvage;
@@ -76,7 +76,7 @@ final class StorageRecovery implements AutoCloseable {
     record Recovered(
             NodeIdentity identity,
             MemberMetadata metadata,
-            LineageFile lineage,
+            TimelineFile timelineFile,
             Wal wal,
             SnapshotInstall exchange,
             OpenState state,
@@ -103,7 +103,7 @@ final class StorageRecovery implements AutoCloseable {
         return Wal.isOwnFile(name)
                 || SetAsideStates.isPageFile(name)
                 || name.equals(Superblock.NAME)
-                || name.equals(LineageFile.NAME);
+                || name.equals(TimelineFile.NAME);
     }
 
     /** As many as one checkpoint releases at most: it covers up to three intervals. */
@@ -127,39 +127,41 @@ final class StorageRecovery implements AutoCloseable {
                 files, context.files, pageSettings(context, writes), context.index, limits, setAside);
         boolean forcesNew = ForceFlag.isDue(config, context.files, context.recovers)
                 || ForceNewCluster.isInterrupted(files, metadata);
-        LineageFile lineage = new LineageFile(files);
+        TimelineFile timelineFile = new TimelineFile(files);
         followSetAsideRequest(setAside, forcesNew);
-        followSuccessor(setAside, lineage, forcesNew);
+        followSuccessor(setAside, timelineFile, forcesNew);
         openLogAndState();
-        metadata.saveOrigin(origin());
+        metadata.saveTimelineId(timelineId());
         if (forcesNew) {
             resetBackupBookmark();
             bootstrapForReplay();
             var start = new ForceNewCluster.Start(config, context.files, context.knownRevision, context.keptMembers);
-            new ForceNewCluster(metadata, lineage, wal, state).begin(start, drawOrigin(ClusterOrigin.Status.SETTLED));
+            new ForceNewCluster(metadata, timelineFile, wal, state)
+                    .begin(start, drawTimelineId(TimelineId.Status.SETTLED));
             state.close();
             state = exchange.open();
         }
         ForceFlag.record(config, context.files);
-        deleteIfExists(LineageFile.RECOVERY);
+        deleteIfExists(TimelineFile.RECOVERY);
         bootstrap();
         long backupBytes = context.backup == null ? 0 : context.backup.config().walBytesMax();
         wal.releaseTo(appliedIndex(), Math.max(context.walRetainedBytes, backupBytes));
         SpaceGuard space =
                 new SpaceGuard(files, reserveBytes(), ballastBytes() > 0, context.spaceListener, setAside::reclaim);
-        return new Recovered(identity, metadata, lineage, wal, exchange, state, space, seedMembers, appliedIndex());
+        return new Recovered(
+                identity, metadata, timelineFile, wal, exchange, state, space, seedMembers, appliedIndex());
     }
 
     private void followSetAsideRequest(SetAsideStates setAside, boolean forcesNew) {
-        if (SetAsideRequest.isDue(files, metadata.isFenced(), forcesNew)) {
+        if (LegacySetAsideRequest.isDue(files, metadata.isFenced(), forcesNew)) {
             setDataAside(setAside);
         }
-        SetAsideRequest.FILES.forEach(this::deleteIfExists);
+        LegacySetAsideRequest.FILES.forEach(this::deleteIfExists);
     }
 
     /** Moves this member into the timeline of the recovery that has kept it, unless it is itself being recovered. */
-    private void followSuccessor(SetAsideStates setAside, LineageFile lineage, boolean forcesNew) {
-        LineageReport successor = LineageFile.read(files, LineageFile.SUCCESSOR);
+    private void followSuccessor(SetAsideStates setAside, TimelineFile timelineFile, boolean forcesNew) {
+        TimelineReport successor = TimelineFile.read(files, TimelineFile.SUCCESSOR);
         if (successor != null && (metadata.isFenced() || !forcesNew)) {
             LOG.warn(
                     "following the recovery, as the member at {} reports it: this member sets its data aside and copies"
@@ -167,11 +169,11 @@ final class StorageRecovery implements AutoCloseable {
                     PrintableText.of(String.join(",", successor.member().peerUrls())));
             setDataAside(setAside);
             resetBackupBookmark();
-            metadata.joinTimeline(successor.member().origin());
-            lineage.save(successor);
+            metadata.joinTimeline(successor.member().timelineId());
+            timelineFile.save(successor);
             seedMembers = successor.member().members();
         }
-        deleteIfExists(LineageFile.SUCCESSOR);
+        deleteIfExists(TimelineFile.SUCCESSOR);
     }
 
     private void deleteIfExists(String name) {
@@ -206,17 +208,17 @@ final class StorageRecovery implements AutoCloseable {
         return pages -> context.pages.apply(pages.writes(writes));
     }
 
-    /** A new directory draws an origin. A sole voter needs no other member's agreement. */
-    private ClusterOrigin origin() {
-        ClusterOrigin stored = metadata.origin();
+    /** A new directory draws a timeline ID. A sole voter needs no other member's agreement. */
+    private TimelineId timelineId() {
+        TimelineId stored = metadata.timelineId();
         boolean isAlone = !hasOthers() && !config.cluster().existing();
-        return stored.equals(ClusterOrigin.UNDRAWN)
-                ? drawOrigin(isAlone ? ClusterOrigin.Status.SETTLED : ClusterOrigin.Status.PROVISIONAL)
+        return stored.equals(TimelineId.UNDRAWN)
+                ? drawTimelineId(isAlone ? TimelineId.Status.SETTLED : TimelineId.Status.PROVISIONAL)
                 : stored;
     }
 
-    private ClusterOrigin drawOrigin(ClusterOrigin.Status status) {
-        return ClusterOrigin.draw(context.seed, status);
+    private TimelineId drawTimelineId(TimelineId.Status status) {
+        return TimelineId.draw(context.seed, status);
     }
 
     /** The lost members may have backed up other entries than this one is about to apply. */
@@ -402,9 +404,9 @@ final class StorageRecovery implements AutoCloseable {
         metadata.raiseVoteFloor(
                 isEndKnown ? salvage.lastIndex() : WalSalvage.UNKNOWN,
                 isEndKnown ? salvage.lastTerm() : metadata.term());
-        if (state.machine().appliedIndex() > 0 && !metadata.origin().equals(ClusterOrigin.UNDRAWN)) {
+        if (state.machine().appliedIndex() > 0 && !metadata.timelineId().equals(TimelineId.UNDRAWN)) {
             // Without the entries that it has applied, the directory would be mistaken for a restored one.
-            metadata.saveOrigin(OriginRules.afterCommit(metadata.origin()));
+            metadata.saveTimelineId(TimelineIdRules.afterCommit(metadata.timelineId()));
         }
         salvage.cut();
         wal = Wal.open(files, walContext);

@@ -74,9 +74,9 @@ final class ClusterTest {
         try (SimCluster cluster = new SimCluster(3)) {
             Member first = cluster.leader();
             assertEquals("ok", first.putNow("a", "1"));
-            Member witness = cluster.follower();
+            Member bystander = cluster.follower();
             first.kill();
-            assertEquals("ok", witness.putNow("a", "1"), "waits for the election");
+            assertEquals("ok", bystander.putNow("a", "1"), "waits for the election");
             Member second = cluster.leader();
             assertNotEquals(first.name, second.name);
             assertEquals("1", second.getNow("a", false));

@@ -378,7 +378,7 @@ final class ContinuousBackupTest {
         assertEquals(2, timelines.size());
         assertTrue(assertThrows(BackupException.class, backup::timeline)
                 .getMessage()
-                .contains("holds 2 histories; choose one with --history"));
+                .contains("holds 2 timelines; choose one with --history"));
         BackupTimeline first = backup.catalog()
                 .select(timelines.get(0).series().get(0).series().name());
         assertEquals(List.of(), verify(first));

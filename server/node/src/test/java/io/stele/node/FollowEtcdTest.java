@@ -45,7 +45,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** A cluster that follows etcd changes only as its follower says, and serves no client until it has taken over. */
+/** A cluster that follows etcd changes only as its mirror says, and serves no client until it has taken over. */
 final class FollowEtcdTest {
     private static final String OK = "ok";
     private static final String FOLLOWS = ApiError.FOLLOWS_ETCD.text();
@@ -65,7 +65,7 @@ final class FollowEtcdTest {
         for (Member member : cluster.members) {
             cluster.untilReady(member);
             assertEquals(OK, send(member, FollowAction.REPORT, 0));
-            assertEquals("k", member.getNow("k", false)); // the follower's own connection
+            assertEquals("k", member.getNow("k", false)); // the mirror's own connection
             for (Request request : List.of(
                     Request.put("k", "v"),
                     Request.range("k", ""),
@@ -84,7 +84,7 @@ final class FollowEtcdTest {
                 assertEquals(ApiError.FOLLOWS_ETCD, asClient(member, blank(type)), type.name());
             }
             assertEquals(FOLLOWS, member.sendNow(AuthRequests.change(AuthChange.ROLE_ADD, "role", "")));
-            assertEquals(FOLLOWS, member.putNow("k", "not even the follower"));
+            assertEquals(FOLLOWS, member.putNow("k", "not even the mirror"));
             assertNull(asClient(member, blank(RequestType.STATUS)));
             assertTrue(member.node.status().followsEtcd());
         }
@@ -108,8 +108,8 @@ final class FollowEtcdTest {
         cluster.members.forEach(member -> assertEquals(TimelineMark.PENDING, member.host.timeline()));
 
         assertEquals(OK, send(cluster.leader(), FollowAction.SERVE, 2));
-        TimelineMark served = new TimelineMark(cluster.leader().host.timeline().originId(), 2, 0x201, false);
-        assertTrue(served.originId() > 0);
+        TimelineMark served = new TimelineMark(cluster.leader().host.timeline().timelineId(), 2, 0x201, false);
+        assertTrue(served.timelineId() > 0);
         cluster.follower().killAndStart();
         for (Member member : cluster.members) {
             cluster.until("it names the timeline", () -> member.host.timeline().equals(served));

@@ -16,7 +16,7 @@ import io.stele.settings.MemberRules;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.SimDisk;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -102,7 +102,7 @@ final class ForceNewClusterTest {
         cluster = new SimCluster(3);
         Member member = recovered();
         long compacted = member.machine().compactRevision();
-        ClusterOrigin origin = member.node.superblock().origin();
+        TimelineId timelineId = member.node.superblock().timelineId();
         assertEquals("ok", member.putNow("a", "2"));
 
         member.restart();
@@ -111,7 +111,7 @@ final class ForceNewClusterTest {
         assertEquals("2", member.getNow("a", false));
         assertEquals(compacted + 1, member.machine().revision());
         assertEquals(compacted, member.machine().compactRevision());
-        assertEquals(origin, member.node.superblock().origin());
+        assertEquals(timelineId, member.node.superblock().timelineId());
     }
 
     @Test

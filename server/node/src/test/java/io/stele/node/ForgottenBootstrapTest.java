@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.node.SimCluster.Member;
 import io.stele.storage.file.FileStore;
-import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.TimelineId;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.function.Predicate;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A provisional member has the empty entries of an interrupted bootstrap. The other members lose their disks, bootstrap
- * again and use the same terms. The member must never hold those entries under the new origin.
+ * again and use the same terms. The member must never hold those entries under the new timeline ID.
  *
  * <p>In the rows, {@code isRemembered} says whether the others know the member from their new bootstrap, and so find it
  * rolled back. A first term of 2 is the least whose entry is not the same in every timeline, and the new cluster soon
@@ -57,45 +57,45 @@ final class ForgottenBootstrapTest {
     @ParameterizedTest
     @CsvSource({"2, false", "9, false", "2, true", "9, true"})
     @Tag("slow")
-    void shouldDropItsEntriesDurablyBeforeItSavesTheOrigin(int term, boolean isRemembered) {
+    void shouldDropItsEntriesDurablyBeforeItSavesTheTimelineId(int term, boolean isRemembered) {
         Member late = interruptBootstrap(term, 1);
         cluster.members.forEach(Member::kill);
-        ClusterOrigin next = bootstrapAgain(late, 1, isRemembered);
+        TimelineId next = bootstrapAgain(late, 1, isRemembered);
 
         late.start();
-        cluster.until("the new origin", () -> origin(late).matches(next));
+        cluster.until("the new timeline ID", () -> timelineId(late).matches(next));
         late.kill();
         late.disk.names().forEach(name -> late.disk.replace(name, late.disk.durableBytes(name)));
         late.start();
 
-        assertEquals(next, origin(late));
+        assertEquals(next, timelineId(late));
         assertEquals(0, late.node.raft().lastIndex());
     }
 
     @ParameterizedTest
     @CsvSource({"2, false", "9, false", "2, true"})
     @Tag("slow")
-    void shouldKeepItsOriginIfItHasAppliedAnEntry(int term, boolean isRemembered) {
+    void shouldKeepItsTimelineIdIfItHasAppliedAnEntry(int term, boolean isRemembered) {
         Member late = stopAfterFirstApply(term);
-        ClusterOrigin next = bootstrapAgain(late, 1, isRemembered);
+        TimelineId next = bootstrapAgain(late, 1, isRemembered);
 
         late.start();
         cluster.rounds(3000);
 
-        assertEquals(ClusterOrigin.Status.SETTLED, origin(late).status());
-        assertFalse(origin(late).matches(next));
+        assertEquals(TimelineId.Status.SETTLED, timelineId(late).status());
+        assertFalse(timelineId(late).matches(next));
         assertEquals("v", cluster.leader().getNow("k0", false));
     }
 
     @ParameterizedTest
     @CsvSource({"2", "9"})
-    void shouldIgnoreTheCommitIndexOfACandidateOfAnotherOrigin(int term) {
+    void shouldIgnoreTheCommitIndexOfACandidateOfAnotherTimelineId(int term) {
         Member late = interruptBootstrap(term, 1);
         cluster.members.forEach(Member::kill);
         List<Member> founders = cluster.others(late);
         startEmpty(founders, term);
         Member candidate =
-                await(member -> member.node != null && !origin(member).isProvisional());
+                await(member -> member.node != null && !timelineId(member).isProvisional());
         assertEquals(1, candidate.node.raft().appliedIndex());
         founders.forEach(Member::stop);
 
@@ -103,10 +103,10 @@ final class ForgottenBootstrapTest {
         late.start();
 
         assertEquals("ok", cluster.leader().putNow("k", "v"));
-        assertEquals(origin(candidate), origin(late));
+        assertEquals(timelineId(candidate), timelineId(late));
     }
 
-    /** The member has taken the new origin, and has restarted, before it meets the peer that it remembers. */
+    /** The member has taken the new timeline ID, and has restarted, before it meets the peer that it remembers. */
     @Test
     void shouldAccuseNoPeerWithANumberFromTheForgottenBootstrap() {
         Member late = interruptBootstrap(1, 8);
@@ -129,25 +129,25 @@ final class ForgottenBootstrapTest {
 
     @ParameterizedTest
     @CsvSource({"2", "9"})
-    void shouldKeepItsOriginIfItHasLostTheEntryThatItApplied(int term) {
+    void shouldKeepItsTimelineIdIfItHasLostTheEntryThatItApplied(int term) {
         Member late = stopAfterFirstApply(term);
         for (String name : late.disk.names()) {
             if (name.startsWith("wal")) {
                 late.disk.lose(name);
             }
         }
-        ClusterOrigin next = bootstrapAgain(late, 1, false);
+        TimelineId next = bootstrapAgain(late, 1, false);
 
         late.start();
         cluster.rounds(3000);
 
-        assertFalse(origin(late).matches(next));
+        assertFalse(timelineId(late).matches(next));
         assertEquals(0, late.node.raft().leaderId());
     }
 
     /**
-     * Both bootstraps have the legacy origin, so only their logs tell them apart. The old one has committed in a term
-     * that is a little, or far, above those in which the new one has written.
+     * Both bootstraps have the legacy timeline ID, so only their logs tell them apart. The old one has committed in a
+     * term that is a little, or far, above those in which the new one has written.
      */
     @ParameterizedTest
     @CsvSource({"5", "9"})
@@ -159,7 +159,7 @@ final class ForgottenBootstrapTest {
         cluster.members.forEach(Member::stop);
         bootstrapAgain(late, 1, false);
         cluster.others(late).forEach(Member::stop);
-        cluster.members.forEach(member -> member.host.saveOrigin(ClusterOrigin.LEGACY));
+        cluster.members.forEach(member -> member.host.saveTimelineId(TimelineId.LEGACY));
         cluster.others(late).forEach(Member::start);
         cluster.leader();
 
@@ -171,17 +171,17 @@ final class ForgottenBootstrapTest {
         assertEquals("v", cluster.leader().getNow("k0", false));
     }
 
-    /** Returns a member that has stopped after it applied an entry, and before it settled its origin. */
+    /** Returns a member that has stopped after it applied an entry, and before it settled its timeline ID. */
     private Member stopAfterFirstApply(int term) {
         interruptBootstrap(term, 1);
         Member late = await(member -> !member.isLeader() && member.node.raft().appliedIndex() > 0);
-        ClusterOrigin provisional = origin(late);
+        TimelineId provisional = timelineId(late);
         assertTrue(provisional.isProvisional());
         cluster.others(late).forEach(Member::kill);
         late.stop();
         try (FileStore files = late.disk.mount();
                 Superblock superblock = Superblock.open(files)) {
-            superblock.saveOrigin(provisional);
+            superblock.saveTimelineId(provisional);
         }
         return late;
     }
@@ -198,12 +198,12 @@ final class ForgottenBootstrapTest {
             cluster.others(leader).get(0).start();
             cluster.until("one more term", () -> leader.node.raft().durableIndex() > lastIndex);
         }
-        assertTrue(origin(leader).isProvisional());
+        assertTrue(timelineId(leader).isProvisional());
         return leader;
     }
 
     /** If {@code isRemembered}, the late member takes part on another disk, and then gets its own back. */
-    private ClusterOrigin bootstrapAgain(Member late, long firstTerm, boolean isRemembered) {
+    private TimelineId bootstrapAgain(Member late, long firstTerm, boolean isRemembered) {
         var own = late.host.image();
         List<Member> founders = isRemembered ? cluster.members : cluster.others(late);
         startEmpty(founders, firstTerm);
@@ -214,7 +214,7 @@ final class ForgottenBootstrapTest {
         founders.forEach(Member::kill);
         late.host.restore(own);
         cluster.others(late).forEach(Member::start); // a new leader compares from the end of its log
-        return origin(cluster.leader());
+        return timelineId(cluster.leader());
     }
 
     private static void startEmpty(List<Member> members, long firstTerm) {
@@ -235,7 +235,7 @@ final class ForgottenBootstrapTest {
         return cluster.members.stream().filter(condition).findFirst().orElseThrow();
     }
 
-    private static ClusterOrigin origin(Member member) {
-        return member.node.superblock().origin();
+    private static TimelineId timelineId(Member member) {
+        return member.node.superblock().timelineId();
     }
 }

@@ -184,7 +184,8 @@ final class KeptMemberTest {
                 List.of(voters.get(0).host.compare(false), r2.host.compare(true), r3.host.compare(false));
         cluster.members.forEach(Member::kill);
         SimDisk image = r1.host.image();
-        long origin = r1.host.readDurable(superblock -> superblock.origin().id());
+        long timelineId =
+                r1.host.readDurable(superblock -> superblock.timelineId().id());
         int finishedCount = 0;
         boolean hasCrashed = true;
         for (int step = 0; hasCrashed; step++) {
@@ -194,7 +195,7 @@ final class KeptMemberTest {
             r1.keptMembers = null;
             r1.host.cutPower(step);
             r1.start();
-            boolean isRecovered = r1.node.superblock().origin().id() != origin;
+            boolean isRecovered = r1.node.superblock().timelineId().id() != timelineId;
             assertEquals(isRecovered ? 1 : 3, voterCount(r1), "step " + step);
             assertEquals(
                     isRecovered ? 2 : 0, r1.machine().members().autoPromoted().size(), "step " + step);

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.FeatureLevel;
 import io.stele.node.SimCluster.Member;
-import io.stele.node.lineage.Lineage;
-import io.stele.node.lineage.LineageFile;
-import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.SupersededTimelines;
+import io.stele.node.lineage.TimelineFile;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.MemberOperation;
 import io.stele.protocol.codec.MessageHeaderDecoder;
@@ -17,7 +17,7 @@ import io.stele.protocol.codec.MessageHeaderEncoder;
 import io.stele.protocol.codec.MetricsReplyDecoder;
 import io.stele.protocol.codec.MetricsRequestEncoder;
 import io.stele.storage.file.FileStore;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +51,7 @@ final class LostMemberTest {
         begin();
         cluster.members.forEach(Member::kill);
         if (isLegacy) {
-            cluster.members.forEach(member -> member.host.saveOrigin(ClusterOrigin.LEGACY));
+            cluster.members.forEach(member -> member.host.saveTimelineId(TimelineId.LEGACY));
         }
         recover(m1);
         m2.start();
@@ -96,7 +96,7 @@ final class LostMemberTest {
         begin();
         cluster.members.forEach(Member::kill);
         if (isLegacy) {
-            cluster.members.forEach(member -> member.host.saveOrigin(ClusterOrigin.LEGACY));
+            cluster.members.forEach(member -> member.host.saveTimelineId(TimelineId.LEGACY));
         }
         recover(m1);
         Member joined = rejoin("m2");
@@ -156,7 +156,7 @@ final class LostMemberTest {
         m2.host.fillDisk(0);
         cutOffId = 0;
         awaitLost(m2);
-        assertFalse(m2.disk.names().contains(LineageFile.NAME));
+        assertFalse(m2.disk.names().contains(TimelineFile.NAME));
         m2.host.freeDisk();
         cluster.rounds(2);
         m2.killAndStart();
@@ -169,7 +169,7 @@ final class LostMemberTest {
         m2.start();
         awaitLost(m2);
         m2.kill();
-        m2.disk.flipBit(LineageFile.NAME, 20, 0);
+        m2.disk.flipBit(TimelineFile.NAME, 20, 0);
         m2.start();
         awaitLost(m2);
     }
@@ -177,7 +177,7 @@ final class LostMemberTest {
     @Test
     void shouldStopForAnotherClusterOnlyIfItWasRestoredInAMembersPlace() {
         begin();
-        MemberTimeline former = m1.node.lineage().member();
+        MemberTimeline former = m1.node.timelineReport().member();
         m1.kill();
         elsewhere = new SimCluster(1);
         Member other = elsewhere.leader();
@@ -201,7 +201,7 @@ final class LostMemberTest {
         copy.host.restore(m1.host.image());
         copy.peerHost = address;
         elsewhere.forcesNew = true;
-        elsewhere.lineageQuery = cluster.lineageQuery;
+        elsewhere.timelineQuery = cluster.timelineQuery;
         copy.start();
         assertEquals("ok", elsewhere.leader().putNow("owner", "staging"));
         elsewhere.rounds(QUERIED_ROUNDS);
@@ -212,9 +212,9 @@ final class LostMemberTest {
     }
 
     @Test
-    void shouldIgnoreARecoveryThatCrashedBeforeItChangedTheOrigin() {
+    void shouldIgnoreARecoveryThatCrashedBeforeItChangedTheTimelineId() {
         begin();
-        MemberTimeline former = m1.node.lineage().member();
+        MemberTimeline former = m1.node.timelineReport().member();
         cluster.members.forEach(Member::kill);
         saveRecovery(m1, former);
         cluster.members.forEach(Member::start);
@@ -234,9 +234,9 @@ final class LostMemberTest {
         m2 = cluster.members.get(1);
         m3 = cluster.members.get(2);
         assertEquals("ok", cluster.leader().putNow("owner", "old"));
-        cluster.until("m1 reports its origin and level", () -> {
-            MemberTimeline timeline = m1.node.lineage().member();
-            return !timeline.origin().isProvisional() && timeline.featureLevel() == FeatureLevel.CURRENT;
+        cluster.until("m1 reports its timeline ID and level", () -> {
+            MemberTimeline timeline = m1.node.timelineReport().member();
+            return !timeline.timelineId().isProvisional() && timeline.featureLevel() == FeatureLevel.CURRENT;
         });
     }
 
@@ -263,12 +263,12 @@ final class LostMemberTest {
 
     private static void saveRecovery(Member stopped, MemberTimeline former) {
         try (FileStore files = stopped.disk.mount()) {
-            new LineageFile(files).save(new LineageReport(former, Lineage.NONE.after(former)));
+            new TimelineFile(files).save(new TimelineReport(former, SupersededTimelines.NONE.after(former)));
         }
     }
 
     private void leadAllQueriesTo(Member other) {
-        cluster.lineageQuery = (urls, sender) -> CompletableFuture.completedFuture(other.node.answerQuery(sender));
+        cluster.timelineQuery = (urls, sender) -> CompletableFuture.completedFuture(other.node.answerQuery(sender));
         m2.restart();
         m3.restart();
         cluster.rounds(QUERIED_ROUNDS);

@@ -161,10 +161,10 @@ final class OldImageTest {
                 Member leader = young.leader();
                 assertEquals("ok", leader.putNow("a", "1"));
                 Member emptied = young.follower();
-                Member witness = young.beside(leader, emptied);
+                Member bystander = young.beside(leader, emptied);
                 young.rounds(200);
                 long used = rememberAsProvisional(young, emptied);
-                long oldBootId = witness.node.superblock().peerBootId(emptied.id());
+                long oldBootId = bystander.node.superblock().peerBootId(emptied.id());
                 leader.kill();
                 emptied.kill();
                 emptied.host.emptyDisk();
@@ -174,13 +174,13 @@ final class OldImageTest {
                     young.rounds(300);
                     long floor = emptied.node.superblock().voteFloorTerm();
                     leader.start();
-                    young.until("at the floor", () -> witness.node.raft().term() >= floor);
+                    young.until("at the floor", () -> bystander.node.raft().term() >= floor);
                     emptied.kill();
                     young.rounds(300);
                     leader.kill();
                 }
                 leader.start();
-                witness.killAndStart();
+                bystander.killAndStart();
                 young.rounds(500);
                 assertEquals("ok", young.leader().putNow("b", "1"));
                 young.rounds(200);

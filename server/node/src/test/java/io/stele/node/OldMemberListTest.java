@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.node.SimCluster.Member;
 import io.stele.node.lineage.KeptMember;
-import io.stele.node.lineage.LineageQuery;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.TimelineQuery;
 import io.stele.node.state.SetAsideStates;
 import io.stele.node.survivor.LogEnd;
 import io.stele.protocol.codec.MemberOperation;
@@ -162,7 +162,7 @@ final class OldMemberListTest {
 
         // Its log counts as empty, and so a recovery has not compared it.
         m2.stop();
-        m2.keptMembers = List.of(new KeptMember(m1Id, m1.node.superblock().origin(), LogEnd.EMPTY, false));
+        m2.keptMembers = List.of(new KeptMember(m1Id, m1.node.superblock().timelineId(), LogEnd.EMPTY, false));
         m2.start();
         cluster.rounds(QUERIED_ROUNDS);
         assertFalse(m1.node.isKept());
@@ -263,9 +263,9 @@ final class OldMemberListTest {
     @Test
     void shouldStopLeadingForPeersThatItCannotConnectTo() {
         begin(1, false);
-        LineageQuery direct = cluster.lineageQuery;
-        cluster.lineageQuery = (urls, sender) ->
-                direct.send(urls, MemberTimeline.of(sender.clusterId(), sender.origin(), sender.memberId()));
+        TimelineQuery direct = cluster.timelineQuery;
+        cluster.timelineQuery = (urls, sender) ->
+                direct.send(urls, MemberTimeline.of(sender.clusterId(), sender.timelineId(), sender.memberId()));
         SimDisk image = m1.host.image();
         Member m2 = add("m2");
         add("m3");
@@ -278,7 +278,7 @@ final class OldMemberListTest {
         assertEquals(term, m1.node.raft().term());
         assertFalse(m1.node.status().ready());
 
-        cluster.lineageQuery = direct;
+        cluster.timelineQuery = direct;
         m2.restart();
         cluster.until("the rollback is found", () -> m1.node.raft().hasVoteFloor());
     }
@@ -339,8 +339,10 @@ final class OldMemberListTest {
     void shouldNotStopAMemberThatAnOldImageLacks() {
         begin(1, false);
         SimDisk image = m1.host.image();
-        cluster.lineageQuery = (urls, sender) -> CompletableFuture.completedFuture(
-                m1.node == null ? null : m1.host.answerQuery(MemberTimeline.of(0, sender.origin(), sender.memberId())));
+        cluster.timelineQuery = (urls, sender) -> CompletableFuture.completedFuture(
+                m1.node == null
+                        ? null
+                        : m1.host.answerQuery(MemberTimeline.of(0, sender.timelineId(), sender.memberId())));
         Member m2 = add("m2");
         revertAndServeAlone(image);
         cluster.rounds(3 * QUERIED_ROUNDS);

@@ -197,7 +197,7 @@ final class ReplicaTest {
 
     /** It has no state, so it takes its quorum from the members that it was given. */
     @Test
-    void shouldCountNoReplicaAmongTheWitnessesOfAJoiningVoter() {
+    void shouldNotCountAReplicasAcknowledgementOfAJoiningVoter() {
         cluster = new SimCluster(1, network);
         Member leader = cluster.leader();
         List<Member> replicas = List.of(addReplica("r1"), addReplica("r2"));

@@ -16,7 +16,7 @@ import io.stele.node.agent.BackgroundBudget.Task;
 import io.stele.node.backup.BackupContext;
 import io.stele.node.diagnostics.RequestTraces;
 import io.stele.node.lineage.KeptMember;
-import io.stele.node.lineage.LineageQuery;
+import io.stele.node.lineage.TimelineQuery;
 import io.stele.node.sim.SimHost;
 import io.stele.node.sim.SimThread;
 import io.stele.node.sim.Testbed;
@@ -216,7 +216,7 @@ public final class SimCluster implements AutoCloseable {
                     .leaseCheckpointMs(leaseCheckpointMs)
                     .hasClusterKeys(hasClusterKeys)
                     .leaderPriority(leaderPriority)
-                    .lineageQuery(lineageQuery)
+                    .timelineQuery(timelineQuery)
                     .trace(trace)
                     .requestTraces(traces)
                     .backup(backups.apply(name))
@@ -494,7 +494,7 @@ public final class SimCluster implements AutoCloseable {
     /** This and the following settings apply from a member's next start. */
     AutoCompaction autoCompaction = AutoCompaction.OFF;
 
-    public LineageQuery lineageQuery;
+    public TimelineQuery timelineQuery;
 
     public MemberRules rules = MemberRules.DEFAULT;
 
@@ -550,7 +550,7 @@ public final class SimCluster implements AutoCloseable {
         this.quotaBytes = quotaBytes;
         testbed = new Testbed(count, () -> nowNs, networkFaults);
         network = testbed.network();
-        lineageQuery = testbed::query;
+        timelineQuery = testbed::query;
         testbed.initialHosts().forEach(host -> members.add(new Member(host)));
         members.forEach(setUp);
         members.forEach(Member::start);
@@ -595,7 +595,7 @@ public final class SimCluster implements AutoCloseable {
         Member member = new Member(testbed.addHost(name, joining));
         member.featureLevel = featureLevel;
         for (Member former : members) {
-            // With the seed of a former host of that name, it would draw that host's origin.
+            // With the seed of a former host of that name, it would draw that host's timeline ID.
             member.incarnation += former.name.equals(name) ? former.incarnation : 0;
         }
         members.add(member);

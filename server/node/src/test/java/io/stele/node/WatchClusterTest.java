@@ -111,11 +111,11 @@ final class WatchClusterTest {
             }
             cluster.round();
             watching.take();
-            Member witness = cluster.follower();
+            Member bystander = cluster.follower();
             first.kill();
-            watching.start(witness, watching.nextRevision);
+            watching.start(bystander, watching.nextRevision);
             for (int i = 0; i < 20; i++) {
-                assertEquals("ok", witness.putNow("k", "w" + i));
+                assertEquals("ok", bystander.putNow("k", "w" + i));
             }
             cluster.until("delivered", () -> watching.hasUpTo(41));
             watching.check(41);

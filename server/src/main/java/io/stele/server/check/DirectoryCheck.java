@@ -62,7 +62,7 @@ public final class DirectoryCheck {
     private void describeSurvivor(boolean pagesAreIntact) {
         Survivor stored = StoredSurvivor.read(files);
         progress.accept("recovery: "
-                + new Survivor(stored.origin(), stored.log(), stored.isFenced() || !pagesAreIntact).describe());
+                + new Survivor(stored.timelineId(), stored.log(), stored.isFenced() || !pagesAreIntact).describe());
     }
 
     private boolean part(String name, Runnable check) {
@@ -86,7 +86,7 @@ public final class DirectoryCheck {
             return;
         }
         progress.accept("superblock: " + valid + " copies agree, feature level " + Superblock.featureLevel(files)
-                + ", cluster origin " + Superblock.origin(files));
+                + ", cluster origin " + Superblock.timelineId(files));
     }
 
     private void checkLog() {

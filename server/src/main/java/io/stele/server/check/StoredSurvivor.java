@@ -31,18 +31,18 @@ public final class StoredSurvivor {
             if (e.kind() != StorageException.Kind.CORRUPT) {
                 throw e;
             }
-            return new Survivor(Superblock.origin(files), logged, true);
+            return new Survivor(Superblock.timelineId(files), logged, true);
         }
 
         boolean isFenced = Superblock.isStateLost(files);
         if (checkpoint.isForked()) {
-            return new Survivor(Superblock.origin(files), LogEnd.EMPTY, isFenced);
+            return new Survivor(Superblock.timelineId(files), LogEnd.EMPTY, isFenced);
         }
 
         // A start discards a WAL that does not continue from the checkpoint, unless the state is to be replaced.
         LogEnd applied = checkpoint.applied();
         boolean continues = (isFenced || wal.firstIndex() <= applied.index() + 1) && logged.isNewerThan(applied);
-        return new Survivor(Superblock.origin(files), continues ? logged : applied, isFenced);
+        return new Survivor(Superblock.timelineId(files), continues ? logged : applied, isFenced);
     }
 
     private static Checkpoint checkpoint(FileStore files) {

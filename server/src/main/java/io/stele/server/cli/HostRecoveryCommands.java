@@ -181,7 +181,7 @@ final class HostRecoveryCommands {
             if (host.hasCa()) {
                 arguments.add("--replaces-protected");
             }
-            arguments.add("--former-member=" + host.records().lineage());
+            arguments.add("--former-member=" + host.records().timelineRecord());
             if (host.config().walDirectory() != null) {
                 arguments.add("--wal-dir=" + host.config().walDirectory());
             }

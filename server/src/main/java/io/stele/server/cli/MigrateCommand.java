@@ -3,7 +3,7 @@ package io.stele.server.cli;
 import io.stele.server.follow.Clusters;
 import io.stele.server.follow.Comparison;
 import io.stele.server.follow.Consent;
-import io.stele.server.follow.Follower;
+import io.stele.server.follow.Mirror;
 import io.stele.server.follow.TakeOver;
 import io.stele.settings.ConfigException;
 import io.stele.settings.ListenUrl;
@@ -107,8 +107,8 @@ public final class MigrateCommand {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            try (Follower follower = new Follower(both.clusters(), backlog.isAllowed, both::print)) {
-                follower.follow();
+            try (Mirror mirror = new Mirror(both.clusters(), backlog.isAllowed, both::print)) {
+                mirror.follow();
             }
             return 0;
         }
@@ -136,9 +136,10 @@ public final class MigrateCommand {
             name = "take-over",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description = "Check and compare the clusters, fence etcd's writes, and serve once etcd has stopped."
-                    + " A failure or Ctrl-C lifts the fence only until the stop command starts or etcd loses its"
-                    + " quorum.")
+            description =
+                    "Check and compare the clusters, make etcd read-only with an alarm, and serve once etcd has stopped."
+                            + " A failure or Ctrl-C disarms the alarm only until the stop command starts or etcd loses its"
+                            + " quorum.")
     static final class Take implements Callable<Integer> {
         @Mixin
         private Both both;
@@ -152,8 +153,8 @@ public final class MigrateCommand {
         @Option(
                 names = "--stopped-at",
                 paramLabel = "REVISION",
-                description = "Finish a take-over that was killed after it had printed that etcd is fenced at this"
-                        + " revision. You vouch that all of etcd's members have stopped with that fence in place.")
+                description = "Finish a take-over that was killed after it had made etcd read-only at this"
+                        + " revision. You vouch that all of etcd's members have stopped while it was read-only.")
         private Long stoppedAt;
 
         @Option(names = "--dry-run", description = "Run only the checks, and change nothing in etcd.")
@@ -170,7 +171,7 @@ public final class MigrateCommand {
         @Option(
                 names = "--allow-unchecked-auth",
                 description = "Take over from etcd 3.5.0 to 3.5.35 with authentication, although any client can change"
-                        + " its users and roles while it is fenced.")
+                        + " its users and roles while it is read-only.")
         private boolean allowsUncheckedAuth;
 
         @Override

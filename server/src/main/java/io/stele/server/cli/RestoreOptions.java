@@ -1,11 +1,11 @@
 package io.stele.server.cli;
 
 import io.stele.backup.snapshot.RestoreSource;
-import io.stele.node.lineage.Lineage;
+import io.stele.node.lineage.SupersededTimelines;
 import io.stele.node.snapshot.RevisionJump;
 import io.stele.node.snapshot.SnapshotRestore;
 import io.stele.server.config.DefaultDataDirectory;
-import io.stele.server.directory.FormerLineage;
+import io.stele.server.directory.FormerTimeline;
 import io.stele.server.directory.SetAside;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.host.FileAccess;
@@ -158,10 +158,10 @@ final class RestoreOptions {
     }
 
     private SnapshotRestore.Result restoreInto(Path data, Path wal, SnapshotRestore restore) throws IOException {
-        Lineage former = formerLineage(data);
+        SupersededTimelines former = formerTimeline(data);
         Function<Path, SnapshotRestore.Result> fill = directory -> {
             SnapshotRestore.Result filled = restore.into(directory);
-            FormerLineage.addTo(directory, former);
+            FormerTimeline.addTo(directory, former);
             return filled;
         };
         SnapshotRestore.Result result = setsAside ? SetAside.restore(data, wal, fill) : fill.apply(data);
@@ -171,14 +171,14 @@ final class RestoreOptions {
         return result;
     }
 
-    private Lineage formerLineage(Path data) throws IOException {
+    private SupersededTimelines formerTimeline(Path data) throws IOException {
         if (formerMember == null) {
-            return Lineage.NONE;
+            return SupersededTimelines.NONE;
         }
         List<String> urls =
                 cluster().advertisePeerUrls().stream().map(ListenUrl::toString).toList();
-        return FormerLineage.ofDirectory(data, urls)
-                .with(FileAccess.use(formerMember, file -> FormerLineage.ofRecord(file, urls)));
+        return FormerTimeline.ofDirectory(data, urls)
+                .with(FileAccess.use(formerMember, file -> FormerTimeline.ofRecord(file, urls)));
     }
 
     private ClusterConfig cluster() {

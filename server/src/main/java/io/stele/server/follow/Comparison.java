@@ -46,7 +46,7 @@ public final class Comparison {
     public static String run(Clusters clusters) throws IOException, InterruptedException {
         try (AnyMember<SteleMember> stele = clusters.steleMember();
                 AnyMember<SourceMember> etcd = clusters.etcdMember()) {
-            long reached = stele.get().state().revision(); // first, or a follower could take it past etcd's
+            long reached = stele.get().state().revision(); // first, or a mirror could take it past etcd's
             long revision = etcd.get().revision();
             if (reached > revision) {
                 throw new KeySourceException("Stele is at revision " + reached + ", and etcd only at " + revision
@@ -108,7 +108,7 @@ public final class Comparison {
             if (inEtcd == null || !inEtcd.equals(inStele)) {
                 throw new KeySourceException("the clusters differ at revision " + revision + ": etcd has "
                         + describe(inEtcd) + " where Stele has " + describe(inStele) + "; check --endpoints"
-                        + Follower.BEGIN_AGAIN);
+                        + Mirror.BEGIN_AGAIN);
             }
         }
     }

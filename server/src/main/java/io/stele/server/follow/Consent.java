@@ -5,7 +5,7 @@ package io.stele.server.follow;
  *
  * @param backlog that catching up slows etcd's writes
  * @param lowerLimits that Stele would refuse a request which etcd has taken
- * @param uncheckedAuth that the fence lets any client change etcd's users and roles
+ * @param uncheckedAuth that the alarm lets any client change etcd's users and roles
  */
 public record Consent(boolean backlog, boolean lowerLimits, boolean uncheckedAuth) {
     public static final Consent NONE = new Consent(false, false, false);

@@ -21,7 +21,7 @@ final class LiveParties implements Parties {
     private final EtcdPorts network;
 
     /** Once the roster is known, it uses every member and not only {@code --endpoints}. */
-    private Follower follower;
+    private Mirror mirror;
 
     private Roster roster;
 
@@ -31,18 +31,18 @@ final class LiveParties implements Parties {
         this.hasStopCommand = hasStopCommand;
         this.out = out;
         network = new EtcdPorts(clusters);
-        follower = new Follower(clusters, consent.backlog(), out);
+        mirror = new Mirror(clusters, consent.backlog(), out);
     }
 
     @Override
     public boolean isDone() throws IOException {
-        return follower.once(follower::isDone);
+        return mirror.once(mirror::isDone);
     }
 
     @Override
-    public boolean isFenced() throws IOException {
+    public boolean isReadOnly() throws IOException {
         try {
-            return follower.once(() -> follower.etcd.get().isFenced());
+            return mirror.once(() -> mirror.etcd.get().isReadOnly());
         } catch (IOException e) {
             throw new IOException(e.getMessage() + IF_STOPPED, e);
         }
@@ -54,18 +54,18 @@ final class LiveParties implements Parties {
         RosterChecks.checkPorts(
                 roster,
                 network.probe(roster.ports()),
-                retry(() -> follower.stele.get().peerUrls()),
+                retry(() -> mirror.stele.get().peerUrls()),
                 hasStopCommand || isStopping);
-        if (!consent.uncheckedAuth() && retry(() -> follower.etcd.get().auth()).isEnabled()) {
+        if (!consent.uncheckedAuth() && retry(() -> mirror.etcd.get().auth()).isEnabled()) {
             RosterChecks.checkVersions(roster);
         }
-        retry(follower::checkSource);
+        retry(mirror::checkSource);
         catchUp();
-        follower.close(); // etcd would keep the watch's events meanwhile
+        mirror.close(); // etcd would keep the watch's events meanwhile
         RequestSizes sizes = new RequestSizes();
         out.accept(retry(() -> {
-            SteleMember stele = follower.stele.get();
-            return Comparison.run(follower.etcd.get(), stele, stele.state().revision(), sizes.newPass());
+            SteleMember stele = mirror.stele.get();
+            return Comparison.run(mirror.etcd.get(), stele, stele.state().revision(), sizes.newPass());
         }));
         if (!consent.lowerLimits()) {
             checkLimits(sizes);
@@ -74,13 +74,13 @@ final class LiveParties implements Parties {
     }
 
     private List<Member> members() throws IOException, InterruptedException {
-        return retry(() -> follower.etcd.get().members());
+        return retry(() -> mirror.etcd.get().members());
     }
 
     private void useRoster(List<Member> members, boolean isStopping) throws IOException {
         roster = Roster.find(network, clusters.etcd().endpoints(), members, isStopping);
-        follower.close();
-        follower = new Follower(clusters.withEtcdEndpoints(roster.endpoints()), consent.backlog(), out);
+        mirror.close();
+        mirror = new Mirror(clusters.withEtcdEndpoints(roster.endpoints()), consent.backlog(), out);
     }
 
     /** Each round copies what etcd has written during the one before, so it goes on while they get shorter. */
@@ -98,27 +98,27 @@ final class LiveParties implements Parties {
     }
 
     private boolean round() throws IOException {
-        if (!follower.stele.get().state().follows()) {
+        if (!mirror.stele.get().state().follows()) {
             throw new KeySourceException("Stele has taken over already, so stop etcd");
         }
-        boolean hasCaughtUp = follower.round();
+        boolean hasCaughtUp = mirror.round();
         if (!hasCaughtUp) {
             out.accept("catching up: Stele is at revision "
-                    + follower.stele.get().state().revision());
+                    + mirror.stele.get().state().revision());
         }
         return hasCaughtUp;
     }
 
     /** Reads the history from Stele's copy, which costs etcd nothing. A member that is down is passed over. */
     private void checkLimits(RequestSizes sizes) throws IOException, InterruptedException {
-        SteleMember.Limits limits = retry(() -> follower.stele.get().limits());
+        SteleMember.Limits limits = retry(() -> mirror.stele.get().limits());
         retry(() -> {
             try (AnyMember<SteleMember> stele = clusters.steleMember()) { // its watch ends only with it
                 stele.get().readHistory(sizes.newPass());
                 return null;
             }
         });
-        sizes.check(follower.stele.endpoint(), limits);
+        sizes.check(mirror.stele.endpoint(), limits);
         for (String endpoint : clusters.stele().endpoints()) {
             try (SteleMember member = new SteleMember(endpoint, clusters.stele())) {
                 sizes.check(endpoint, member.limits());
@@ -129,22 +129,22 @@ final class LiveParties implements Parties {
     }
 
     @Override
-    public void fence(boolean isRaised) throws IOException, InterruptedException {
+    public void makeReadOnly(boolean isRaised) throws IOException, InterruptedException {
         retry(() -> {
-            follower.etcd.get().fence(isRaised);
+            mirror.etcd.get().makeReadOnly(isRaised);
             return null;
         });
     }
 
     @Override
-    public FenceGuard copyRest(boolean isStopping) throws IOException, InterruptedException {
+    public ReadOnlyGuard copyRest(boolean isStopping) throws IOException, InterruptedException {
         List<Member> members = members();
         if (!roster.covers(members)) {
             useRoster(members, isStopping);
         }
         SteleMember.State state = retry(() -> {
-            long accessNumber = follower.stele.get().state().accessNumber();
-            if (!isStopping && Follower.accessNumber(follower.etcd.get()) != accessNumber) {
+            long accessNumber = mirror.stele.get().state().accessNumber();
+            if (!isStopping && Mirror.accessNumber(mirror.etcd.get()) != accessNumber) {
                 // Their snapshot would make the pause grow with the data.
                 throw new KeySourceException("etcd's users or roles have just changed; take over again");
             }
@@ -152,12 +152,12 @@ final class LiveParties implements Parties {
             while (!hasCaughtUp) {
                 hasCaughtUp = round();
             }
-            if (!follower.stele.get().leaseIds().containsAll(follower.etcd.get().leaseIds())) {
+            if (!mirror.stele.get().leaseIds().containsAll(mirror.etcd.get().leaseIds())) {
                 throw new IOException("Stele lacks some of etcd's leases");
             }
-            return follower.stele.get().state();
+            return mirror.stele.get().state();
         });
-        return new FenceGuard(roster, network, EtcdPorts.THREAD_PER_CALL, state.revision(), state.accessNumber());
+        return new ReadOnlyGuard(roster, network, EtcdPorts.THREAD_PER_CALL, state.revision(), state.accessNumber());
     }
 
     @Override
@@ -170,8 +170,8 @@ final class LiveParties implements Parties {
 
     @Override
     public boolean serve(long revision) throws IOException {
-        return follower.once(() -> {
-            SteleMember stele = follower.stele.get();
+        return mirror.once(() -> {
+            SteleMember stele = mirror.stele.get();
             SteleMember.State state = stele.call(FollowAction.REPORT, 0);
             return !state.follows()
                     || (state.revision() == revision
@@ -179,12 +179,12 @@ final class LiveParties implements Parties {
         });
     }
 
-    private <T> T retry(Follower.Step<T> step) throws IOException, InterruptedException {
-        return follower.retry(PATIENCE_NS, step);
+    private <T> T retry(Mirror.Step<T> step) throws IOException, InterruptedException {
+        return mirror.retry(PATIENCE_NS, step);
     }
 
     @Override
     public void close() {
-        follower.close();
+        mirror.close();
     }
 }

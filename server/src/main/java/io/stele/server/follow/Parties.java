@@ -15,7 +15,7 @@ interface Parties extends AutoCloseable {
     /** Whether Stele has taken over. Throws if it serves beside etcd. */
     boolean isDone() throws IOException;
 
-    boolean isFenced() throws IOException;
+    boolean isReadOnly() throws IOException;
 
     /**
      * Runs all checks, and leaves Stele close to etcd's revision.
@@ -24,14 +24,14 @@ interface Parties extends AutoCloseable {
      */
     void check(boolean isStopping) throws IOException, InterruptedException;
 
-    void fence(boolean isRaised) throws IOException, InterruptedException;
+    void makeReadOnly(boolean isRaised) throws IOException, InterruptedException;
 
     /**
-     * Copies the rest from the fenced etcd, and returns a guard for what Stele has then.
+     * Copies the rest from the read-only etcd, and returns a guard for what Stele has then.
      *
      * @param isStopping whether it is too late to refuse what has changed since the checks
      */
-    FenceGuard copyRest(boolean isStopping) throws IOException, InterruptedException;
+    ReadOnlyGuard copyRest(boolean isStopping) throws IOException, InterruptedException;
 
     /** Throws if a port of {@code --endpoints} is open. */
     void requireStopped();

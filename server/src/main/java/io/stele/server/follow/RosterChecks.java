@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Refuses members of etcd whose end a take-over could not see, or that its fence would leave unprotected. */
+/** Refuses members of etcd whose end a take-over could not see, or that its alarm would leave unprotected. */
 final class RosterChecks {
     private static final int TIMEOUT_MS = 5000;
     private static final Pattern RELEASE_3_5 = Pattern.compile("3\\.5\\.(\\d{1,9})");
@@ -95,7 +95,7 @@ final class RosterChecks {
             Matcher release = RELEASE_3_5.matcher(seat.version());
             if (release.lookingAt() && Integer.parseInt(release.group(1)) < SAFE_PATCH_MIN) {
                 throw new KeySourceException("etcd's member " + seat.name() + " runs " + seat.version() + ", where any"
-                        + " client can change users and roles while etcd is fenced; upgrade etcd to 3.5."
+                        + " client can change users and roles while etcd is read-only; upgrade etcd to 3.5."
                         + SAFE_PATCH_MIN + " or later, or accept that with --allow-unchecked-auth");
             }
         }

@@ -324,7 +324,7 @@ final class SteleMember implements AutoCloseable {
                 default -> false;
             };
             if (isFinal) {
-                throw new KeySourceException(message + Follower.BEGIN_AGAIN);
+                throw new KeySourceException(message + Mirror.BEGIN_AGAIN);
             }
         }
         return new IOException(message, failure);

@@ -11,11 +11,11 @@ import org.agrona.CloseHelper;
  * Moves the clients from etcd to the cluster that follows it, in {@linkplain Step steps}.
  *
  * <p>The point of no return is the start of the stop command, or the loss of etcd's quorum. Before it, any failure
- * lifts the fence. After it, a failure only leads back to an earlier step, and the fence is never lifted. A fence that
- * is found at the start counts as past the point, because an earlier run's stop command may still be at work.
+ * disarms the alarm. After it, a failure only leads back to an earlier step, and the alarm is never disarmed. An alarm
+ * that is found at the start counts as past the point, because an earlier run's stop command may still be at work.
  *
- * <p>Stele serves only if the {@link FenceGuard} has seen no change from the last copy until etcd's end. No record can
- * replace that, because anyone can lift the fence while no command runs.
+ * <p>Stele serves only if the {@link ReadOnlyGuard} has seen no change from the last copy until etcd's end. No record
+ * can replace that, because anyone can disarm the alarm while no command runs.
  */
 public final class TakeOver {
     private static final long POLL_MS = 20;
@@ -28,12 +28,12 @@ public final class TakeOver {
         /** Runs the checks, catches up and compares all keys, while etcd serves. Only this grows with the data. */
         CHECK(NEEDS_ETCD),
         /** Makes etcd refuse writes. It still answers reads and keep-alives. */
-        FENCE(NEEDS_ETCD),
-        /** Copies the last changes, and begins to guard the fence at every member. */
+        READ_ONLY(NEEDS_ETCD),
+        /** Copies the last changes, and begins to guard the alarm at every member. */
         COPY(NEEDS_ETCD),
         /** Starts the stop command, if there is one. */
         STOP(""),
-        /** Guards the fence until every member has stopped. */
+        /** Guards the alarm until every member has stopped. */
         GUARD(NEEDS_ETCD),
         /** Makes Stele serve. */
         SERVE("; etcd has stopped, and the take-over waits for Stele"),
@@ -50,7 +50,7 @@ public final class TakeOver {
         Step resumption() {
             return switch (this) {
                 case CHECK, STOP, DONE -> this;
-                case FENCE, COPY, GUARD -> FENCE;
+                case READ_ONLY, COPY, GUARD -> READ_ONLY;
                 case SERVE -> GUARD; // a member of etcd may start again meanwhile
             };
         }
@@ -73,13 +73,16 @@ public final class TakeOver {
     private final Consumer<String> out;
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    /** Each thread sets one of these and then reads the other, so an interruption never leaves a liftable fence. */
+    /**
+     * Each thread sets one of these and then reads the other, so an interruption never leaves an alarm that it could
+     * disarm.
+     */
     private volatile boolean isInterrupted;
 
-    private volatile boolean mayHaveFenced;
+    private volatile boolean mayBeReadOnly;
 
     private boolean isPastThePoint;
-    private FenceGuard guard;
+    private ReadOnlyGuard guard;
 
     /** What the take-over has last said that it waits for. */
     private Object awaited;
@@ -126,13 +129,13 @@ public final class TakeOver {
     /** Runs only the checks. They copy changes into Stele, as following does, and change nothing in etcd. */
     public void dryRun() throws IOException, InterruptedException {
         try (parties) {
-            if (check() == Step.FENCE) {
+            if (check() == Step.READ_ONLY) {
                 out.accept("all checks have passed; this dry run has changed nothing in etcd");
             }
         }
     }
 
-    /** Makes Stele serve on the operator's word that etcd has stopped with its fence at this revision. */
+    /** Makes Stele serve on the operator's word that etcd has stopped while it was read-only at this revision. */
     public void finish(long revision) throws IOException {
         try (parties) {
             if (!parties.isDone()) {
@@ -146,12 +149,12 @@ public final class TakeOver {
     }
 
     /**
-     * For a signal, on another thread. Returns when the process may end: before the point of no return once the fence
+     * For a signal, on another thread. Returns when the process may end: before the point of no return once the alarm
      * is lifted, and after it once Stele serves, or once the stop command has ended and nothing else happens.
      */
     public void interrupt() throws InterruptedException {
         requestEnd();
-        if (mayHaveFenced) {
+        if (mayBeReadOnly) {
             ended.await();
         }
     }
@@ -161,14 +164,14 @@ public final class TakeOver {
     }
 
     private Step attempt(Step step) throws IOException, InterruptedException {
-        mayHaveFenced = step != Step.CHECK;
+        mayBeReadOnly = step != Step.CHECK;
         if (isInterrupted && !isPastThePoint) {
             throw new KeySourceException("interrupted");
         }
         try {
             return switch (step) {
                 case CHECK -> check();
-                case FENCE -> fence();
+                case READ_ONLY -> makeReadOnly();
                 case COPY -> copy();
                 case STOP -> stop();
                 case GUARD -> guard();
@@ -188,17 +191,17 @@ public final class TakeOver {
         if (parties.isDone()) {
             return Step.DONE;
         }
-        if (parties.isFenced()) {
+        if (parties.isReadOnly()) {
             isPastThePoint = true;
-            out.accept("etcd is still fenced by an earlier take-over");
+            out.accept("etcd is still read-only since an earlier take-over");
         }
         stopCommand.check();
         parties.check(isPastThePoint);
-        return Step.FENCE;
+        return Step.READ_ONLY;
     }
 
-    private Step fence() throws IOException, InterruptedException {
-        parties.fence(true);
+    private Step makeReadOnly() throws IOException, InterruptedException {
+        parties.makeReadOnly(true);
         return Step.COPY;
     }
 
@@ -218,7 +221,7 @@ public final class TakeOver {
 
     private Step guard() throws IOException, InterruptedException {
         StopCommand.Progress progress = stopCommand.progress();
-        FenceGuard.Survey survey = guard.survey(progress.hasSucceeded());
+        ReadOnlyGuard.Survey survey = guard.survey(progress.hasSucceeded());
         isPastThePoint |= !survey.hasQuorum();
         if (survey.hasStopped()) {
             return Step.SERVE;
@@ -229,7 +232,7 @@ public final class TakeOver {
 
     private Step serve(long revision) throws IOException {
         if (!parties.serve(revision)) { // 'stele migrate follow' has copied a write that the guard has not seen
-            return Step.FENCE;
+            return Step.READ_ONLY;
         }
         out.accept("etcd has stopped, and Stele serves from revision " + revision + "; never start etcd again");
         return Step.DONE;
@@ -255,18 +258,18 @@ public final class TakeOver {
             return;
         }
         if (isPastThePoint) {
-            out.accept("the take-over is past its point of no return, and has not lifted the fence; run it again");
-        } else if (mayHaveFenced) {
+            out.accept("the take-over is past its point of no return, and has not disarmed the alarm; run it again");
+        } else if (mayBeReadOnly) {
             lift();
         }
     }
 
     private void lift() throws InterruptedException {
         try {
-            parties.fence(false);
+            parties.makeReadOnly(false);
             out.accept("the take-over was given up: etcd takes writes again, and Stele still follows it");
         } catch (IOException | KeySourceException e) {
-            out.accept("etcd may still be fenced (" + e.getMessage()
+            out.accept("etcd may still be read-only (" + e.getMessage()
                     + "); start etcd's members if they have stopped, and run the take-over again");
         }
     }

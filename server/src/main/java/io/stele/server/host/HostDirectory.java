@@ -1,6 +1,6 @@
 package io.stele.server.host;
 
-import io.stele.node.lineage.LineageDescriptor;
+import io.stele.node.lineage.TimelineReportDescriptor;
 import io.stele.protocol.DurableFiles;
 import io.stele.settings.InitialMember;
 import io.stele.transport.tls.CertificateFiles;
@@ -146,7 +146,7 @@ public record HostDirectory(Path path) {
         return path.resolve("tokens");
     }
 
-    public Path lineage() {
+    public Path timelineRecord() {
         return path.resolve("history");
     }
 
@@ -191,7 +191,7 @@ public record HostDirectory(Path path) {
     public void beginSetUp(String by) throws IOException {
         Owner.delete(path.resolve("members"));
         Owner.delete(recoverRequest());
-        Owner.delete(lineage());
+        Owner.delete(timelineRecord());
         saveUnlisted(List.of());
         new TokenStore(this).revokeAll();
         owner().write(path.resolve("setup"), by + "\n", Owner.PRIVATE);
@@ -257,7 +257,7 @@ public record HostDirectory(Path path) {
         String text = read("history");
         return text.isEmpty()
                 ? 0
-                : LineageDescriptor.decode(Base64.getDecoder().decode(text))
+                : TimelineReportDescriptor.decode(Base64.getDecoder().decode(text))
                         .member()
                         .memberId();
     }
@@ -298,8 +298,8 @@ public record HostDirectory(Path path) {
         }
     }
 
-    public void saveLineage(String text) throws IOException {
-        owner().update(lineage(), text + "\n", Owner.PUBLIC);
+    public void saveTimelineRecord(String text) throws IOException {
+        owner().update(timelineRecord(), text + "\n", Owner.PUBLIC);
     }
 
     public String read(String name) throws IOException {

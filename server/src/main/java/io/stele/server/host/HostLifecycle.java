@@ -175,7 +175,7 @@ public final class HostLifecycle implements HostStop.Site {
     public boolean isInTimelineOf(Survey before) {
         Survivor former = before.pod(SELF).survivor();
         Survivor present = survey().pod(SELF).survivor();
-        return former != null && present != null && former.origin().matches(present.origin());
+        return former != null && present != null && former.timelineId().matches(present.timelineId());
     }
 
     private RecoveryReport report(RecoveryRequest.Kind kind, List<String> lost, Survey survey) {

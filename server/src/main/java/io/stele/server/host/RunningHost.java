@@ -3,7 +3,7 @@ package io.stele.server.host;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.node.Node;
 import io.stele.node.lineage.MemberTimeline;
-import io.stele.server.directory.FormerLineage;
+import io.stele.server.directory.FormerTimeline;
 import io.stele.settings.ConfigException;
 import io.stele.settings.InitialMember;
 import java.io.IOException;
@@ -88,7 +88,7 @@ public final class RunningHost implements AutoCloseable {
         if (node.status().ready() && !node.isFenced()) {
             recorded = node;
             recordMembers();
-            host.directory().saveLineage(FormerLineage.text(node.lineage()));
+            host.directory().saveTimelineRecord(FormerTimeline.text(node.timelineReport()));
             host.directory().saveUnlisted(List.of());
         }
         MemberStatus.of(node).save(host.directory());
@@ -109,7 +109,7 @@ public final class RunningHost implements AutoCloseable {
 
     /** Once for each start, because an operator may update the member list before a move. */
     private void publish(Node node) throws IOException {
-        MemberTimeline own = node.lineage().member();
+        MemberTimeline own = node.timelineReport().member();
         if (!isPublished
                 && own.peerUrls().stream().anyMatch(url -> !own.listsAt(own.memberId(), List.of(url)))
                 && (host.isKeyless() ? new KeylessClient(host).publish() : new LocalAdmin(host).publish())) {

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.machine.record.MemberRecord.Mark;
-import io.stele.node.lineage.LineageDescriptor;
-import io.stele.node.lineage.LineageReport;
-import io.stele.node.lineage.LineageRequestDescriptor;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.TimelineQueryDescriptor;
+import io.stele.node.lineage.TimelineReport;
+import io.stele.node.lineage.TimelineReportDescriptor;
 import io.stele.node.survivor.LogEnd;
 import io.stele.node.survivor.Survivor;
 import io.stele.protocol.ApiError;
@@ -40,7 +40,7 @@ import io.stele.protocol.codec.SetCredentialsEncoder;
 import io.stele.protocol.codec.StatusReplyDecoder;
 import io.stele.protocol.codec.StatusRequestEncoder;
 import io.stele.settings.Version;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.socket.FrameDescriptor;
@@ -167,17 +167,17 @@ public final class AdminConnection implements AutoCloseable {
     public Status status() throws IOException {
         StatusReplyDecoder reply = askStatus();
         Survivor survivor = new Survivor(
-                origin(reply.originId(), reply.originStatus()),
+                timelineId(reply.originId(), reply.originStatus()),
                 new LogEnd(reply.durableTerm(), reply.durableIndex()),
                 reply.fenced() != 0);
         boolean abstains = reply.lostWritesLine() != 0 || reply.problem() == MemberProblem.DECLARED_LOST;
         return new Status(survivor, reply.flags().more(), abstains, reply.revision());
     }
 
-    /** The origin that another process has reported. */
-    public static ClusterOrigin origin(long id, int statusCode) throws IOException {
+    /** The timeline ID that another process has reported. */
+    public static TimelineId timelineId(long id, int statusCode) throws IOException {
         try {
-            return new ClusterOrigin(id, ClusterOrigin.Status.of(statusCode));
+            return new TimelineId(id, TimelineId.Status.of(statusCode));
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -201,15 +201,15 @@ public final class AdminConnection implements AutoCloseable {
     }
 
     /** Needs the peer port. */
-    public LineageReport lineage(MemberTimeline sender) throws IOException {
-        int limit = LineageRequestDescriptor.encode(buffer, Integer.BYTES, ++correlationId, sender);
+    public TimelineReport timelineReport(MemberTimeline sender) throws IOException {
+        int limit = TimelineQueryDescriptor.encode(buffer, Integer.BYTES, ++correlationId, sender);
         UnsafeBuffer frame = call(limit, LineageReplyDecoder.TEMPLATE_ID);
         try {
             new MessageSequence().wrap(frame, 0, frame.capacity()).next(); // checks the lengths
             LineageReplyDecoder reply = new LineageReplyDecoder().wrapAndApplyHeader(frame, 0, header);
             byte[] report = new byte[reply.reportLength()];
             reply.getReport(report, 0, report.length);
-            return LineageDescriptor.decode(report);
+            return TimelineReportDescriptor.decode(report);
         } catch (MalformedMessageException | IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }

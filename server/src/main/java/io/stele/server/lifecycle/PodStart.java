@@ -4,7 +4,7 @@ import io.stele.node.lineage.KeptMember;
 import io.stele.node.lineage.MemberTimeline;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.protocol.PrintableText;
-import io.stele.server.directory.FormerLineage;
+import io.stele.server.directory.FormerTimeline;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.RecoveryPlan;
@@ -104,7 +104,7 @@ public final class PodStart {
         }
         try (FileStore files = DiskFileStore.openExisting(volume.data());
                 MemberMetadata metadata = MemberMetadata.open(files)) {
-            MemberTimeline own = MemberTimeline.of(metadata.clusterId(), metadata.origin(), metadata.memberId());
+            MemberTimeline own = MemberTimeline.of(metadata.clusterId(), metadata.timelineId(), metadata.memberId());
             return Replacement.isProven(surveyor, survey, own, metadata::peerIncarnation)
                     ? setAside
                     : new Decision(Action.RESUME, "the quorum lists another member here, but has not removed this one");
@@ -190,7 +190,7 @@ public final class PodStart {
     /** The former member has stopped only now, so the command that prepared the restore could not read its data. */
     private void installRestored() throws IOException {
         List<String> urls = List.of(roster.url(self).toString());
-        FormerLineage.addTo(volume.staged(), FormerLineage.ofDirectory(volume.data(), urls));
+        FormerTimeline.addTo(volume.staged(), FormerTimeline.ofDirectory(volume.data(), urls));
         volume.installRestored();
     }
 

@@ -1,8 +1,8 @@
 package io.stele.server.lifecycle;
 
-import io.stele.node.lineage.LineageReport;
-import io.stele.node.lineage.LineageRule;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.TimelineQueryRule;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.Survey;
 import java.io.IOException;
@@ -24,14 +24,14 @@ final class Replacement {
      */
     static boolean isProven(Surveyor surveyor, Survey survey, MemberTimeline own, LongUnaryOperator remembered)
             throws IOException {
-        if (own.origin().isProvisional() || !LineageRule.mayShareTimeline(own, timeline(survey.quorum()))) {
+        if (own.timelineId().isProvisional() || !TimelineQueryRule.mayShareTimeline(own, timeline(survey.quorum()))) {
             return true;
         }
         for (int pod = 0; pod < survey.pods().size(); pod++) {
             if (survey.pod(pod).state() == PodStatus.State.QUORUM
                     && survey.pod(pod).listedAt(pod).isVoter()) {
-                LineageReport answer = surveyor.query(pod, own);
-                if (LineageRule.hasRemoved(
+                TimelineReport answer = surveyor.query(pod, own);
+                if (TimelineQueryRule.hasRemoved(
                         own, answer, remembered.applyAsLong(answer.member().memberId()))) {
                     return true;
                 }
@@ -42,6 +42,6 @@ final class Replacement {
 
     /** Of a pod whose member has answered. */
     static MemberTimeline timeline(PodStatus pod) {
-        return MemberTimeline.of(pod.clusterId(), pod.survivor().origin(), pod.memberId());
+        return MemberTimeline.of(pod.clusterId(), pod.survivor().timelineId(), pod.memberId());
     }
 }

@@ -132,7 +132,7 @@ public final class RunningPod {
             if (missing.isEmpty()
                     || node.others().stream()
                             .anyMatch(member -> !member.name().isEmpty()
-                                    && !node.lineage().lineage().hasKept(member.memberId()))) {
+                                    && !node.timelineReport().timelines().hasKept(member.memberId()))) {
                 volume.endInvitations();
                 isInviting = false;
                 return true;

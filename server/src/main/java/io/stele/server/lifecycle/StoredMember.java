@@ -93,7 +93,7 @@ public final class StoredMember {
                 known.clusterId(),
                 id,
                 true,
-                new VolumeReport(known.clusterId(), id, url, log.term(), log.index(), voters, survivor.origin()));
+                new VolumeReport(known.clusterId(), id, url, log.term(), log.index(), voters, survivor.timelineId()));
     }
 
     /** The member list as of the last checkpoint. Throws {@link StorageException} if it is damaged or in use. */

@@ -3,7 +3,7 @@ package io.stele.server.lifecycle;
 import io.stele.machine.StateMachine;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.request.RequestType;
-import io.stele.node.lineage.LineageFile;
+import io.stele.node.lineage.TimelineFile;
 import io.stele.node.snapshot.RevisionJump;
 import io.stele.node.state.SetAsideStates;
 import io.stele.protocol.codec.MessageHeaderDecoder;
@@ -86,7 +86,7 @@ public final class StoredRevision {
                     List.of(SetAsideStates.FIRST_DIVERGED, SetAsideStates.LAST_DIVERGED, SetAsideStates.REPLACED)) {
                 attempt(() -> readRoot(files, name));
             }
-            attempt(() -> isSuperseded = new LineageFile(files).read().lostTo() != null);
+            attempt(() -> isSuperseded = new TimelineFile(files).read().lostTo() != null);
         }
         return this;
     }

@@ -1,9 +1,9 @@
 package io.stele.server.lifecycle;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.MemberFacts;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.protocol.PrintableText;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.join.AdminConnection.MemberList;
@@ -15,7 +15,7 @@ import io.stele.server.lifecycle.rules.StopRule;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.network.PeerNetwork;
 import io.stele.settings.ServerConfig;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsSettings;
@@ -49,7 +49,7 @@ public final class Surveyor {
     private static final long REPLICA_GRACE_MS = 500;
 
     /** The sender of a query that comes from no member. */
-    private static final MemberTimeline NO_MEMBER = MemberTimeline.of(0, ClusterOrigin.UNDRAWN, 0);
+    private static final MemberTimeline NO_MEMBER = MemberTimeline.of(0, TimelineId.UNDRAWN, 0);
 
     private final Roster roster;
     private final PeerDialer dialer;
@@ -144,9 +144,9 @@ public final class Surveyor {
     }
 
     /** Asks a pod's member for its timeline, as the {@code sender}'s own process would. */
-    public LineageReport query(int pod, MemberTimeline sender) throws IOException {
+    public TimelineReport query(int pod, MemberTimeline sender) throws IOException {
         try (AdminConnection member = AdminConnection.open(dialer, PeerNetwork.address(roster.url(pod)), TIMEOUT_MS)) {
-            return member.lineage(sender);
+            return member.timelineReport(sender);
         }
     }
 
@@ -180,7 +180,7 @@ public final class Surveyor {
         AdminConnection.Status status = member.status();
         MemberList list = listOrNull(member, false);
         boolean isLeaderless = list != null && list.leaderId() == 0;
-        MemberFacts facts = member.lineage(NO_MEMBER).facts();
+        MemberFacts facts = member.timelineReport(NO_MEMBER).facts();
         LostWrites lostWrites = new LostWrites(
                 status.awaitsLostWrites(), isLeaderless && facts != null ? facts.unlistedIds() : List.of());
         MemberList confirmed = list == null || isLeaderless ? null : listOrNull(member, true);

@@ -123,8 +123,8 @@ public final class VolumeReports implements AutoCloseable {
         out.writeUTF(report.peerUrl());
         out.writeLong(report.lastTerm());
         out.writeLong(report.lastIndex());
-        out.writeLong(report.origin().id());
-        out.writeByte(report.origin().status().code());
+        out.writeLong(report.timelineId().id());
+        out.writeByte(report.timelineId().status().code());
         return bytes.toByteArray();
     }
 
@@ -141,6 +141,6 @@ public final class VolumeReports implements AutoCloseable {
                 in.readLong(),
                 in.readLong(),
                 voters,
-                AdminConnection.origin(in.readLong(), in.readUnsignedByte()));
+                AdminConnection.timelineId(in.readLong(), in.readUnsignedByte()));
     }
 }

@@ -47,8 +47,9 @@ final class Copies {
         scratch.hosts[0] = original;
         scratch.original = null;
         visitor.disk.rememberedProcesses &= ~original.bit();
-        boolean stopsLeading =
-                original.leads && original.lacks(visitor) && visitor.origin().matches(original.origin());
+        boolean stopsLeading = original.leads
+                && original.lacks(visitor)
+                && visitor.timelineId().matches(original.timelineId());
         handshakes.meet(scratch, original, visitor);
         world.require(
                 !stopsLeading && !original.disk.hasFloor() && original.term() == world.original.term(),

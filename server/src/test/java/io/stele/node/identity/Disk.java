@@ -1,9 +1,9 @@
 package io.stele.node.identity;
 
 import io.stele.consensus.VoteFloor;
-import io.stele.node.lineage.Lineage;
+import io.stele.node.lineage.SupersededTimelines;
 import io.stele.node.survivor.LogEnd;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.util.List;
 
 /** A model member's data directory. */
@@ -18,7 +18,7 @@ final class Disk {
 
     static final int NO_VOTE = -1;
 
-    ClusterOrigin origin;
+    TimelineId timelineId;
     long term;
     int vote = NO_VOTE;
 
@@ -45,17 +45,17 @@ final class Disk {
     int period;
 
     final int[] rememberedPeriod = new int[World.SIZE_MAX];
-    Lineage lineage = Lineage.NONE;
+    SupersededTimelines timelines = SupersededTimelines.NONE;
 
     /** Whether it is in the timeline of a recovery or a restore that the search does not follow any further. */
     boolean hasLeft;
 
-    Disk(ClusterOrigin origin) {
-        this.origin = origin;
+    Disk(TimelineId timelineId) {
+        this.timelineId = timelineId;
     }
 
     Disk copy() {
-        Disk copy = new Disk(origin);
+        Disk copy = new Disk(timelineId);
         copy.term = term;
         copy.vote = vote;
         copy.log = log;
@@ -68,7 +68,7 @@ final class Disk {
         copy.rememberedProcesses = rememberedProcesses;
         copy.rememberedProvisional = rememberedProvisional;
         copy.period = period;
-        copy.lineage = lineage;
+        copy.timelines = timelines;
         copy.hasLeft = hasLeft;
         System.arraycopy(remembered, 0, copy.remembered, 0, World.SIZE_MAX);
         System.arraycopy(rememberedPeriod, 0, copy.rememberedPeriod, 0, World.SIZE_MAX);
@@ -110,6 +110,6 @@ final class Disk {
     }
 
     boolean isLost() {
-        return lineage.lostTo() != null;
+        return timelines.lostTo() != null;
     }
 }

@@ -1,7 +1,7 @@
 package io.stele.node.identity;
 
 import io.stele.node.lineage.KeptMember;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import io.stele.storage.wal.WalSalvage;
 
 /**
@@ -99,12 +99,12 @@ record Fingerprint(World world, boolean mayFail) {
             boolean matters = mayFail && election.leader() == host.id && world.scenario.has(Fault.LATE_MESSAGE);
             hash += matters ? mix(election.timeline(), election.term()) : 0;
         }
-        if (mayFail && host.formerOrigin != null) {
-            hash = mix(hash, origin(host.formerOrigin));
+        if (mayFail && host.formerTimelineId != null) {
+            hash = mix(hash, timelineId(host.formerTimelineId));
         }
         if (mayFail && host.image != null) {
             hash = mix(mix(mix(hash, disk(host.image)), host.image.incarnation), host.image.period);
-            hash = mix(hash, host.image.origin.matches(host.origin()));
+            hash = mix(hash, host.image.timelineId.matches(host.timelineId()));
         }
         return mix(mix(hash, host.awaitsProof), mayLoseDisk() ? host.tookPartIn : 0);
     }
@@ -112,13 +112,14 @@ record Fingerprint(World world, boolean mayFail) {
     private static long incarnation(Host host) {
         long hash = mix(mix(host.disk.incarnation, host.usedIncarnation), host.periodCount << 8 | host.disk.period);
         hash = mix(mix(mix(hash, host.isRiseDue), host.isAcknowledged), host.hasPeriod);
-        return mix(mix(hash, host.forgot), host.isUnwitnessed);
+        return mix(mix(hash, host.forgot), host.isUnacknowledged);
     }
 
     private long disk(Disk disk) {
-        long hash = mix(mix(mix(origin(disk.origin), disk.term), disk.floorIndex), disk.floorTerm);
+        long hash = mix(mix(mix(timelineId(disk.timelineId), disk.term), disk.floorIndex), disk.floorTerm);
         hash = mix(
-                mix(hash, disk.origin.isProvisional() || mayFail ? disk.firstIndex : 0), mayFail ? disk.checkpoint : 0);
+                mix(hash, disk.timelineId.isProvisional() || mayFail ? disk.firstIndex : 0),
+                mayFail ? disk.checkpoint : 0);
         for (Disk.Logged entry : disk.log) {
             hash = mix(hash, entry(entry));
         }
@@ -129,7 +130,7 @@ record Fingerprint(World world, boolean mayFail) {
         long hash = mix(disk.remembered[about.id], disk.rememberedPeriod[about.id]);
         hash = mix(hash, disk.rememberedProvisional >> about.id & 1);
         hash = mix(withIncarnation ? mix(hash, disk.rememberedProcesses >> about.id & 1) : 0, disk.vote == about.id);
-        for (KeptMember kept : disk.lineage.kept()) {
+        for (KeptMember kept : disk.timelines.kept()) {
             hash += kept.memberId() == about.id + 1L
                     ? mix(kept.log().term(), kept.log().index())
                     : 0;
@@ -137,8 +138,10 @@ record Fingerprint(World world, boolean mayFail) {
         return hash;
     }
 
-    private long origin(ClusterOrigin origin) {
-        return mix(world.usedOrigins.indexOf(origin.id()), origin.status().code());
+    private long timelineId(TimelineId timelineId) {
+        return mix(
+                world.usedTimelineIds.indexOf(timelineId.id()),
+                timelineId.status().code());
     }
 
     private static long entry(Disk.Logged entry) {

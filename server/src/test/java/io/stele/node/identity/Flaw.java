@@ -5,22 +5,23 @@ import java.util.EnumSet;
 
 /** The removal of a rule of the safety page, or of a part of one, with a scenario that then fails. */
 enum Flaw {
-    ENTRIES_BEFORE_THEIR_ORIGIN("Save the origin first", Scenario.BOOTSTRAPS_FROM_A_BACKUP, Rule.UNSAVED_ORIGIN),
+    ENTRIES_BEFORE_THEIR_TIMELINE_ID(
+            "Save the timeline ID first", Scenario.BOOTSTRAPS_FROM_A_BACKUP, Rule.UNSAVED_TIMELINE_ID),
     CUT_WAL_HIDES_COMMIT("Settle on the first commit", Scenario.BOOTSTRAPS_WITH_CUT_WALS),
     WRITES_WHILE_PROVISIONAL("Write only when settled", Scenario.BOOTSTRAPS),
-    KEEPS_ENTRIES_FOR_ANY_ORIGIN("Drop entries before changing the origin", Scenario.BOOTSTRAPS),
-    RECOVERY_KEEPS_ORIGIN("Draw a new origin in a recovery", Scenario.RECOVERIES),
+    KEEPS_ENTRIES_FOR_ANY_TIMELINE_ID("Drop entries before changing the timeline ID", Scenario.BOOTSTRAPS),
+    RECOVERY_KEEPS_TIMELINE_ID("Draw a new timeline ID in a recovery", Scenario.RECOVERIES),
     NO_FLOOR_AFTER_CUT("Save a vote floor before cutting the log", Scenario.CUT_WALS),
     FLOOR_LIFTED_BY_ANY_COMMIT_INDEX("Keep the floor until the log is repaired", Scenario.CUT_WALS),
     START_RAISES_INCARNATION("Raise the number only after an answer", Scenario.OLD_IMAGES),
     NO_RISE_AFTER_A_CHANGE("Raise the number only after an answer", Scenario.PROMOTION),
-    ROLLED_BACK_PEER_COUNTS("Do not rely on a witness that was rolled back", Scenario.DISKS_OF_TWO_AGES),
+    ROLLED_BACK_PEER_COUNTS("Do not rely on a peer that was rolled back", Scenario.DISKS_OF_TWO_AGES),
     PROVISIONAL_NUMBER_ALWAYS_COUNTS("Do not judge a member by an abandoned bootstrap", Scenario.BOOTSTRAPS),
     NO_FLOOR_AFTER_ROLLBACK("Abstain after a rollback", Scenario.LOST_DISKS),
     NO_ABSTENTION("Abstain after a rollback", Scenario.LOST_DISKS),
     REPLICA_BELIEVES_ONE_LIST("Abstain after a rollback", Scenario.PROMOTED_REPLICA),
     IGNORES_UNLISTED_MEMBERS("Hear the members that the list lacks", Scenario.GROWTH),
-    COUNTS_ONLY_LISTED_WITNESSES("Hear the members that the list lacks", Scenario.REPLACEMENT),
+    COUNTS_ONLY_LISTED_PEERS("Hear the members that the list lacks", Scenario.REPLACEMENT),
     SOLE_VOTER_FOLLOWS("Hear the members that the list lacks", Scenario.GROWTH, Rule.SOLE_VOTER),
     HEARS_FOREIGN_PEER("Take nothing from another timeline", Scenario.LATE_MESSAGES, Rule.FOREIGN_PEER),
     FOLLOWS_FOREIGN_LEADER(
@@ -69,7 +70,7 @@ enum Flaw {
 
     /** Whether it is the check of progress that notices the removal. */
     boolean blocksProgress() {
-        return this == COUNTS_ONLY_LISTED_WITNESSES;
+        return this == COUNTS_ONLY_LISTED_PEERS;
     }
 
     /** Whether it is the check of the operator's commands that notices the removal. */

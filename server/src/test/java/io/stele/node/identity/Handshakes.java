@@ -1,10 +1,10 @@
 package io.stele.node.identity;
 
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import io.stele.storage.wal.WalSalvage;
 import java.util.Arrays;
 
-/** Carries out the real rules' decisions, as {@code IncarnationHandshake} and {@code OriginCheck} do. */
+/** Carries out the real rules' decisions, as {@code IncarnationHandshake} and {@code PeerTimelines} do. */
 final class Handshakes {
     /** A question, the new number, and its acknowledgement. */
     private static final int ROUNDS = 3;
@@ -28,7 +28,7 @@ final class Handshakes {
         host.acknowledgedBy = 0;
         host.awaitsProof = false;
         host.hasPeriod = false;
-        host.formerOrigin = null;
+        host.formerTimelineId = null;
         for (Host peer : world.hosts) {
             peer.disk.rememberedProcesses &= ~(1 << host.id);
             if (peer.image != null) {
@@ -49,13 +49,13 @@ final class Handshakes {
                 !(mustStopOne && one.leads) && !(mustStopOther && other.leads), Property.REACHED_MEMBER_STOPS_SERVING);
     }
 
-    /** Whether the witness tries to reach a stray member, and has seen it in service since its image was taken. */
-    private static boolean canTell(Host witness, Host member) {
+    /** Whether the peer tries to reach a stray member, and has seen it in service since its image was taken. */
+    private static boolean canTell(Host acknowledger, Host member) {
         return member.isStray
-                && witness.lists(member)
-                && witness.origin().matches(member.origin())
-                && witness.disk.rememberedPeriod[member.id] > member.disk.period
-                && Incarnation.countsAnswer(member.lastTerm(), lostTerm(witness));
+                && acknowledger.lists(member)
+                && acknowledger.timelineId().matches(member.timelineId())
+                && acknowledger.disk.rememberedPeriod[member.id] > member.disk.period
+                && Incarnation.countsAnswer(member.lastTerm(), lostTerm(acknowledger));
     }
 
     /** The transport passes frames only between members that have each connected to the other. */
@@ -70,7 +70,7 @@ final class Handshakes {
     }
 
     private boolean hears(Host self, Host peer) {
-        boolean isQueried = peer.lists(self) && peer.origin().matches(self.origin());
+        boolean isQueried = peer.lists(self) && peer.timelineId().matches(self.timelineId());
         return self.lists(peer) || (flaw != Flaw.IGNORES_UNLISTED_MEMBERS && isQueried && self.lacks(peer));
     }
 
@@ -84,7 +84,7 @@ final class Handshakes {
         }
     }
 
-    /** As {@code Witnesses} counts: in the member's own configuration, or in a newer one of these peers. */
+    /** As {@code AcknowledgingPeers} counts: in the member's own configuration, or in a newer one of these peers. */
     private boolean areQuorum(World world, Host self, int peers) {
         Members own = self.members();
         boolean isQuorum = peers != 0 && Integer.bitCount(peers & own.voters()) >= own.voterCount() / 2;
@@ -95,9 +95,8 @@ final class Handshakes {
                         .filter(each -> (peers & newer.voters() & each.bit()) != 0
                                 && each.members().equals(newer))
                         .count();
-                isQuorum = flaw != Flaw.COUNTS_ONLY_LISTED_WITNESSES
-                        && newer.isVoter(peer)
-                        && count >= newer.voterCount() / 2;
+                isQuorum =
+                        flaw != Flaw.COUNTS_ONLY_LISTED_PEERS && newer.isVoter(peer) && count >= newer.voterCount() / 2;
             }
         }
         return isQuorum;
@@ -141,15 +140,15 @@ final class Handshakes {
     }
 
     private boolean receive(World world, Host self, Host peer) {
-        PeerOrigin report = peer.report();
-        self.stagedOrigin = null;
-        if (!Relation.of(self.origin(), report).isAdmitted()) {
+        PeerTimeline report = peer.report();
+        self.stagedTimelineId = null;
+        if (!Relation.of(self.timelineId(), report).isAdmitted()) {
             return false;
         }
         if (self.forgot != 0 && Incarnation.countsAnswer(self.lastTerm(), lostTerm(peer))) {
-            self.isUnwitnessed |= peer.disk.rememberedPeriod[self.id] <= self.disk.period;
-            self.forgot = self.isUnwitnessed ? self.forgot : 0;
-            world.assume(!(self.isStray && self.isUnwitnessed));
+            self.isUnacknowledged |= peer.disk.rememberedPeriod[self.id] <= self.disk.period;
+            self.forgot = self.isUnacknowledged ? self.forgot : 0;
+            world.assume(!(self.isStray && self.isUnacknowledged));
         }
         compare(world, self, peer);
         record(self, peer);
@@ -158,7 +157,7 @@ final class Handshakes {
         }
         boolean isKnownProcess = (self.disk.rememberedProcesses & peer.bit()) != 0;
         if (flaw == Flaw.NO_RISE_AFTER_A_CHANGE && isKnownProcess && peer.forgot == 0) {
-            witness(self, peer); // the promise to detect an image stays, although no new number backs it
+            acknowledger(self, peer); // the promise to detect an image stays, although no new number backs it
         }
         return true;
     }
@@ -213,28 +212,29 @@ final class Handshakes {
         }
     }
 
-    private long recalled(Host witness, Host about) {
+    private long recalled(Host acknowledger, Host about) {
         boolean isOfBootstrap = flaw != Flaw.PROVISIONAL_NUMBER_ALWAYS_COUNTS
-                && (witness.disk.rememberedProvisional & ~witness.disk.rememberedProcesses & 1 << about.id) != 0;
+                && (acknowledger.disk.rememberedProvisional & ~acknowledger.disk.rememberedProcesses & 1 << about.id)
+                        != 0;
         return isOfBootstrap && !Incarnation.isComparableWithProvisional(about.report(), lostTerm(about))
                 ? 0
-                : witness.disk.remembered[about.id];
+                : acknowledger.disk.remembered[about.id];
     }
 
     private void record(Host self, Host peer) {
         if (peer.incarnation().own() > recalled(self, peer)) {
             self.disk.rememberedProvisional &= ~(1 << peer.id);
-            self.disk.rememberedProvisional |= peer.report().origin().isProvisional() ? 1 << peer.id : 0;
+            self.disk.rememberedProvisional |= peer.report().timelineId().isProvisional() ? 1 << peer.id : 0;
             self.disk.remembered[peer.id] = peer.incarnation().own();
             self.disk.rememberedProcesses |= 1 << peer.id;
-            witness(self, peer);
+            acknowledger(self, peer);
         }
     }
 
     /** For the checks: the member has seen the peer in service, and is expected to notice if that is forgotten. */
-    static void witness(Host self, Host peer) {
-        boolean awaitsWitness = peer.forgot != 0 && !peer.isUnwitnessed;
-        if (!peer.hasPeriod && !awaitsWitness) {
+    static void acknowledger(Host self, Host peer) {
+        boolean awaitsAcknowledgement = peer.forgot != 0 && !peer.isUnacknowledged;
+        if (!peer.hasPeriod && !awaitsAcknowledgement) {
             peer.hasPeriod = true;
             peer.disk.period = ++peer.periodCount;
         }
@@ -244,8 +244,8 @@ final class Handshakes {
     /** Whether the peer knows the member only from a bootstrap that has committed nothing. */
     private static boolean isKnownFromAnAbandonedBootstrap(World world, Host self, Host peer) {
         return world.scenario == Scenario.BOOTSTRAPS
-                && peer.origin().isProvisional()
-                && !self.origin().isProvisional()
+                && peer.timelineId().isProvisional()
+                && !self.timelineId().isProvisional()
                 && self.hasData()
                 && !self.disk.hasFloor()
                 && world.commitsOf(self).size() == world.commits.size();
@@ -254,10 +254,10 @@ final class Handshakes {
     private void onRollback(World world, Host self, Host peer) {
         world.require(!isKnownFromAnAbandonedBootstrap(world, self, peer), Property.NO_FALSE_ROLLBACK);
         abstain(world, self, peer);
-        ClusterOrigin origin = peer.report().origin();
-        if (!origin.isProvisional() && OriginRules.mayAdopt(self, origin)) {
-            leaveFor(self, origin);
-            saveOrigin(world, self, origin);
+        TimelineId timelineId = peer.report().timelineId();
+        if (!timelineId.isProvisional() && TimelineIdRules.mayAdopt(self, timelineId)) {
+            leaveFor(self, timelineId);
+            saveTimelineId(world, self, timelineId);
         }
         self.disk.incarnation = 1;
         self.usedIncarnation = peer.disk.remembered[self.id];
@@ -266,27 +266,27 @@ final class Handshakes {
         self.acknowledgedBy = 0;
         self.isRiseDue = true;
         self.forgot = 0;
-        self.isUnwitnessed = false;
+        self.isUnacknowledged = false;
     }
 
-    void leaveFor(Host self, ClusterOrigin other) {
-        if (self.origin().matches(other)) {
+    void leaveFor(Host self, TimelineId other) {
+        if (self.timelineId().matches(other)) {
             return;
         }
         self.leads = false;
-        if (flaw != Flaw.KEEPS_ENTRIES_FOR_ANY_ORIGIN && self.lastIndex() > self.commit) {
+        if (flaw != Flaw.KEEPS_ENTRIES_FOR_ANY_TIMELINE_ID && self.lastIndex() > self.commit) {
             self.disk.keep(self.commit);
         }
     }
 
-    static void saveOrigin(World world, Host self, ClusterOrigin origin) {
-        self.stagedOrigin = null;
-        if (origin.equals(self.origin())) {
+    static void saveTimelineId(World world, Host self, TimelineId timelineId) {
+        self.stagedTimelineId = null;
+        if (timelineId.equals(self.timelineId())) {
             return;
         }
-        if (self.origin().isProvisional() && world.scenario.has(Fault.LATE_MESSAGE)) {
-            self.formerOrigin = self.origin();
+        if (self.timelineId().isProvisional() && world.scenario.has(Fault.LATE_MESSAGE)) {
+            self.formerTimelineId = self.timelineId();
         }
-        self.disk.origin = origin;
+        self.disk.timelineId = timelineId;
     }
 }

@@ -1,6 +1,6 @@
 package io.stele.node.identity;
 
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import io.stele.storage.wal.WalSalvage;
 
 /** A model member: its disk and its process. A member that is down is one that takes no step. */
@@ -28,10 +28,12 @@ final class Host implements LocalMember {
     int vouchedBy;
 
     /** Not null only within a step. */
-    ClusterOrigin stagedOrigin;
+    TimelineId stagedTimelineId;
 
-    /** The provisional origin that this process had before the present one, which a late handshake still reports. */
-    ClusterOrigin formerOrigin;
+    /**
+     * The provisional timeline ID that this process had before the present one, which a late handshake still reports.
+     */
+    TimelineId formerTimelineId;
 
     // The remaining fields are for the checks.
     int periodCount;
@@ -43,7 +45,7 @@ final class Host implements LocalMember {
     int forgot;
 
     /** Whether it has, since it forgot, met a peer that could not tell. */
-    boolean isUnwitnessed;
+    boolean isUnacknowledged;
 
     /** Whether it has elected itself as the sole voter of an old disk. No rule can prevent that. */
     boolean isStray;
@@ -61,12 +63,12 @@ final class Host implements LocalMember {
         copy.usedIncarnation = usedIncarnation;
         copy.isRiseDue = isRiseDue;
         copy.isAcknowledged = isAcknowledged;
-        copy.formerOrigin = formerOrigin;
+        copy.formerTimelineId = formerTimelineId;
         copy.periodCount = periodCount;
         copy.hasPeriod = hasPeriod;
         copy.tookPartIn = tookPartIn;
         copy.forgot = forgot;
-        copy.isUnwitnessed = isUnwitnessed;
+        copy.isUnacknowledged = isUnacknowledged;
         copy.isAnswered = isAnswered;
         copy.answeredBy = answeredBy;
         copy.acknowledgedBy = acknowledgedBy;
@@ -121,8 +123,8 @@ final class Host implements LocalMember {
     }
 
     /** What a peer reads in this member's handshake. */
-    PeerOrigin report() {
-        return new PeerOrigin(origin(), leads ? term() : 0, !hasData());
+    PeerTimeline report() {
+        return new PeerTimeline(timelineId(), leads ? term() : 0, !hasData());
     }
 
     void follow(long newTerm) {
@@ -134,13 +136,13 @@ final class Host implements LocalMember {
     }
 
     @Override
-    public ClusterOrigin origin() {
-        return disk.origin;
+    public TimelineId timelineId() {
+        return disk.timelineId;
     }
 
     @Override
-    public ClusterOrigin nextOrigin() {
-        return stagedOrigin == null ? disk.origin : stagedOrigin;
+    public TimelineId nextTimelineId() {
+        return stagedTimelineId == null ? disk.timelineId : stagedTimelineId;
     }
 
     @Override

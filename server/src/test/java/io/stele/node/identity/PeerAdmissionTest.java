@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.log.Entry;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class PeerAdmissionTest {
     private static final int LENGTH_MAX = 4;
     private static final long LEADER_TERM = 4;
-    private static final ClusterOrigin ORIGIN = new ClusterOrigin(7, ClusterOrigin.Status.SETTLED);
+    private static final TimelineId TIMELINE_ID = new TimelineId(7, TimelineId.Status.SETTLED);
 
     @Test
     void shouldRefuseExactlyTheLeadersThatLackTheCommittedEntries() {
@@ -57,12 +57,12 @@ final class PeerAdmissionTest {
     }
 
     private static boolean refuses(Host follower, Message message) {
-        return PeerAdmission.RULES.decide(follower, new PeerOrigin(ORIGIN, LEADER_TERM, false), message, true)
+        return PeerAdmission.RULES.decide(follower, new PeerTimeline(TIMELINE_ID, LEADER_TERM, false), message, true)
                 == PeerAdmission.Verdict.REFUSE_PEER;
     }
 
     private static List<Disk> logs() {
-        List<Disk> logs = new ArrayList<>(List.of(new Disk(ORIGIN)));
+        List<Disk> logs = new ArrayList<>(List.of(new Disk(TIMELINE_ID)));
         for (int i = 0; logs.get(i).log.size() < LENGTH_MAX; i++) {
             for (long term = Math.max(1, logs.get(i).end().term()); term < LEADER_TERM; term++) {
                 logs.add(with(logs.get(i), term));

@@ -4,7 +4,7 @@ package io.stele.node.identity;
 enum Property {
     ONE_LEADER_PER_TERM,
     COMMITTED_ENTRIES_STAY,
-    ORIGINS_STAY_APART,
+    TIMELINES_STAY_APART,
     FLOOR_HOLDS_UNTIL_REPAIRED,
     RECOVERY_KEEPS_WHAT_SURVIVED,
     ONLY_LOST_MEMBERS_STOP,
@@ -21,6 +21,6 @@ enum Property {
 
     /** Whether the property depends on the assumptions about failures. */
     boolean needsAssumptions() {
-        return this != ORIGINS_STAY_APART && this != TERMS_RISE_ON_DISK;
+        return this != TIMELINES_STAY_APART && this != TERMS_RISE_ON_DISK;
     }
 }

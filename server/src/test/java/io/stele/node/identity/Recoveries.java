@@ -3,15 +3,15 @@ package io.stele.node.identity;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MemberRecord;
 import io.stele.node.lineage.KeptMember;
-import io.stele.node.lineage.Lineage;
-import io.stele.node.lineage.LineageReport;
-import io.stele.node.lineage.LineageRule;
 import io.stele.node.lineage.MemberFacts;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.SupersededTimelines;
+import io.stele.node.lineage.TimelineQueryRule;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.node.survivor.LogEnd;
 import io.stele.server.lifecycle.rules.RecoveryPlan;
 import io.stele.server.lifecycle.rules.Survey;
-import io.stele.storage.wal.ClusterOrigin.Status;
+import io.stele.storage.wal.TimelineId.Status;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -48,7 +48,7 @@ final class Recoveries {
         List<KeptMember> kept = new RecoveryPlan(survey, roster.indexOf(chosen), List.of()).kept(pod -> true);
         List<Host> expected = survivors.stream()
                 .filter(host -> host.id != chosen.id && chosen.members().contains(host) && host.lists(chosen))
-                .filter(host -> host.origin().matches(chosen.origin()) && !host.isSoleVoter())
+                .filter(host -> host.timelineId().matches(chosen.timelineId()) && !host.isSoleVoter())
                 .toList();
         goOnAlone(world, chosen, kept);
         for (Host host : survivors) {
@@ -59,11 +59,11 @@ final class Recoveries {
 
     private boolean isKept(Host self, Host peer) {
         LogEnd log = self.disk.end();
-        for (KeptMember kept : peer.disk.lineage.kept()) {
+        for (KeptMember kept : peer.disk.timelines.kept()) {
             log = flaw == Flaw.FOLLOWS_WITH_ANY_LOG && kept.memberId() == self.id + 1L ? kept.log() : log;
         }
-        return LineageRule.isKept(
-                timeline(self), log, peer.id + 1L, new LineageReport(timeline(peer), peer.disk.lineage));
+        return TimelineQueryRule.isKept(
+                timeline(self), log, peer.id + 1L, new TimelineReport(timeline(peer), peer.disk.timelines));
     }
 
     /** As {@code StorageRecovery}. The new timeline must have each acknowledged write that the member gives up. */
@@ -76,9 +76,9 @@ final class Recoveries {
                     !entry.isWrite() || !self.disk.holds(entry) || recovered.contains(entry),
                     Property.RECOVERY_KEEPS_WHAT_SURVIVED);
         }
-        Disk empty = new Disk(peer.origin());
+        Disk empty = new Disk(peer.timelineId());
         empty.initial = Members.NONE;
-        empty.lineage = peer.disk.lineage;
+        empty.timelines = peer.disk.timelines;
         empty.hasLeft = peer.disk.hasLeft;
         empty.incarnation = 1;
         self.disk = empty;
@@ -92,12 +92,12 @@ final class Recoveries {
     }
 
     private void goOnAlone(World world, Host host, List<KeptMember> kept) {
-        host.disk.lineage = host.disk.lineage.after(timeline(host), false, kept);
+        host.disk.timelines = host.disk.timelines.after(timeline(host), false, kept);
         host.disk.hasLeft = world.scenario.start != Scenario.Start.RECOVERED;
         Arrays.fill(host.disk.remembered, 0);
         Arrays.fill(host.disk.rememberedPeriod, 0);
-        if (flaw != Flaw.RECOVERY_KEEPS_ORIGIN) {
-            host.disk.origin = world.draw(Status.SETTLED);
+        if (flaw != Flaw.RECOVERY_KEEPS_TIMELINE_ID) {
+            host.disk.timelineId = world.draw(Status.SETTLED);
         }
         host.commit = 0;
         host.disk.checkpoint = 0;
@@ -116,16 +116,16 @@ final class Recoveries {
         if (self.disk.isLost()) {
             return;
         }
-        Lineage lineage = peer.disk.lineage;
+        SupersededTimelines timelines = peer.disk.timelines;
         MemberTimeline lostTo =
-                LineageRule.lostTo(timeline(self), peer.id + 1L, new LineageReport(timeline(peer), lineage));
+                TimelineQueryRule.lostTo(timeline(self), peer.id + 1L, new TimelineReport(timeline(peer), timelines));
         if (lostTo != null && flaw != Flaw.LOST_MEMBER_SERVES) {
-            self.disk.lineage = self.disk.lineage.withLostTo(lostTo);
+            self.disk.timelines = self.disk.timelines.withLostTo(lostTo);
             self.leads = false;
         }
         MemberTimeline recovery =
-                peer.disk.isLost() ? lineage.lostTo() : lineage.superseded().get(0);
-        boolean wasGivenUp = recovery.origin().matches(self.origin()) && recovery.memberId() != self.id + 1L;
+                peer.disk.isLost() ? timelines.lostTo() : timelines.superseded().get(0);
+        boolean wasGivenUp = recovery.timelineId().matches(self.timelineId()) && recovery.memberId() != self.id + 1L;
         world.require(self.disk.isLost() == wasGivenUp, Property.ONLY_LOST_MEMBERS_STOP);
     }
 
@@ -134,11 +134,11 @@ final class Recoveries {
         MemberTimeline copy = flaw == Flaw.COPY_PASSES_FOR_ITS_ORIGINAL
                 ? timeline(peer)
                 : timeline(peer).at(List.of("http://staging"));
-        LineageReport answer =
-                new LineageReport(copy, Lineage.NONE.after(copy), new MemberFacts(true, 0, List.of(), List.of(), null));
+        TimelineReport answer = new TimelineReport(
+                copy, SupersededTimelines.NONE.after(copy), new MemberFacts(true, 0, List.of(), List.of(), null));
         world.require(
-                LineageRule.lostTo(timeline(self), peer.id + 1L, answer) == null
-                        && !LineageRule.provesRemoval(timeline(self), peer.id + 1L, answer, 0),
+                TimelineQueryRule.lostTo(timeline(self), peer.id + 1L, answer) == null
+                        && !TimelineQueryRule.provesRemoval(timeline(self), peer.id + 1L, answer, 0),
                 Property.COPY_LEAVES_ORIGINAL_ALONE);
     }
 
@@ -152,6 +152,6 @@ final class Recoveries {
 
     static MemberTimeline timeline(Host host) {
         return new MemberTimeline(
-                1, host.origin(), host.id + 1L, MEMBERS.get(host.id).peerUrls(), MEMBERS, FeatureLevel.CURRENT);
+                1, host.timelineId(), host.id + 1L, MEMBERS.get(host.id).peerUrls(), MEMBERS, FeatureLevel.CURRENT);
     }
 }

@@ -1,9 +1,9 @@
 package io.stele.node.identity;
 
-import io.stele.node.lineage.Lineage;
-import io.stele.node.lineage.LineageReport;
-import io.stele.node.lineage.LineageRule;
 import io.stele.node.lineage.MemberFacts;
+import io.stele.node.lineage.SupersededTimelines;
+import io.stele.node.lineage.TimelineQueryRule;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.storage.wal.WalSalvage;
 import java.util.List;
 
@@ -41,10 +41,10 @@ final class Removals {
 
     private boolean believesAnswer(Host member, Host peer, boolean hasRemoved) {
         MemberFacts facts = new MemberFacts(hasRemoved, peer.disk.incarnation, List.of(), List.of(), null);
-        return LineageRule.provesRemoval(
+        return TimelineQueryRule.provesRemoval(
                 Recoveries.timeline(member),
                 peer.id + 1L,
-                new LineageReport(Recoveries.timeline(peer), Lineage.NONE, facts),
+                new TimelineReport(Recoveries.timeline(peer), SupersededTimelines.NONE, facts),
                 flaw == Flaw.BELIEVES_THE_REMOVAL_OF_AN_OLD_DISK ? 0 : member.disk.remembered[peer.id]);
     }
 

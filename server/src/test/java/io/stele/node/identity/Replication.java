@@ -58,7 +58,7 @@ final class Replication {
     }
 
     private static void leadAstray(World world, Host host, long term) {
-        world.assume(!host.isUnwitnessed);
+        world.assume(!host.isUnacknowledged);
         host.follow(term);
         host.leads = true;
         host.isStray = true;
@@ -98,11 +98,11 @@ final class Replication {
 
     private static void vote(World world, Host voter, Host candidate, long term) {
         if (!voter.isAcknowledged) {
-            Handshakes.witness(candidate, voter);
+            Handshakes.acknowledger(candidate, voter);
         }
         voter.follow(term);
         voter.disk.vote = candidate.id;
-        world.takePart(voter, candidate.origin());
+        world.takePart(voter, candidate.timelineId());
     }
 
     private static boolean grants(Host voter, Host candidate, long term) {
@@ -124,13 +124,13 @@ final class Replication {
         leader.follow(term);
         leader.disk.vote = leader.id;
         leader.leads = true;
-        world.takePart(leader, leader.origin());
+        world.takePart(leader, leader.timelineId());
         world.onElected(leader);
         append(world, leader, false);
     }
 
     void write(World world, Host leader) {
-        if (!leader.origin().isProvisional() || flaw == Flaw.WRITES_WHILE_PROVISIONAL) {
+        if (!leader.timelineId().isProvisional() || flaw == Flaw.WRITES_WHILE_PROVISIONAL) {
             world.writeCount++;
             append(world, leader, true);
             commitAlone(world, leader);
@@ -151,7 +151,7 @@ final class Replication {
     }
 
     void change(World world, Host leader, Members next) {
-        int timeline = world.timeline(leader.origin());
+        int timeline = world.timeline(leader.timelineId());
         store(world, leader, new Disk.Logged(leader.disk.log.size() + 1, leader.term(), false, timeline, next));
         commitAlone(world, leader);
     }
@@ -194,23 +194,23 @@ final class Replication {
     /** Entry 1 of term 1 is the same in every timeline. */
     private static void append(World world, Host leader, boolean isWrite) {
         int index = leader.disk.log.size() + 1;
-        int timeline = index == 1 && leader.term() == 1 ? 0 : world.timeline(leader.origin());
+        int timeline = index == 1 && leader.term() == 1 ? 0 : world.timeline(leader.timelineId());
         store(world, leader, new Disk.Logged(index, leader.term(), isWrite, timeline));
     }
 
     private static void store(World world, Host host, Disk.Logged entry) {
-        world.require(!entry.isWrite() || !host.origin().isProvisional(), Property.ORIGINS_STAY_APART);
+        world.require(!entry.isWrite() || !host.timelineId().isProvisional(), Property.TIMELINES_STAY_APART);
         world.require(
                 host.lastTerm() <= entry.term() && entry.term() <= host.durableTerm(), Property.TERMS_RISE_ON_DISK);
         host.disk.append(entry);
     }
 
     /**
-     * One append, after the leader has found where the logs agree. A follower that first has to save the origin or the
-     * term takes the entries from a later one. A follower with a vote floor gets one entry at a time, and one
+     * One append, after the leader has found where the logs agree. A follower that first has to save the timeline ID or
+     * the term takes the entries from a later one. A follower with a vote floor gets one entry at a time, and one
      * without a state gets them all, as from a snapshot.
      */
-    void replicate(World world, Host leader, Host follower, PeerOrigin report) {
+    void replicate(World world, Host leader, Host follower, PeerTimeline report) {
         int previous = leader.disk.log.size();
         while (previous > follower.commit && follower.disk.termAt(previous) != leader.disk.termAt(previous)) {
             previous--;
@@ -224,7 +224,7 @@ final class Replication {
                 entry -> message.addEntry(entry.term(), entry.isWrite() ? WRITE : Entry.NOOP, NO_PAYLOAD, 0, 0));
         Verdict verdict = deliver(world, leader, follower, report);
         if (isStep(verdict) && leader.term() >= follower.term()) {
-            world.takePart(follower, leader.origin());
+            world.takePart(follower, leader.timelineId());
             int matched = verdict == Verdict.STEP ? last : previous;
             accept(world, leader, follower, entries.subList(0, matched - previous));
             if (matched > 0) {
@@ -236,12 +236,12 @@ final class Replication {
         } else if (isStep(verdict)) {
             acknowledge(world, leader, follower, 0);
         }
-        Handshakes.saveOrigin(world, follower, follower.nextOrigin());
+        Handshakes.saveTimelineId(world, follower, follower.nextTimelineId());
     }
 
     private static void accept(World world, Host leader, Host follower, List<Disk.Logged> entries) {
         for (Disk.Logged entry : entries) {
-            world.require(follower.origin().matches(leader.origin()), Property.ORIGINS_STAY_APART);
+            world.require(follower.timelineId().matches(leader.timelineId()), Property.TIMELINES_STAY_APART);
             follower.disk.keep(entry.index() - 1);
             store(world, follower, entry);
         }
@@ -270,7 +270,7 @@ final class Replication {
         if (isStep(admission.decide(leader, follower.report(), message, true))) {
             leader.follow(follower.term());
             boolean counts = leader.leads && leader.term() == follower.term();
-            world.require(!counts || leader.origin().matches(follower.origin()), Property.ORIGINS_STAY_APART);
+            world.require(!counts || leader.timelineId().matches(follower.timelineId()), Property.TIMELINES_STAY_APART);
             if (counts && index > leader.commit && leader.disk.termAt(index) == leader.term()) {
                 commit(world, leader, leader.bit() | follower.bit(), index);
             }
@@ -281,22 +281,22 @@ final class Replication {
         return message.reset(type, from.id + 1L, to.id + 1L, term);
     }
 
-    private Verdict deliver(World world, Host from, Host to, PeerOrigin report) {
+    private Verdict deliver(World world, Host from, Host to, PeerTimeline report) {
         if (!handshakes.areLinked(world, from, to) || (!from.isAnswered && flaw != Flaw.TALKS_BEFORE_AN_ANSWER)) {
             return Verdict.DROP;
         }
-        if (!Relation.of(from.origin(), to.report()).isAdmitted()) {
+        if (!Relation.of(from.timelineId(), to.report()).isAdmitted()) {
             return Verdict.DROP;
         }
-        if (Relation.of(to.origin(), report) == Relation.SAME) {
+        if (Relation.of(to.timelineId(), report) == Relation.SAME) {
             handshakes.rise(to, false, Incarnation.showsLeader(message, to.term(), to.disk.floorTerm));
         }
         Verdict verdict = admission.decide(to, report, message, true);
-        if (verdict != Verdict.ADOPT_ORIGIN) {
+        if (verdict != Verdict.ADOPT_TIMELINE_ID) {
             return verdict;
         }
-        handshakes.leaveFor(to, report.origin());
-        to.stagedOrigin = report.origin();
+        handshakes.leaveFor(to, report.timelineId());
+        to.stagedTimelineId = report.timelineId();
         return deliver(world, from, to, report);
     }
 

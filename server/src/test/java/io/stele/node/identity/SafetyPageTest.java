@@ -27,7 +27,7 @@ final class SafetyPageTest {
 
     @Test
     void shouldHaveEachRuleOfAdmissionOnThePageUnlessItOnlyServesProgress() {
-        List<String> ofProgress = List.of("REMOVED_CANDIDATE", "REMOVED_PEER", "NO_SPACE", "NEW_ORIGIN");
+        List<String> ofProgress = List.of("REMOVED_CANDIDATE", "REMOVED_PEER", "NO_SPACE", "NEW_TIMELINE_ID");
         for (PeerAdmission.Rule rule : PeerAdmission.Rule.values()) {
             boolean isRemoved = Arrays.stream(Flaw.values()).anyMatch(flaw -> flaw.admission == rule);
             assertTrue(isRemoved != ofProgress.contains(rule.name()), rule.name());

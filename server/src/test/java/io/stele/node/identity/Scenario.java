@@ -12,7 +12,7 @@ enum Scenario {
     LATE_MESSAGES(Start.EMPTY, 2, 2, 1, Fault.LATE_MESSAGE, Fault.EMPTY_DISK, Fault.BOOTSTRAP_AGAIN),
     CUT_WALS(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.CUT_WAL),
     LOST_DISKS(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.EMPTY_DISK, Fault.COPY),
-    LOST_DISKS_OF_THE_LEGACY_ORIGIN(Start.LEGACY, 1, 2, 1, Fault.CRASH, Fault.EMPTY_DISK, Fault.BOOTSTRAP_AGAIN),
+    LOST_DISKS_OF_THE_LEGACY_TIMELINE_ID(Start.LEGACY, 1, 2, 1, Fault.CRASH, Fault.EMPTY_DISK, Fault.BOOTSTRAP_AGAIN),
     OLD_IMAGES(Start.IMAGED, 2, 1, 1, Fault.CRASH, Fault.IMAGE),
     DISKS_OF_TWO_AGES(Start.IMAGED, 2, 1, 1, Fault.CRASH, Fault.TWO_AGES),
     RECOVERIES(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.RECOVERY, Fault.COPY),
@@ -42,7 +42,7 @@ enum Scenario {
     /** This copy never gets a quorum. */
     COPY_WITH_A_NEW_VOTER(Start.COPIED_AFTER_AN_ADDITION, 1, 1, 0, Fault.CRASH),
 
-    /** Each bootstrap has the legacy origin, and no peer notices a lost disk. Each log still stays readable. */
+    /** Each bootstrap has the legacy timeline ID, and no peer notices a lost disk. Each log still stays readable. */
     BROKEN_ASSUMPTIONS(Start.LEGACY, 1, 2, 1, Fault.BOOTSTRAP_AGAIN);
 
     enum Start {
@@ -53,7 +53,7 @@ enum Scenario {
         RESTORED(false),
         /** All members have met, and have applied the first entry of their leader of term 2. */
         SERVING(true),
-        /** The same, in a cluster that a release without origins has created. */
+        /** The same, in a cluster that a release without timeline IDs has created. */
         LEGACY(true),
         /** Each member of a serving cluster has an image of a minute ago. */
         IMAGED(true),

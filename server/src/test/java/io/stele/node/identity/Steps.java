@@ -1,7 +1,7 @@
 package io.stele.node.identity;
 
-import io.stele.storage.wal.ClusterOrigin;
-import io.stele.storage.wal.ClusterOrigin.Status;
+import io.stele.storage.wal.TimelineId;
+import io.stele.storage.wal.TimelineId.Status;
 import io.stele.storage.wal.WalSalvage;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,7 +60,7 @@ final class Steps {
             world.hosts[id] = new Host(id);
             world.hosts[id].disk = newDisk(world, world.hosts[id]);
             if (scenario.start == Scenario.Start.LEGACY) {
-                world.hosts[id].disk.origin = ClusterOrigin.LEGACY;
+                world.hosts[id].disk.timelineId = TimelineId.LEGACY;
             }
         }
         Arrays.stream(world.hosts).forEach(host -> handshakes.start(world, host));
@@ -104,7 +104,7 @@ final class Steps {
         meetAll(world);
         leader.follow(1);
         campaign(world, leader, world.hosts[1]);
-        leader.disk.origin = OriginRules.afterCommit(leader.origin());
+        leader.disk.timelineId = TimelineIdRules.afterCommit(leader.timelineId());
         while (running(world).stream().anyMatch(host -> host.commit == 0)) {
             for (int id = 1; id < (scenario.hasReplica() ? scenario.hostCount() : 3); id++) {
                 replicate(world, leader, world.hosts[id]);
@@ -283,11 +283,11 @@ final class Steps {
         });
         add(
                 Fault.LATE_MESSAGE,
-                "A replicates to B, which knows its former origin",
-                (world, a, b) -> leads(world, a, b) && a.formerOrigin != null,
+                "A replicates to B, which knows its former timeline ID",
+                (world, a, b) -> leads(world, a, b) && a.formerTimelineId != null,
                 (world, a, b) -> {
-                    PeerOrigin former =
-                            new PeerOrigin(a.formerOrigin, a.formerOrigin.matches(a.origin()) ? a.term() : 0, false);
+                    PeerTimeline former = new PeerTimeline(
+                            a.formerTimelineId, a.formerTimelineId.matches(a.timelineId()) ? a.term() : 0, false);
                     handshakes.meet(world, a, b);
                     if (a.leads) {
                         raft.replicate(world, a, b, former);
@@ -343,7 +343,8 @@ final class Steps {
     /** In the timeline of a recovery, only the members of another need to ask for it. */
     private static boolean knowsOfARecovery(Host peer, Host member) {
         return !areServing(peer, peer)
-                || (!peer.disk.lineage.superseded().isEmpty() && !peer.origin().matches(member.origin()));
+                || (!peer.disk.timelines.superseded().isEmpty()
+                        && !peer.timelineId().matches(member.timelineId()));
     }
 
     /** Adds the step for each member A, and for each other member B if its name has one. */
@@ -377,7 +378,9 @@ final class Steps {
     }
 
     private static boolean areOneCluster(Host a, Host b) {
-        return areServing(a, b) && !a.origin().isProvisional() && a.origin().matches(b.origin());
+        return areServing(a, b)
+                && !a.timelineId().isProvisional()
+                && a.timelineId().matches(b.timelineId());
     }
 
     private static boolean leads(World world, Host a, Host b) {
@@ -409,12 +412,12 @@ final class Steps {
         }
     }
 
-    /** Repeats the append while the follower only saves the leader's origin or term. */
+    /** Repeats the append while the follower only saves the leader's timeline ID or term. */
     private void replicate(World world, Host leader, Host follower) {
-        ClusterOrigin origin = follower.origin();
+        TimelineId timelineId = follower.timelineId();
         long term = follower.term();
         appendOnce(world, leader, follower);
-        if (!follower.origin().equals(origin) || follower.term() != term) {
+        if (!follower.timelineId().equals(timelineId) || follower.term() != term) {
             replicate(world, leader, follower);
         }
     }
@@ -429,8 +432,8 @@ final class Steps {
     /** A member begins to settle in the duty cycle of the commit, so only a fault comes between the two. */
     private static void settle(World world) {
         for (Host host : world.hosts) {
-            if (host.origin().isProvisional() && host.hasCommitted()) {
-                Handshakes.saveOrigin(world, host, OriginRules.afterCommit(host.origin()));
+            if (host.timelineId().isProvisional() && host.hasCommitted()) {
+                Handshakes.saveTimelineId(world, host, TimelineIdRules.afterCommit(host.timelineId()));
             }
         }
     }
@@ -447,7 +450,7 @@ final class Steps {
             disk.raiseFloor(isWhole ? WalSalvage.UNKNOWN : host.lastIndex(), isWhole ? host.term() : host.lastTerm());
         }
         if (disk.checkpoint > 0 && flaw != Flaw.CUT_WAL_HIDES_COMMIT) {
-            disk.origin = OriginRules.afterCommit(disk.origin);
+            disk.timelineId = TimelineIdRules.afterCommit(disk.timelineId);
         }
         int kept = isWhole ? 0 : disk.log.size() - 1;
         disk.keep(Math.max(kept, disk.checkpoint));
@@ -457,11 +460,11 @@ final class Steps {
     }
 
     private Disk newDisk(World world, Host host) {
-        Disk disk = new Disk(scenario.keepsAssumptions() ? world.draw(Status.PROVISIONAL) : ClusterOrigin.LEGACY);
+        Disk disk = new Disk(scenario.keepsAssumptions() ? world.draw(Status.PROVISIONAL) : TimelineId.LEGACY);
         Members first = scenario.configurations.get(0);
         disk.initial = first.contains(host) ? first : Members.NONE;
         if (first.voters() == host.bit()) {
-            disk.origin = OriginRules.afterCommit(disk.origin); // a sole voter needs no agreement
+            disk.timelineId = TimelineIdRules.afterCommit(disk.timelineId); // a sole voter needs no agreement
         }
         if (scenario.start == Scenario.Start.RESTORED) {
             disk.append(new Disk.Logged(1, 2, true, 0));
@@ -481,7 +484,7 @@ final class Steps {
             Arrays.stream(world.hosts).forEach(peer -> peer.disk.remembered[host.id] = 0);
         }
         host.forgot = host.tookPartIn;
-        host.isUnwitnessed = false;
+        host.isUnacknowledged = false;
         host.isStray = false;
         handshakes.start(world, host);
     }

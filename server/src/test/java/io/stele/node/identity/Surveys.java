@@ -98,7 +98,7 @@ final class Surveys {
 
     private Survivor survivor(Host host) {
         boolean countsAsEmpty = host.isForked() && flaw != Flaw.FORKED_LOG_COUNTS_AS_NEWEST;
-        return new Survivor(host.origin(), countsAsEmpty ? LogEnd.EMPTY : host.disk.end(), false);
+        return new Survivor(host.timelineId(), countsAsEmpty ? LogEnd.EMPTY : host.disk.end(), false);
     }
 
     /** The host, and those of the running ones with which its member exchanges frames. */

@@ -54,7 +54,7 @@ final class Waits {
     /** Otherwise one of them stops or is refused, which leaves a smaller set. */
     private static boolean stayTogether(List<Host> hosts) {
         return hosts.stream()
-                .allMatch(host -> host.origin().matches(hosts.get(0).origin())
+                .allMatch(host -> host.timelineId().matches(hosts.get(0).timelineId())
                         && (host.lists(host) || host.lacks(host))
                         && hosts.stream().noneMatch(peer -> Removals.hasRemoved(peer, host)));
     }
@@ -117,7 +117,7 @@ final class Waits {
                     .findFirst()
                     .orElse(advice == null ? null : roster.get(advice.pod()));
             if (next == null) { // it names the restore
-                world.require(host.origin().isProvisional() || host.lastIndex() == 0, Property.NAMED_COMMAND_WORKS);
+                world.require(host.timelineId().isProvisional() || host.lastIndex() == 0, Property.NAMED_COMMAND_WORKS);
                 return;
             }
             if (next.id == host.id) {

@@ -1,7 +1,7 @@
 package io.stele.node.identity;
 
-import io.stele.storage.wal.ClusterOrigin;
-import io.stele.storage.wal.ClusterOrigin.Status;
+import io.stele.storage.wal.TimelineId;
+import io.stele.storage.wal.TimelineId.Status;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,8 +42,8 @@ final class World {
 
     boolean breaksAssumption;
 
-    /** The IDs of the origins that matter to other members. An origin's place here is its bit in a set of timelines. */
-    List<Long> usedOrigins = List.of();
+    /** The timeline IDs that matter to other members. A timeline ID's place here is its bit in a set of timelines. */
+    List<Long> usedTimelineIds = List.of();
 
     private long drawCount;
 
@@ -63,7 +63,7 @@ final class World {
         copy.writeCount = writeCount;
         copy.hasLostDisk = hasLostDisk;
         copy.trace = trace;
-        copy.usedOrigins = usedOrigins;
+        copy.usedTimelineIds = usedTimelineIds;
         copy.drawCount = drawCount;
         return copy;
     }
@@ -82,23 +82,23 @@ final class World {
         return scenario.configurations.get(0).contains(host) || members().contains(host);
     }
 
-    ClusterOrigin draw(Status status) {
-        return new ClusterOrigin(++drawCount, status);
+    TimelineId draw(Status status) {
+        return new TimelineId(++drawCount, status);
     }
 
-    /** An origin's bit in a set of timelines. The lowest is that of the legacy origin. */
-    int timeline(ClusterOrigin origin) {
-        if (origin.id() != 0 && !usedOrigins.contains(origin.id())) {
-            usedOrigins = plus(usedOrigins, origin.id());
+    /** A timeline ID's bit in a set of timelines. The lowest is that of the legacy timeline ID. */
+    int timeline(TimelineId timelineId) {
+        if (timelineId.id() != 0 && !usedTimelineIds.contains(timelineId.id())) {
+            usedTimelineIds = plus(usedTimelineIds, timelineId.id());
         }
-        return 1 << (usedOrigins.indexOf(origin.id()) + 1);
+        return 1 << (usedTimelineIds.indexOf(timelineId.id()) + 1);
     }
 
     /** Whether the follower's last entry is of its current term, which that member has led. */
     boolean hasFollowed(Host follower, Host leader) {
         return follower.lastTerm() == follower.term()
                 && follower.lastIndex() >= follower.firstIndex()
-                && elections.contains(new Election(timeline(follower.origin()), follower.term(), leader.id));
+                && elections.contains(new Election(timeline(follower.timelineId()), follower.term(), leader.id));
     }
 
     private long leaderCount(int timeline, long term) {
@@ -108,14 +108,14 @@ final class World {
     }
 
     /** A member that has lost its disk is assumed to meet a peer that can tell, before it takes part again. */
-    void takePart(Host host, ClusterOrigin origin) {
-        int timeline = timeline(origin);
+    void takePart(Host host, TimelineId timelineId) {
+        int timeline = timeline(timelineId);
         assume((host.forgot & timeline) == 0);
         host.tookPartIn |= timeline;
     }
 
     void onElected(Host leader) {
-        int timeline = timeline(leader.origin());
+        int timeline = timeline(leader.timelineId());
         require(leaderCount(timeline, leader.term()) == 0, Property.ONE_LEADER_PER_TERM);
         elections = plus(elections, new Election(timeline, leader.term(), leader.id));
         for (Commit commit : commitsOf(leader)) {
@@ -129,7 +129,7 @@ final class World {
     void commit(Host leader, int quorum, int index) {
         for (Disk.Logged entry : leader.disk.log.subList(0, index)) {
             if (commitsOf(leader).stream().noneMatch(commit -> commit.entry().index() == entry.index())) {
-                commits = plus(commits, new Commit(timeline(leader.origin()), entry, leader.term(), quorum));
+                commits = plus(commits, new Commit(timeline(leader.timelineId()), entry, leader.term(), quorum));
             }
         }
     }
@@ -163,7 +163,7 @@ final class World {
     }
 
     List<Commit> commitsOf(Host host) {
-        int timeline = timeline(host.origin());
+        int timeline = timeline(host.timelineId());
         List<Commit> own = new ArrayList<>();
         for (Commit commit : commits) {
             if ((commit.timeline() & timeline) != 0) {

@@ -46,7 +46,7 @@ final class StoredSurvivorTest {
             member.start();
             LogEnd log =
                     new LogEnd(member.node.raft().lastTerm(), member.node.raft().lastIndex());
-            assertEquals(new Survivor(member.node.superblock().origin(), log, member.node.isFenced()), stored);
+            assertEquals(new Survivor(member.node.superblock().timelineId(), log, member.node.isFenced()), stored);
         }
     }
 

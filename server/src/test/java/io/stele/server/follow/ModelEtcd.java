@@ -26,7 +26,7 @@ final class ModelEtcd implements EtcdNetwork {
     /** Of the last acknowledged write. */
     long revision = 1;
 
-    boolean isFenced;
+    boolean isReadOnly;
 
     private int balancedCount;
 
@@ -89,7 +89,7 @@ final class ModelEtcd implements EtcdNetwork {
     }
 
     void tryWrite() {
-        if (hasQuorum() && !isFenced) {
+        if (hasQuorum() && !isReadOnly) {
             revision++;
             hosts.forEach(host -> host.watches.forEach(watch -> watch.hasEvent = true));
         }
@@ -167,7 +167,7 @@ final class ModelEtcd implements EtcdNetwork {
         private Object read(String name) throws IOException {
             requireQuorum();
             return switch (name) {
-                case "isFenced" -> isFenced;
+                case "isReadOnly" -> isReadOnly;
                 case "revision" -> revision;
                 case "auth" -> new SourceMember.Auth(ACCESS_NUMBER / 2, false);
                 case "members" -> members();

@@ -21,20 +21,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One seed: the real {@link TakeOver}, {@link Roster} and {@link FenceGuard} between a {@link ModelEtcd}, clients that
- * write whenever they can, a stop script, and an operator who does only what the command's lines name.
+ * One seed: the real {@link TakeOver}, {@link Roster} and {@link ReadOnlyGuard} between a {@link ModelEtcd}, clients
+ * that write whenever they can, a stop script, and an operator who does only what the command's lines name.
  *
  * <p>A fault may come before any call. The one exception is that the guard gets one round to connect to a member that
  * has started again.
  */
 final class ModelTakeOver implements Parties, StopCommand, TakeOver.Clock {
-    private static final Pattern FENCED = Pattern.compile("etcd is fenced at revision (\\d+)");
+    private static final Pattern READ_ONLY_LINE = Pattern.compile("etcd is fenced at revision (\\d+)");
     private static final int RUNS_MAX = 40;
     private static final int PAUSES_MAX = 2000;
 
     enum Place {
         CHECK,
-        FENCE,
+        READ_ONLY,
         COPY,
         STOP,
         GUARD,
@@ -69,7 +69,7 @@ final class ModelTakeOver implements Parties, StopCommand, TakeOver.Clock {
     private final Set<Strike> struck;
     private final UnaryOperator<Roster> guarded;
     private final boolean hasScript;
-    private final boolean hasFollower;
+    private final boolean hasMirror;
     private final List<Script> scripts = new ArrayList<>();
     private final Queue<Host> restarting = new ArrayDeque<>();
 
@@ -78,7 +78,7 @@ final class ModelTakeOver implements Parties, StopCommand, TakeOver.Clock {
     private boolean serves;
 
     /** What the operator has read and knows; 0 after a disarm. */
-    private long fencedRevision;
+    private long readOnlyRevision;
 
     private String unreadLine = "";
     private String lastLine = "";
@@ -140,7 +140,7 @@ final class ModelTakeOver implements Parties, StopCommand, TakeOver.Clock {
         etcd.onCall = this::tick;
         endpoints = List.of(etcd.hosts.get(0).endpoint);
         hasScript = random.nextInt(4) > 0;
-        hasFollower = random.nextBoolean();
+        hasMirror = random.nextBoolean();
         Place[] places = Place.values();
         Fault[] faults = Fault.values();
         plan.add(
@@ -173,11 +173,11 @@ final class ModelTakeOver implements Parties, StopCommand, TakeOver.Clock {
         lastLine = "";
         unreadLine = "";
         command = new TakeOver(this, this, this, this::onLine);
-        boolean wasFenced = etcd.isFenced;
+        boolean wasReadOnly = etcd.isReadOnly;
         try {
             if (vouches) {
                 vouches = false;
-                command.finish(fencedRevision);
+                command.finish(readOnlyRevision);
             } else {
                 command.run();
             }
@@ -189,8 +189,8 @@ final class ModelTakeOver implements Parties, StopCommand, TakeOver.Clock {
             trace.add("error: " + e.getMessage());
             String said = e.getMessage() + "; " + lastLine;
             assertTrue(
-                    !etcd.isFenced || wasFenced || isPastThePoint || hasLostQuorum,
-                    "a failure before the point of no return has left etcd fenced");
+                    !etcd.isReadOnly || wasReadOnly || isPastThePoint || hasLostQuorum,
+                    "a failure before the point of no return has left etcd read-only");
             obey(said);
         }
     }
@@ -200,12 +200,12 @@ final class ModelTakeOver implements Parties, StopCommand, TakeOver.Clock {
             return;
         }
         trace.add(line);
-        Matcher fenced = FENCED.matcher(line);
-        if (fenced.lookingAt() && etcd.isFenced) {
-            fencedRevision = Long.parseLong(fenced.group(1));
+        Matcher readOnly = READ_ONLY_LINE.matcher(line);
+        if (readOnly.lookingAt() && etcd.isReadOnly) {
+            readOnlyRevision = Long.parseLong(readOnly.group(1));
         }
         if (line.contains("etcd takes writes again")) {
-            assertFalse(etcd.isFenced, line);
+            assertFalse(etcd.isReadOnly, line);
         }
         lastLine = line;
         unreadLine = line;
@@ -213,7 +213,7 @@ final class ModelTakeOver implements Parties, StopCommand, TakeOver.Clock {
 
     /** The operator. */
     private void obey(String said) {
-        boolean canVouch = etcd.hasStopped() && restarting.isEmpty() && fencedRevision > 0;
+        boolean canVouch = etcd.hasStopped() && restarting.isEmpty() && readOnlyRevision > 0;
         if (said.contains("Stele is down")) {
             isSteleUp = true;
         } else if (said.contains("take over with --stopped-at") && canVouch) {
@@ -242,13 +242,13 @@ final class ModelTakeOver implements Parties, StopCommand, TakeOver.Clock {
         if (isKilled) {
             throw new Killed();
         }
-        boolean isOneCall = place == Place.FENCE || place == Place.STOP || place == Place.SERVE;
+        boolean isOneCall = place == Place.READ_ONLY || place == Place.STOP || place == Place.SERVE;
         if (!isCalm && !plan.isEmpty() && plan.peek().place == place && (isOneCall || random.nextInt(3) == 0)) {
             struck.add(plan.peek());
             strike(plan.remove().fault);
         }
         etcd.tryWrite();
-        if (hasFollower && isSteleUp && etcd.hasQuorum() && random.nextBoolean()) {
+        if (hasMirror && isSteleUp && etcd.hasQuorum() && random.nextBoolean()) {
             steleRevision = etcd.revision;
         }
         if (random.nextInt(12) == 0) {
@@ -286,8 +286,8 @@ final class ModelTakeOver implements Parties, StopCommand, TakeOver.Clock {
 
     private void disarm() {
         if (etcd.hasQuorum()) {
-            etcd.isFenced = false;
-            fencedRevision = 0;
+            etcd.isReadOnly = false;
+            readOnlyRevision = 0;
         }
     }
 
@@ -356,13 +356,13 @@ final class ModelTakeOver implements Parties, StopCommand, TakeOver.Clock {
     }
 
     @Override
-    public boolean isFenced() throws IOException {
+    public boolean isReadOnly() throws IOException {
         tick();
         if (!etcd.hosts.get(0).runs || !etcd.hasQuorum()) {
             throw new IOException("cannot reach etcd" + IF_STOPPED);
         }
-        isPastThePoint |= etcd.isFenced;
-        return etcd.isFenced;
+        isPastThePoint |= etcd.isReadOnly;
+        return etcd.isReadOnly;
     }
 
     @Override
@@ -378,19 +378,19 @@ final class ModelTakeOver implements Parties, StopCommand, TakeOver.Clock {
     }
 
     @Override
-    public void fence(boolean isRaised) throws IOException {
-        enter(Place.FENCE);
-        assertTrue(isRaised || !isPastThePoint, "the fence is lifted after the point of no return");
+    public void makeReadOnly(boolean isRaised) throws IOException {
+        enter(Place.READ_ONLY);
+        assertTrue(isRaised || !isPastThePoint, "the alarm is disarmed after the point of no return");
         etcd.requireQuorum();
-        etcd.isFenced = isRaised;
-        fencedRevision = 0;
+        etcd.isReadOnly = isRaised;
+        readOnlyRevision = 0;
     }
 
     @Override
-    public FenceGuard copyRest(boolean isStopping) throws IOException {
+    public ReadOnlyGuard copyRest(boolean isStopping) throws IOException {
         enter(Place.COPY);
         copy();
-        return new FenceGuard(guarded.apply(roster), etcd, Runnable::run, steleRevision, ModelEtcd.ACCESS_NUMBER);
+        return new ReadOnlyGuard(guarded.apply(roster), etcd, Runnable::run, steleRevision, ModelEtcd.ACCESS_NUMBER);
     }
 
     @Override

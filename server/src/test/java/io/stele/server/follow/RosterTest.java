@@ -95,7 +95,7 @@ final class RosterTest {
     }
 
     @Test
-    void shouldRefuseAReleaseWhoseFenceTurnsOffTheCheckForRoot() throws IOException {
+    void shouldRefuseAReleaseWhoseAlarmTurnsOffTheCheckForRoot() throws IOException {
         for (String version : List.of("3.5.0-rc.1", "3.5.4", "3.5.35")) {
             etcd.hosts.get(2).version = version;
             assertFails("e3 runs " + version, () -> RosterChecks.checkVersions(find(false, REMOTE)));
@@ -114,9 +114,9 @@ final class RosterTest {
 
     @Test
     void shouldSayWhatElseMayKeepAPortOpenAfterTheStopCommand() throws IOException {
-        try (FenceGuard guard =
-                new FenceGuard(find(false, REMOTE), etcd, Runnable::run, etcd.revision, ModelEtcd.ACCESS_NUMBER)) {
-            etcd.isFenced = true;
+        try (ReadOnlyGuard guard =
+                new ReadOnlyGuard(find(false, REMOTE), etcd, Runnable::run, etcd.revision, ModelEtcd.ACCESS_NUMBER)) {
+            etcd.isReadOnly = true;
             guard.begin();
             assertFalse(guard.survey(false).text().contains("a proxy"));
             assertTrue(guard.survey(true).text().contains("a proxy"));

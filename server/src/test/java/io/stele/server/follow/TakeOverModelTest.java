@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Seeded faults at each step of a take-over. Stele never serves beside etcd or without one of its acknowledged writes.
- * The fence is lifted after a failure before the point of no return, and never after it. The actions that the command
+ * The alarm is disarmed after a failure before the point of no return, and never after it. The actions that the command
  * names lead to a Stele that serves.
  */
 final class TakeOverModelTest {

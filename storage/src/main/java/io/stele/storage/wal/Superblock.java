@@ -145,11 +145,11 @@ public final class Superblock implements AutoCloseable {
         }
     }
 
-    /** The origin of a data directory, read without writing. */
-    public static ClusterOrigin origin(FileStore store) {
+    /** The timeline ID of a data directory, read without writing. */
+    public static TimelineId timelineId(FileStore store) {
         try (Superblock superblock = new Superblock(store.open(NAME))) {
             superblock.load();
-            return superblock.origin();
+            return superblock.timelineId();
         }
     }
 
@@ -161,24 +161,24 @@ public final class Superblock implements AutoCloseable {
         return content.clusterId;
     }
 
-    public ClusterOrigin origin() {
-        return content.origin;
+    public TimelineId timelineId() {
+        return content.timelineId;
     }
 
-    /** Saves the cluster's origin durably. */
-    public void saveOrigin(ClusterOrigin origin) {
-        noteOrigin(origin);
+    /** Saves the cluster's timeline ID durably. */
+    public void saveTimelineId(TimelineId timelineId) {
+        noteTimelineId(timelineId);
         save(noted);
     }
 
     /**
-     * Durably takes another origin, and forgets the vote floor and the peers that belonged to the last.
+     * Durably takes another timeline ID, and forgets the vote floor and the peers that belonged to the last.
      *
      * @param isEmpty whether the member has no log any more, and so forgets its term, commit index and incarnation too
      */
-    public void changeTimeline(ClusterOrigin origin, boolean isEmpty) {
+    public void changeTimeline(TimelineId timelineId, boolean isEmpty) {
         SuperblockContent next = noted.next();
-        next.origin = origin;
+        next.timelineId = timelineId;
         next.voteFloorIndex = 0;
         next.voteFloorTerm = 0;
         next.forgetPeers();
@@ -191,16 +191,16 @@ public final class Superblock implements AutoCloseable {
         save(next);
     }
 
-    /** Stages the origin for the next save. */
-    public void noteOrigin(ClusterOrigin origin) {
+    /** Stages the timeline ID for the next save. */
+    public void noteTimelineId(TimelineId timelineId) {
         SuperblockContent next = noted.next();
-        next.origin = origin;
+        next.timelineId = timelineId;
         noted = next;
     }
 
-    /** Like {@link #origin}, including a staged one. */
-    public ClusterOrigin notedOrigin() {
-        return noted.origin;
+    /** Like {@link #timelineId}, including a staged one. */
+    public TimelineId notedTimelineId() {
+        return noted.timelineId;
     }
 
     public long memberId() {
@@ -301,7 +301,7 @@ public final class Superblock implements AutoCloseable {
         return content.peerBootId(peerId);
     }
 
-    /** Whether the peer's origin was provisional in that incarnation. */
+    /** Whether the peer's timeline ID was provisional in that incarnation. */
     public boolean wasPeerProvisional(long peerId) {
         return content.wasPeerProvisional(peerId);
     }

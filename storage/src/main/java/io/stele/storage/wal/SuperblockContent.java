@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  flags   1: the member is fenced and its state must be replaced
  *          2: that state is readable, and differs from the majority's
  *          4: the member has not caught up since its log was empty or damaged; releases up to 0.9.0 ignore it
- *          bits 8 to 63: the ID of the cluster's origin
+ *          bits 8 to 63: the timeline ID
  *  inc.    incarnation number; jumps to the voting range after the first incarnation handshake
  *  peers   the highest incarnation number seen from each peer, and its boot ID
  *  floor   the last entry that the member may have acknowledged before losing log; 0 for none
@@ -34,13 +34,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  * level 1 directory. Later versions must keep the magic, version, copy number and checksum where they are.
  *
  * <p>The 32 bits at 992 have one bit for each peer, in order. It is set if the peer reported its incarnation while its
- * origin was provisional. Releases up to 0.6.0 write zeros there.
+ * timeline ID was provisional. Releases up to 0.6.0 write zeros there.
  *
  * <p>The {@link SavedCommit} has its index at 996 and its term at 1004, in versions 2 and 3. Bit 63 of the index is
  * {@code coversAccess}. Releases up to 0.6.0 write zeros there.
  *
- * <p>The status of the {@link ClusterOrigin} is a 32-bit number at 1012, in versions 2 and 3. Releases without origins
- * keep all flags and write zeros there, so a directory that one of them has used keeps its ID and becomes legacy.
+ * <p>The status of the {@link TimelineId} is a 32-bit number at 1012, in versions 2 and 3. Releases without timeline
+ * IDs keep all flags and write zeros there, so a directory that one of them has used keeps its ID and becomes legacy.
  */
 final class SuperblockContent {
     static final int LENGTH = 1024;
@@ -68,11 +68,11 @@ final class SuperblockContent {
     private static final int PROVISIONAL_PEERS_OFFSET = 992;
     private static final int COMMIT_INDEX_OFFSET = 996;
     private static final int COMMIT_TERM_OFFSET = 1004;
-    private static final int ORIGIN_STATUS_OFFSET = 1012;
+    private static final int TIMELINE_STATUS_OFFSET = 1012;
     private static final int FEATURE_LEVEL_OFFSET = 1016;
     private static final int CRC_OFFSET = 1020;
     private static final int CRC_OFFSET_OF_VERSION_1 = 508;
-    private static final int FLAG_BITS = Long.SIZE - ClusterOrigin.ID_BITS;
+    private static final int FLAG_BITS = Long.SIZE - TimelineId.ID_BITS;
     private static final long COVERS_ACCESS = 1L << 63;
     private static final int PEER_FIELDS = 3;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -88,7 +88,7 @@ final class SuperblockContent {
     long voteFloorIndex;
     long voteFloorTerm;
     int featureLevel = 1;
-    ClusterOrigin origin = ClusterOrigin.UNDRAWN;
+    TimelineId timelineId = TimelineId.UNDRAWN;
     private int peerCount;
     private int provisionalPeers;
     private long[] peers = new long[PEER_FIELDS * PEERS_MAX];
@@ -107,7 +107,7 @@ final class SuperblockContent {
         next.voteFloorIndex = voteFloorIndex;
         next.voteFloorTerm = voteFloorTerm;
         next.featureLevel = featureLevel;
-        next.origin = origin;
+        next.timelineId = timelineId;
         next.peerCount = peerCount;
         next.provisionalPeers = provisionalPeers;
         next.peers = peers.clone();
@@ -172,8 +172,8 @@ final class SuperblockContent {
         block.putLong(VOTE_OFFSET, vote, ORDER);
         block.putLong(COMMIT_INDEX_OFFSET, commit.logIndex() | (commit.coversAccess() ? COVERS_ACCESS : 0), ORDER);
         block.putLong(COMMIT_TERM_OFFSET, commit.term(), ORDER);
-        block.putLong(FLAGS_OFFSET, origin.id() << FLAG_BITS | flags, ORDER);
-        block.putInt(ORIGIN_STATUS_OFFSET, origin.status().code(), ORDER);
+        block.putLong(FLAGS_OFFSET, timelineId.id() << FLAG_BITS | flags, ORDER);
+        block.putInt(TIMELINE_STATUS_OFFSET, timelineId.status().code(), ORDER);
         block.putLong(INCARNATION_OFFSET, incarnation, ORDER);
         block.putLong(VOTE_FLOOR_INDEX_OFFSET, voteFloorIndex, ORDER);
         block.putLong(VOTE_FLOOR_TERM_OFFSET, voteFloorTerm, ORDER);
@@ -211,13 +211,13 @@ final class SuperblockContent {
                         commit & ~COVERS_ACCESS,
                         block.getLong(COMMIT_TERM_OFFSET, ORDER),
                         (commit & COVERS_ACCESS) != 0);
-        long flagsAndOrigin = block.getLong(FLAGS_OFFSET, ORDER);
-        content.flags = flagsAndOrigin & ((1 << FLAG_BITS) - 1);
-        content.origin = version == 1
-                ? ClusterOrigin.LEGACY
-                : new ClusterOrigin(
-                        flagsAndOrigin >>> FLAG_BITS,
-                        ClusterOrigin.Status.of(block.getInt(ORIGIN_STATUS_OFFSET, ORDER)));
+        long flagsAndTimelineId = block.getLong(FLAGS_OFFSET, ORDER);
+        content.flags = flagsAndTimelineId & ((1 << FLAG_BITS) - 1);
+        content.timelineId = version == 1
+                ? TimelineId.LEGACY
+                : new TimelineId(
+                        flagsAndTimelineId >>> FLAG_BITS,
+                        TimelineId.Status.of(block.getInt(TIMELINE_STATUS_OFFSET, ORDER)));
         content.incarnation = block.getLong(INCARNATION_OFFSET, ORDER);
         content.voteFloorIndex = block.getLong(VOTE_FLOOR_INDEX_OFFSET, ORDER);
         content.voteFloorTerm = block.getLong(VOTE_FLOOR_TERM_OFFSET, ORDER);

@@ -86,19 +86,19 @@ final class MemberRepairTest {
         replace(leader, leader, (leader + 2) % 3);
     }
 
-    /** The witness is asked too, and must print the same command for the new member. */
-    private void replace(int member, int asked, int witness) throws Exception {
+    /** The bystander is asked too, and must print the same command for the new member. */
+    private void replace(int member, int asked, int bystander) throws Exception {
         String command = replacementCommand(member, asked);
-        assertEquals(command, replacementCommand(member, witness));
+        assertEquals(command, replacementCommand(member, bystander));
         processes.get(member).awaitExit();
         String written = "without " + processes.get(member).pid();
-        awaitOutput("^OK", () -> at(witness, "put", "meanwhile", written));
+        awaitOutput("^OK", () -> at(bystander, "put", "meanwhile", written));
 
         List<String> flags = Stream.of(command.split(" ", -1))
                 .map(flag -> flag.replace("--data-dir=", "--data-dir=" + work + "/"))
                 .toList();
         processes.set(member, new ServerProcess(STELE, flags, Files.createTempFile(work, "replacement", ".log")));
-        awaitOutput(THREE_VOTERS, () -> at(witness, "member", "list"));
+        awaitOutput(THREE_VOTERS, () -> at(bystander, "member", "list"));
         processes.get(member).awaitReadyNs();
         assertPrints(written, at(member, "get", "meanwhile"));
     }

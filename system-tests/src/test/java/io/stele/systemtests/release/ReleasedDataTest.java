@@ -21,7 +21,7 @@ import io.stele.client.SteleException;
 import io.stele.client.recipes.WorkQueue;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MachineMetadata;
-import io.stele.node.lineage.LineageFile;
+import io.stele.node.lineage.TimelineFile;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.protocol.snapshot.SnapshotDescriptor;
 import io.stele.protocol.snapshot.SnapshotException;
@@ -30,8 +30,8 @@ import io.stele.server.cli.Main;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStore;
-import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.TimelineId;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
 import java.io.IOException;
@@ -95,11 +95,11 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @EnumSource(from = "V0_6_0")
-    void shouldKeepTheOriginAndTheStatesOfQueueItems(Release release) throws Exception {
+    void shouldKeepTheTimelineIdAndTheStatesOfQueueItems(Release release) throws Exception {
         unpack(release);
         Path data = directory.resolve("data");
-        ClusterOrigin origin = origin(data);
-        assertEquals(ClusterOrigin.Status.SETTLED, origin.status());
+        TimelineId timelineId = timelineId(data);
+        assertEquals(TimelineId.Status.SETTLED, timelineId.status());
         try (EmbeddedStele server = SmallNode.start(data, List.of("--name=test"));
                 SteleClient root = connectAs(server, "root")) {
             WorkQueue queue = new WorkQueue(root, "queue");
@@ -107,7 +107,7 @@ class ReleasedDataTest {
             assertReserves(queue, "new", 1);
             assertReserves(queue.deadLetters(), "dead", 1);
         }
-        assertEquals(origin, origin(data));
+        assertEquals(timelineId, timelineId(data));
     }
 
     @ParameterizedTest
@@ -115,17 +115,17 @@ class ReleasedDataTest {
     void shouldReadWhatARecoveryHasSuperseded(Release release) throws Exception {
         release.unpack("recovered.zip", directory);
         try (FileStore files = DiskFileStore.openExisting(directory)) {
-            var superseded = new LineageFile(files).read().superseded();
+            var superseded = new TimelineFile(files).read().superseded();
             assertEquals(1, superseded.size());
             assertEquals(2, superseded.get(0).members().size());
             assertEquals(
-                    ClusterOrigin.Status.SETTLED, superseded.get(0).origin().status());
+                    TimelineId.Status.SETTLED, superseded.get(0).timelineId().status());
         }
     }
 
-    private static ClusterOrigin origin(Path data) {
+    private static TimelineId timelineId(Path data) {
         try (FileStore files = DiskFileStore.openExisting(data)) {
-            return Superblock.origin(files);
+            return Superblock.timelineId(files);
         }
     }
 

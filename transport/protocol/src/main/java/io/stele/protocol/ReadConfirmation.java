@@ -31,14 +31,14 @@ public final class ReadConfirmation {
     private static final class Answer {
         long memberId;
         long number;
-        long origin;
+        long timelineId;
         long term;
         boolean confirms;
     }
 
     private final List<Answer> answers = new ArrayList<>();
     private final LongArrayList voterIds = new LongArrayList();
-    private long origin;
+    private long timelineId;
     private long term;
 
     /** From this probe up to {@link #answered}, the leader has answered each one as the leader of {@link #term}. */
@@ -54,7 +54,7 @@ public final class ReadConfirmation {
      * @throws MalformedMessageException if {@code voters} is not a list of IDs
      */
     public void onLeader(
-            long number, long memberId, long itsOrigin, long itsTerm, boolean confirms, DirectBuffer voters) {
+            long number, long memberId, long itsTimelineId, long itsTerm, boolean confirms, DirectBuffer voters) {
         if (voters.capacity() % Long.BYTES != 0) {
             throw new MalformedMessageException("a probe's voters have " + voters.capacity() + " bytes");
         }
@@ -63,21 +63,21 @@ public final class ReadConfirmation {
         }
         if (!confirms || voters.capacity() == 0) {
             first = Math.max(first, number + 1);
-        } else if (number != answered + 1 || itsOrigin != origin || itsTerm != term) {
+        } else if (number != answered + 1 || itsTimelineId != timelineId || itsTerm != term) {
             first = Math.max(first, number);
         }
         answered = number;
-        origin = itsOrigin;
+        timelineId = itsTimelineId;
         term = itsTerm;
         voterIds.clear();
         for (int offset = 0; offset < voters.capacity(); offset += Long.BYTES) {
             voterIds.addLong(voters.getLong(offset, ByteOrder.LITTLE_ENDIAN));
         }
-        onMember(number, memberId, itsOrigin, itsTerm, confirms);
+        onMember(number, memberId, itsTimelineId, itsTerm, confirms);
     }
 
     /** Adds the fields of any member's {@code ProbeReply}. */
-    public void onMember(long number, long memberId, long itsOrigin, long itsTerm, boolean confirms) {
+    public void onMember(long number, long memberId, long itsTimelineId, long itsTerm, boolean confirms) {
         Answer answer = find(memberId);
         if (answer == null) {
             answer = new Answer();
@@ -86,7 +86,7 @@ public final class ReadConfirmation {
         }
         if (number > answer.number) {
             answer.number = number;
-            answer.origin = itsOrigin;
+            answer.timelineId = itsTimelineId;
             answer.term = itsTerm;
             answer.confirms = confirms;
         }
@@ -132,15 +132,15 @@ public final class ReadConfirmation {
         return confirmed >= first;
     }
 
-    /** Whether this member's latest answer confirms the leader's term and origin. */
+    /** Whether this member's latest answer confirms the leader's term and timeline ID. */
     public boolean follows(long memberId) {
         Answer answer = find(memberId);
-        return answer != null && answer.confirms && answer.term == term && answer.origin == origin;
+        return answer != null && answer.confirms && answer.term == term && answer.timelineId == timelineId;
     }
 
-    /** Whether an answer with this origin and term shows that the leader has a successor. */
-    public boolean isSuperseded(long itsOrigin, long itsTerm) {
-        return answered > 0 && itsOrigin == origin && itsTerm > term;
+    /** Whether an answer with this timeline ID and term shows that the leader has a successor. */
+    public boolean isSuperseded(long itsTimelineId, long itsTerm) {
+        return answered > 0 && itsTimelineId == timelineId && itsTerm > term;
     }
 
     private boolean hasMajority(long number) {

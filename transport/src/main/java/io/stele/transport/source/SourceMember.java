@@ -57,10 +57,10 @@ public interface SourceMember extends AutoCloseable {
 
     List<Member> members() throws IOException;
 
-    /** Raises or lifts the fence, which makes all members refuse writes, also after a restart. */
-    void fence(boolean isRaised) throws IOException;
+    /** Raises or disarms the CORRUPT alarm, which makes all members refuse writes, also after a restart. */
+    void makeReadOnly(boolean isRaised) throws IOException;
 
-    boolean isFenced() throws IOException;
+    boolean isReadOnly() throws IOException;
 
     @Override
     void close();

@@ -56,14 +56,14 @@ public final class Timeline {
     /** Whether the server is of the timeline that the client has left, as a member is that a recovery has given up. */
     public synchronized boolean isSuperseded(ServerIdentity server) {
         return superseded != null
-                && server.timeline().originId() != 0
+                && server.timeline().timelineId() != 0
                 && server.clusterId() == superseded.clusterId()
-                && server.timeline().originId() == superseded.timeline().originId();
+                && server.timeline().timelineId() == superseded.timeline().timelineId();
     }
 
     private static boolean mayShareTimeline(ServerIdentity one, ServerIdentity other) {
-        long oneId = one.timeline().originId();
-        long otherId = other.timeline().originId();
+        long oneId = one.timeline().timelineId();
+        long otherId = other.timeline().timelineId();
         return one.clusterId() == other.clusterId() && (oneId == otherId || oneId == 0 || otherId == 0);
     }
 
@@ -126,7 +126,7 @@ public final class Timeline {
             highestRevision = 0;
             restoreCount++;
         }
-        if (!sharesTimeline || known.timeline().originId() == 0) {
+        if (!sharesTimeline || known.timeline().timelineId() == 0) {
             known = server;
         }
         return evidence;
@@ -136,7 +136,7 @@ public final class Timeline {
         TimelineMark next = server.timeline();
         if (server.clusterId() == Objects.requireNonNull(known).clusterId()) {
             return "its timeline changed from "
-                    + Long.toHexString(known.timeline().originId()) + " to " + Long.toHexString(next.originId());
+                    + Long.toHexString(known.timeline().timelineId()) + " to " + Long.toHexString(next.timelineId());
         }
         if (next.etcdClusterId() == 0 || next.etcdClusterId() != known.clusterId()) {
             return "its ID changed from " + Long.toHexString(known.clusterId()) + " to "

@@ -107,7 +107,9 @@ public record Catalog(String directory, List<BackupTimeline> timelines) {
             return matches.get(0);
         }
         throw new BackupException(directory
-                + (matches.isEmpty() ? " holds no history '" + name + "'" : " holds " + timelines.size() + " histories")
+                + (matches.isEmpty()
+                        ? " holds no timeline '" + name + "'"
+                        : " holds " + timelines.size() + " timelines")
                 + "; choose one with --history: " + choices());
     }
 

@@ -56,8 +56,10 @@ import java.util.concurrent.TimeoutException;
 
 /** The calls with which a cluster follows etcd 3.5 or later. */
 final class EtcdMember implements SourceMember {
-    /** The fence is the CORRUPT alarm of a member that does not exist, so that no real alarm is lifted. "Stele". */
-    private static final long FENCE_MEMBER_ID = 0x53_74_65_6C_65L;
+    /**
+     * The take-over raises the CORRUPT alarm of a member that does not exist, so that no real alarm is lifted. "Stele".
+     */
+    private static final long ALARM_MEMBER_ID = 0x53_74_65_6C_65L;
 
     private static final long TIMEOUT_SECONDS = 7;
     private static final int LEASES_IN_FLIGHT_MAX = 256;
@@ -267,14 +269,14 @@ final class EtcdMember implements SourceMember {
     }
 
     @Override
-    public void fence(boolean isRaised) throws IOException {
+    public void makeReadOnly(boolean isRaised) throws IOException {
         alarms(isRaised ? AlarmAction.ACTIVATE : AlarmAction.DEACTIVATE);
     }
 
     @Override
-    public boolean isFenced() throws IOException {
+    public boolean isReadOnly() throws IOException {
         List<AlarmMember> alarms = alarms(AlarmAction.GET);
-        if (alarms.stream().anyMatch(alarm -> alarm.getMemberID() != FENCE_MEMBER_ID)) {
+        if (alarms.stream().anyMatch(alarm -> alarm.getMemberID() != ALARM_MEMBER_ID)) {
             throw new KeySourceException(
                     "etcd has a CORRUPT alarm of its own, so its data is in doubt; repair it first");
         }
@@ -284,7 +286,7 @@ final class EtcdMember implements SourceMember {
     private List<AlarmMember> alarms(AlarmAction action) throws IOException {
         AlarmRequest request = AlarmRequest.newBuilder()
                 .setAction(action)
-                .setMemberID(FENCE_MEMBER_ID)
+                .setMemberID(ALARM_MEMBER_ID)
                 .setAlarm(AlarmType.CORRUPT)
                 .build();
         return attempt(() -> call(MaintenanceGrpc.getAlarmMethod(), request)).getAlarmsList();

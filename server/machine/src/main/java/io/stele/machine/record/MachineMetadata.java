@@ -53,7 +53,7 @@ public final class MachineMetadata {
     /** From this level on, a put leaves out the link to a key's first version, where it would have to read for it. */
     public static final int SPARSE_ANCHORS_LEVEL = 7;
 
-    /** From this level on, the state records where its timeline began, if that was not with its origin. */
+    /** From this level on, the state records where its timeline began, if that was not when it got its ID. */
     private static final int TIMELINE_START_LEVEL = 8;
 
     /** The feature level that brought value extents, and with them the tree {@link TreeIds#COMPACTED}. */

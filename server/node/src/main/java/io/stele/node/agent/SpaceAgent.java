@@ -1,6 +1,6 @@
 package io.stele.node.agent;
 
-import io.stele.node.lineage.LineageFile;
+import io.stele.node.lineage.TimelineFile;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.wal.Wal;
@@ -11,14 +11,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prepares WAL segments, so that the node thread never waits for zeros to reach the disk, and measures the free disk
- * space. It also saves the staged superblock and lineage, and checks that the files still have their names. It has its
- * own thread because a checkpoint takes long, and a busy node needs segments meanwhile.
+ * space. It also saves the staged superblock and superseded timelines, and checks that the files still have their
+ * names. It has its own thread because a checkpoint takes long, and a busy node needs segments meanwhile.
  */
 public final class SpaceAgent implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceAgent.class);
 
     private final MemberMetadata metadata;
-    private final LineageFile lineage;
+    private final TimelineFile timelineFile;
     private final Wal wal;
     private final SpaceGuard space;
     private final FileGuard files;
@@ -27,9 +27,9 @@ public final class SpaceAgent implements Agent {
     private Wakeable node = Wakeable.NEVER_ASLEEP;
     private Wakeable self = Wakeable.NEVER_ASLEEP;
 
-    public SpaceAgent(MemberMetadata metadata, LineageFile lineage, Wal wal, SpaceGuard space, FileGuard files) {
+    public SpaceAgent(MemberMetadata metadata, TimelineFile timelineFile, Wal wal, SpaceGuard space, FileGuard files) {
         this.files = files;
-        this.lineage = lineage;
+        this.timelineFile = timelineFile;
         this.metadata = metadata;
         this.wal = wal;
         this.space = space;
@@ -72,7 +72,7 @@ public final class SpaceAgent implements Agent {
     }
 
     private int step() {
-        int workCount = lineage.saveStaged() ? 1 : 0;
+        int workCount = timelineFile.saveStaged() ? 1 : 0;
         if (metadata.saveStaged()) {
             workCount++;
             node.wake();

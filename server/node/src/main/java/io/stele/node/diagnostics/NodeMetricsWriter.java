@@ -223,7 +223,7 @@ final class NodeMetricsWriter {
         }
         page.gauge(
                 "stele_refused_peers",
-                "Running peers whose data has another cluster origin;"
+                "Running peers whose data has another timeline ID;"
                         + " on a member that was declared lost, all its peers.",
                 peers.refusedCount());
         PeerCounters traffic = peers.counters();

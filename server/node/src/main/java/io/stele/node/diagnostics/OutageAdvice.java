@@ -72,7 +72,7 @@ final class OutageAdvice {
             return "writes may be missing: a rollback, an emptied disk or a damaged WAL was detected on this member;"
                     + " bring back the missing members and the current disks. If that is impossible, " + DRY_RUN;
         }
-        return log.awaitsOrigin() ? null : "if no quorum of the voters can return with its data, " + DRY_RUN;
+        return log.awaitsTimelineId() ? null : "if no quorum of the voters can return with its data, " + DRY_RUN;
     }
 
     /** Names all members that this one lists or hears. */

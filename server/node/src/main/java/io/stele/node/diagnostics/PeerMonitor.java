@@ -135,7 +135,7 @@ public final class PeerMonitor {
 
     private void report(long memberId, Peer peer, long nowNs) {
         if (peers.isRefused(memberId)) {
-            return; // OriginCheck logs the cause
+            return; // PeerTimelines logs the cause
         }
         long silentNs = nowNs - peer.heardNs;
         if (silentNs >= (peer.isPortClosed || !peer.hadContact ? RESTART_NS : WARN_AFTER_NS)) {

@@ -70,7 +70,7 @@ public final class Reports {
     }
 
     public void status(Envelope request) {
-        Survivor survivor = new Survivor(log.origin(), log.durableEnd(), state.isFenced());
+        Survivor survivor = new Survivor(log.timelineId(), log.durableEnd(), state.isFenced());
         encoder.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(request.correlationId())
                 .revision(state.machine().revision())
@@ -89,8 +89,8 @@ public final class Reports {
                 .clusterFeatureLevel(state.machine().featureLevel())
                 .durableTerm(survivor.log().term())
                 .durableIndex(survivor.log().index())
-                .originId(survivor.origin().id())
-                .originStatus((short) survivor.origin().status().code())
+                .originId(survivor.timelineId().id())
+                .originStatus((short) survivor.timelineId().status().code())
                 .fenced((short) (survivor.isFenced() ? 1 : 0))
                 .replica((short) (state.machine().members().isReplica(raft.memberId()) ? 1 : 0));
         encoder.flags()

@@ -81,8 +81,8 @@ public record Incarnation(long stored, long used) {
      *
      * @param peerLostTerm see {@link #countsAnswer}
      */
-    public static boolean isComparableWithProvisional(PeerOrigin peer, long peerLostTerm) {
-        return peer.origin().isProvisional() || peer.isBlank() || peerLostTerm != 0;
+    public static boolean isComparableWithProvisional(PeerTimeline peer, long peerLostTerm) {
+        return peer.timelineId().isProvisional() || peer.isBlank() || peerLostTerm != 0;
     }
 
     /**

@@ -1,14 +1,14 @@
 package io.stele.node.identity;
 
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 
 /** All that the rules know about the member that applies them. */
 public interface LocalMember {
-    /** The durable origin. */
-    ClusterOrigin origin();
+    /** The durable timeline ID. */
+    TimelineId timelineId();
 
-    /** The origin that the member is saving, or else the durable one. */
-    ClusterOrigin nextOrigin();
+    /** The timeline ID that the member is saving, or else the durable one. */
+    TimelineId nextTimelineId();
 
     long term();
 

@@ -18,8 +18,8 @@ public final class PeerAdmission {
         STEP_WITHOUT_ENTRIES,
         STEP_WITHOUT_COMMIT_INDEX,
         DROP,
-        /** Begin to save the sender's origin, and decide again. */
-        ADOPT_ORIGIN,
+        /** Begin to save the sender's timeline ID, and decide again. */
+        ADOPT_TIMELINE_ID,
         /** Exchange only handshakes with the sender for the rest of its term, and alert the operator. */
         REFUSE_PEER,
         /** Tell the sender that its removal is committed. */
@@ -44,11 +44,11 @@ public final class PeerAdmission {
         SOLE_VOTER(Verdict.DROP),
         /** The leader sends the entries again. */
         NO_SPACE(Verdict.DROP),
-        /** The leader's origin may have changed since the handshake that this member has. */
+        /** The leader's timeline ID may have changed since the handshake that this member has. */
         OUTDATED_HANDSHAKE(Verdict.DROP),
-        NEW_ORIGIN(Verdict.ADOPT_ORIGIN),
-        /** A member has its leader's origin durably before any of its entries. Meanwhile it answers heartbeats. */
-        UNSAVED_ORIGIN(Verdict.DROP),
+        NEW_TIMELINE_ID(Verdict.ADOPT_TIMELINE_ID),
+        /** A member has its leader's timeline ID durably before any of its entries. Meanwhile it answers heartbeats. */
+        UNSAVED_TIMELINE_ID(Verdict.DROP),
         /** The leader's log lacks the committed entries: a majority has lost those, or has given them up. */
         CONTRADICTING_LOG(Verdict.REFUSE_PEER),
         FOREIGN_COMMIT_INDEX(Verdict.STEP_WITHOUT_COMMIT_INDEX),
@@ -75,10 +75,10 @@ public final class PeerAdmission {
      * @param peer null before the handshake of the sender's current process
      * @param hasSpace whether the WAL can take entries
      */
-    public Verdict decide(LocalMember self, PeerOrigin peer, Message message, boolean hasSpace) {
-        Relation relation = Relation.of(self.origin(), peer);
+    public Verdict decide(LocalMember self, PeerTimeline peer, Message message, boolean hasSpace) {
+        Relation relation = Relation.of(self.timelineId(), peer);
         boolean isSame = relation == Relation.SAME;
-        boolean isProvisional = self.origin().isProvisional();
+        boolean isProvisional = self.timelineId().isProvisional();
         boolean asksForVote = asksForVote(message.type());
         boolean isFromLeader = isFromLeader(message.type());
         boolean acknowledges = message.type() == MessageType.APPEND_REPLY && !message.refused();
@@ -96,8 +96,8 @@ public final class PeerAdmission {
                 case SOLE_VOTER -> (isFromLeader || asksForVote) && self.commitsAlone();
                 case NO_SPACE -> message.entryCount() > 0 && !hasSpace;
                 case OUTDATED_HANDSHAKE -> joins && isOutdated(peer, message);
-                case NEW_ORIGIN -> joins && isNew(self, peer);
-                case UNSAVED_ORIGIN -> joins && !hasOriginFor(self, peer, message);
+                case NEW_TIMELINE_ID -> joins && isNew(self, peer);
+                case UNSAVED_TIMELINE_ID -> joins && !hasTimelineIdFor(self, peer, message);
                 case CONTRADICTING_LOG -> message.term() >= self.term() && contradictsCommitted(self, message);
                 case FOREIGN_COMMIT_INDEX -> message.isElectionMessage() && !isSame;
                 case UNSAVED_TERM -> message.entryCount() > 0 && message.term() > self.durableTerm();
@@ -109,12 +109,14 @@ public final class PeerAdmission {
         return Verdict.STEP;
     }
 
-    /** Whether the peer's state may replace this member's. A state can hold writes, so it needs a settled origin. */
-    public static boolean admitsSnapshot(LocalMember self, PeerOrigin peer) {
+    /**
+     * Whether the peer's state may replace this member's. A state can hold writes, so it needs a settled timeline ID.
+     */
+    public static boolean admitsSnapshot(LocalMember self, PeerTimeline peer) {
         return self.isAnswered()
                 && !self.commitsAlone()
-                && !self.origin().isProvisional()
-                && Relation.of(self.origin(), peer) == Relation.SAME;
+                && !self.timelineId().isProvisional()
+                && Relation.of(self.timelineId(), peer) == Relation.SAME;
     }
 
     static boolean isFromLeader(MessageType type) {
@@ -125,26 +127,28 @@ public final class PeerAdmission {
         return type == MessageType.PRE_VOTE || type == MessageType.VOTE;
     }
 
-    /** A leader keeps its origin's ID for its whole term, and proposes nothing before it has settled. */
-    private static boolean isOutdated(PeerOrigin leader, Message message) {
+    /** A leader keeps its timeline ID for its whole term, and proposes nothing before it has settled. */
+    private static boolean isOutdated(PeerTimeline leader, Message message) {
         boolean hasCommand = false;
         for (int i = 0; i < message.entryCount(); i++) {
             hasCommand |= message.entries().get(i).type() != Entry.NOOP;
         }
-        return leader.origin().isProvisional() && (leader.leaderTerm() != message.term() || hasCommand);
+        return leader.timelineId().isProvisional() && (leader.leaderTerm() != message.term() || hasCommand);
     }
 
-    private static boolean isNew(LocalMember self, PeerOrigin leader) {
-        return !isSaving(self) && !self.origin().equals(leader.origin()) && OriginRules.mayAdopt(self, leader.origin());
+    private static boolean isNew(LocalMember self, PeerTimeline leader) {
+        return !isSaving(self)
+                && !self.timelineId().equals(leader.timelineId())
+                && TimelineIdRules.mayAdopt(self, leader.timelineId());
     }
 
-    private static boolean hasOriginFor(LocalMember self, PeerOrigin leader, Message message) {
-        return self.nextOrigin().matches(leader.origin())
-                && (message.type() == MessageType.HEARTBEAT || self.origin().equals(leader.origin()));
+    private static boolean hasTimelineIdFor(LocalMember self, PeerTimeline leader, Message message) {
+        return self.nextTimelineId().matches(leader.timelineId())
+                && (message.type() == MessageType.HEARTBEAT || self.timelineId().equals(leader.timelineId()));
     }
 
     private static boolean isSaving(LocalMember self) {
-        return !self.nextOrigin().equals(self.origin());
+        return !self.nextTimelineId().equals(self.timelineId());
     }
 
     /** Checks each entry that the leader names. A read index is that of an entry of the leader's own term. */

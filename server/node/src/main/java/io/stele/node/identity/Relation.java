@@ -1,25 +1,25 @@
 package io.stele.node.identity;
 
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 
 /** How a peer's timeline relates to this member's. */
 public enum Relation {
-    /** The peer's current process has not reported its origin. */
+    /** The peer's current process has not reported its timeline ID. */
     UNKNOWN,
     SAME,
-    /** One of the two is provisional, and can still take the other's origin. */
+    /** One of the two is provisional, and can still take the other's timeline ID. */
     UNDECIDED,
     FOREIGN;
 
     /** {@code peer} is null before the peer's handshake. */
-    public static Relation of(ClusterOrigin own, PeerOrigin peer) {
+    public static Relation of(TimelineId own, PeerTimeline peer) {
         if (peer == null) {
             return UNKNOWN;
         }
-        if (own.matches(peer.origin())) {
+        if (own.matches(peer.timelineId())) {
             return SAME;
         }
-        return own.isProvisional() || peer.origin().isProvisional() ? UNDECIDED : FOREIGN;
+        return own.isProvisional() || peer.timelineId().isProvisional() ? UNDECIDED : FOREIGN;
     }
 
     /** Whether the two exchange more than handshakes. */

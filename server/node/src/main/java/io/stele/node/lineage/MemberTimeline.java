@@ -1,7 +1,7 @@
 package io.stele.node.lineage;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -10,14 +10,14 @@ import java.util.List;
  * A member, and the timeline to which its data belongs.
  *
  * @param clusterId 0 if it is not known
- * @param origin {@link ClusterOrigin#UNDRAWN} if it is not known
+ * @param timelineId {@link TimelineId#UNDRAWN} if it is not known
  * @param peerUrls where the member runs; a copy's differ from those in its member list
  * @param members its member list, with itself; empty if it is not known
  * @param featureLevel its cluster's
  */
 public record MemberTimeline(
         long clusterId,
-        ClusterOrigin origin,
+        TimelineId timelineId,
         long memberId,
         List<String> peerUrls,
         List<MemberRecord> members,
@@ -31,18 +31,18 @@ public record MemberTimeline(
     }
 
     /** A member of which only the identity is known. */
-    public static MemberTimeline of(long clusterId, ClusterOrigin origin, long memberId) {
-        return new MemberTimeline(clusterId, origin, memberId, List.of(), List.of(), 0);
+    public static MemberTimeline of(long clusterId, TimelineId timelineId, long memberId) {
+        return new MemberTimeline(clusterId, timelineId, memberId, List.of(), List.of(), 0);
     }
 
     /** The same data on a host that has these peer URLs. */
     public MemberTimeline at(List<String> urls) {
-        return new MemberTimeline(clusterId, origin, memberId, urls, members, featureLevel);
+        return new MemberTimeline(clusterId, timelineId, memberId, urls, members, featureLevel);
     }
 
     /** The same member with another member list. */
     public MemberTimeline with(List<MemberRecord> list) {
-        return new MemberTimeline(clusterId, origin, memberId, peerUrls, list, featureLevel);
+        return new MemberTimeline(clusterId, timelineId, memberId, peerUrls, list, featureLevel);
     }
 
     /** Whether it runs elsewhere than its own member list says. */
@@ -74,17 +74,17 @@ public record MemberTimeline(
     }
 
     /**
-     * Whether that is another member of this timeline. An origin ID decides. Without one the member list does, because
+     * Whether that is another member of this timeline. A timeline ID decides. Without one the member list does, because
      * a host that joins again gets a new member ID.
      */
     boolean hasPeer(MemberTimeline other) {
         if (other.memberId == memberId || (clusterId != 0 && other.clusterId != clusterId)) {
             return false;
         }
-        if (origin.id() != 0 && origin.id() == other.origin.id()) {
+        if (timelineId.id() != 0 && timelineId.id() == other.timelineId.id()) {
             return true;
         }
-        boolean isUnknown = origin.equals(ClusterOrigin.UNDRAWN) || other.origin.equals(ClusterOrigin.UNDRAWN);
-        return lists(other.memberId) && (isUnknown || origin.matches(other.origin));
+        boolean isUnknown = timelineId.equals(TimelineId.UNDRAWN) || other.timelineId.equals(TimelineId.UNDRAWN);
+        return lists(other.memberId) && (isUnknown || timelineId.matches(other.timelineId));
     }
 }

@@ -20,8 +20,8 @@ import io.stele.node.metadata.MemberLevel;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.node.survivor.LogEnd;
 import io.stele.storage.file.FileStore;
-import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.EntryView;
+import io.stele.storage.wal.TimelineId;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalSalvage;
 
@@ -103,13 +103,16 @@ public final class ReplicatedLog {
         return raft;
     }
 
-    /** Whether a new cluster's members have yet to agree on its origin. Until then, its leader must propose nothing. */
-    public boolean awaitsOrigin() {
-        return metadata.origin().isProvisional();
+    /**
+     * Whether a new cluster's members have yet to agree on its timeline ID. Until then, its leader must propose
+     * nothing.
+     */
+    public boolean awaitsTimelineId() {
+        return metadata.timelineId().isProvisional();
     }
 
-    public ClusterOrigin origin() {
-        return metadata.origin();
+    public TimelineId timelineId() {
+        return metadata.timelineId();
     }
 
     public MemberLevel level() {
@@ -424,7 +427,8 @@ public final class ReplicatedLog {
         for (int i = 0; i < entries.count(); i++) {
             Entry entry = entries.get(i);
             assert entry.term() <= metadata.term() : "entry " + entry.logIndex() + " is written before its term";
-            assert entry.type() == Entry.NOOP || !awaitsOrigin() : "a change is written before the cluster's origin";
+            assert entry.type() == Entry.NOOP || !awaitsTimelineId()
+                    : "a change is written before the cluster's timeline ID";
             wal.append(entry.logIndex(), entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length());
             appendedBytes += entry.length() + ENTRY_OVERHEAD_BYTES;
         }

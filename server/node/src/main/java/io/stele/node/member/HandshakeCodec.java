@@ -1,8 +1,8 @@
 package io.stele.node.member;
 
-import io.stele.node.identity.PeerOrigin;
+import io.stele.node.identity.PeerTimeline;
 import io.stele.protocol.MalformedMessageException;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.IntroductionEncoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
@@ -54,11 +54,10 @@ final class HandshakeCodec {
         return new PeerVersion(decoder.release(), decoder.offeredLevel(), decoder.diskLevel(), nowNs);
     }
 
-    PeerOrigin origin() {
+    PeerTimeline timeline() {
         try {
-            ClusterOrigin origin =
-                    new ClusterOrigin(decoder.originId(), ClusterOrigin.Status.of(decoder.originStatus()));
-            return new PeerOrigin(origin, decoder.leads() == 1 ? decoder.term() : 0, decoder.hasHistory() == 0);
+            TimelineId timelineId = new TimelineId(decoder.originId(), TimelineId.Status.of(decoder.originStatus()));
+            return new PeerTimeline(timelineId, decoder.leads() == 1 ? decoder.term() : 0, decoder.hasHistory() == 0);
         } catch (IllegalArgumentException e) {
             throw new MalformedMessageException(e.getMessage());
         }

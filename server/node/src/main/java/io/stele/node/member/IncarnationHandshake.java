@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *       have passed, and sets an unbounded vote floor. A read replica skips no term ({@link ReplicaProof}).
  *   <li>After their answers it saves the next number ({@link OwnIncarnation}). The peers save that too, and then
  *       acknowledge it.
- *   <li>The member neither votes nor campaigns until a quorum has acknowledged the number ({@link Witnesses}).
+ *   <li>The member neither votes nor campaigns until a quorum has acknowledged the number ({@link AcknowledgingPeers}).
  * </ol>
  */
 public final class IncarnationHandshake {
@@ -44,9 +44,9 @@ public final class IncarnationHandshake {
     private final RaftStatus raft;
     private final ProvisionalPeers provisionalPeers;
     private final AddressChange address;
-    private final Witnesses witnesses;
+    private final AcknowledgingPeers acknowledgers;
     private final LocalMember self;
-    private final OriginCheck origins;
+    private final PeerTimelines peerTimelines;
     private final OwnIncarnation own;
     private final PeerIncarnations remembered;
     private final ReplicaProof replicaProof = new ReplicaProof();
@@ -72,17 +72,17 @@ public final class IncarnationHandshake {
         raft = log.status();
         this.provisionalPeers = provisionalPeers;
         address = new AddressChange(config, metadata, state, peers, provisionalPeers, nowNs);
-        witnesses = new Witnesses(raft, state, peers, address);
-        self = new RunningMember(metadata, log, peers, address, witnesses);
-        origins = new OriginCheck(metadata, log, peers, self);
-        own = new OwnIncarnation(metadata, raft, self, witnesses, nowNs);
-        remembered = new PeerIncarnations(metadata, peers, origins);
+        acknowledgers = new AcknowledgingPeers(raft, state, peers, address);
+        self = new RunningMember(metadata, log, peers, address, acknowledgers);
+        peerTimelines = new PeerTimelines(metadata, log, peers, self);
+        own = new OwnIncarnation(metadata, raft, self, acknowledgers, nowNs);
+        remembered = new PeerIncarnations(metadata, peers, peerTimelines);
         nextSendNs = nowNs;
         nextRepeatNs = nowNs;
     }
 
-    public OriginCheck origins() {
-        return origins;
+    public PeerTimelines peerTimelines() {
+        return peerTimelines;
     }
 
     public LocalMember self() {
@@ -90,7 +90,7 @@ public final class IncarnationHandshake {
     }
 
     public boolean mayCampaign() {
-        return witnesses.isAcknowledged() && !isOutdated();
+        return acknowledgers.isAcknowledged() && !isOutdated();
     }
 
     /**
@@ -103,14 +103,14 @@ public final class IncarnationHandshake {
 
     /** Observes a Raft message, whether or not it is admitted. */
     public void onMessage(Message message) {
-        if (own.awaitsLeaderFrom(message.from()) && origins.sharesOrigin(message.from())) {
+        if (own.awaitsLeaderFrom(message.from()) && peerTimelines.sharesTimeline(message.from())) {
             own.onMessage(message);
         }
     }
 
     /** The new process may have another disk. */
     public void onPeerRestarted(long memberId) {
-        origins.onPeerRestarted(memberId);
+        peerTimelines.onPeerRestarted(memberId);
         remembered.onPeerRestarted(memberId);
     }
 
@@ -119,8 +119,8 @@ public final class IncarnationHandshake {
      * while a quorum takes it for the member, because that peer's member list may have an old address.
      */
     public boolean onRejectedAsDuplicate(long memberId) {
-        witnesses.remove(memberId);
-        return !witnesses.areHeard();
+        acknowledgers.remove(memberId);
+        return !acknowledgers.areHeard();
     }
 
     public int doWork(long nowNs) {
@@ -133,7 +133,7 @@ public final class IncarnationHandshake {
             log.forgetLeader();
         }
         own.riseIfAnswered(nowNs);
-        if (origins.advance()) {
+        if (peerTimelines.advance()) {
             nextSendNs = nowNs;
             nextRepeatNs = nowNs;
         }
@@ -143,9 +143,9 @@ public final class IncarnationHandshake {
             return 0;
         }
         nextSendNs = nowNs + SEND_INTERVAL_NS;
-        witnesses.count();
-        address.doWork(witnesses.isAcknowledged(), nowNs);
-        origins.expire(nowNs);
+        acknowledgers.count();
+        address.doWork(acknowledgers.isAcknowledged(), nowNs);
+        peerTimelines.expire(nowNs);
         boolean repeats = own.scheduleRise(nowNs)
                 || nowNs - nextRepeatNs >= 0
                 || announcedLevel != log.level().onDisk();
@@ -174,9 +174,9 @@ public final class IncarnationHandshake {
     }
 
     private boolean isUnfinished(long memberId) {
-        return origins.isAdmitted(memberId)
-                ? !peers.hasAcknowledged(memberId) || origins.isProvisional(memberId)
-                : !origins.isRefused(memberId);
+        return peerTimelines.isAdmitted(memberId)
+                ? !peers.hasAcknowledged(memberId) || peerTimelines.isProvisional(memberId)
+                : !peerTimelines.isRefused(memberId);
     }
 
     /** If a silent leader's process has ended, its host rejects this datagram and the election starts early. */
@@ -212,11 +212,11 @@ public final class IncarnationHandshake {
                 .offeredLevel(log.level().offered())
                 .clusterLevel(state.machine().featureLevel())
                 .release(Version.NUMBER)
-                .originId(metadata.origin().id())
-                .originStatus((short) metadata.origin().status().code())
+                .originId(metadata.timelineId().id())
+                .originStatus((short) metadata.timelineId().status().code())
                 .leads((byte) (raft.isLeader() ? 1 : 0))
                 .lostTerm(own.lostTerm())
-                .listsVoter((byte) (witnesses.isVoter(memberId) ? 1 : 0))
+                .listsVoter((byte) (acknowledgers.isVoter(memberId) ? 1 : 0))
                 .vouchedBootId(vouches ? peers.bootId(memberId) : 0)
                 .hasHistory((byte) (self.hasData() ? 1 : 0));
         peers.send(memberId, StreamKind.URGENT, codec.buffer(), 0, codec.length());
@@ -224,14 +224,14 @@ public final class IncarnationHandshake {
 
     public void onHandshake(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
         IntroductionDecoder handshake = codec.read(source, offset, length);
-        boolean isAdmitted = origins.onReport(memberId, codec.origin(), handshake.term(), nowNs);
+        boolean isAdmitted = peerTimelines.onReport(memberId, codec.timeline(), handshake.term(), nowNs);
         if (isAdmitted) {
             // First, so that a member that is too old for its cluster stops before it writes anything.
             log.level().adopt("the cluster", handshake.clusterLevel());
             peers.onVersion(memberId, codec.version(nowNs));
             peers.onBootId(memberId, handshake.bootId());
             remembered.onReport(memberId, handshake.incarnation(), handshake.bootId(), handshake.lostTerm());
-            witnesses
+            acknowledgers
                     .configurations()
                     .put(memberId, handshake.appliedIndex(), handshake.memberDigest(), handshake.voterCount());
             checkOwnIncarnation(memberId, handshake, nowNs);
@@ -248,10 +248,10 @@ public final class IncarnationHandshake {
         long number = handshake.knownIncarnation();
         boolean isOfThisProcess = handshake.knownBootId() == config.bootId();
         switch (own.current().compare(number, isOfThisProcess)) {
-            case ACKNOWLEDGED -> witnesses.add(memberId);
+            case ACKNOWLEDGED -> acknowledgers.add(memberId);
             case EARLIER -> {
                 if (!isOfThisProcess) {
-                    witnesses.remove(memberId);
+                    acknowledgers.remove(memberId);
                 }
             }
             case DISK_ROLLED_BACK -> {
@@ -283,7 +283,8 @@ public final class IncarnationHandshake {
         if (isAnswer) {
             own.onAnswer(memberId, handshake.lostTerm());
         }
-        witnesses.warnIfUnheard(memberId, isAnswer && own.current().own() == 0, handshake.knownBootId() != 0, nowNs);
+        acknowledgers.warnIfUnheard(
+                memberId, isAnswer && own.current().own() == 0, handshake.knownBootId() != 0, nowNs);
     }
 
     /** By this member's own list, and by that of the peer whose handshake was read last. */
@@ -321,7 +322,7 @@ public final class IncarnationHandshake {
                 && !metadata.hasVoteFloor()
                 && !state.isFenced()
                 && peers.isUnknown(memberId)
-                && origins.sharesOrigin(memberId);
+                && peerTimelines.sharesTimeline(memberId);
     }
 
     private void logRollback(long memberId, long knownIncarnation) {
@@ -345,10 +346,10 @@ public final class IncarnationHandshake {
     }
 
     private void onRollback(long memberId, long usedIncarnation, long peerTerm, long nowNs) {
-        witnesses.clear();
+        acknowledgers.clear();
         replicaProof.await(mayBeReplica());
         log.abstainThrough(Incarnation.abstentionTerm(raft.term(), peerTerm, replicaProof.isAwaited()));
-        origins.onRecognizedBy(memberId);
+        peerTimelines.onRecognizedBy(memberId);
         own.onRollback(usedIncarnation);
         nextRepeatNs = nowNs;
     }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Knows which members run at their listed peer URLs. For a peer, the link shows that. This member's own flags can be
  * wrong either way: a cloned VM still advertises its original's URL, and a flag often stays as it was after
- * {@code member update}. So they count only until {@link LineageCheck} has found out which process is at that URL.
+ * {@code member update}. So they count only until {@link TimelineCheck} has found out which process is at that URL.
  */
 public final class ListedAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(ListedAddresses.class);

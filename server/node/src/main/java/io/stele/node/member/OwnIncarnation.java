@@ -20,7 +20,7 @@ final class OwnIncarnation {
     private final MemberMetadata metadata;
     private final RaftStatus raft;
     private final LocalMember self;
-    private final Witnesses witnesses;
+    private final AcknowledgingPeers acknowledgers;
 
     /** The peers that have answered since the number became due to rise. */
     private final LongHashSet answeredBy = new LongHashSet();
@@ -34,11 +34,12 @@ final class OwnIncarnation {
     private boolean isRiseDue = true;
     private boolean knowsLeader;
 
-    OwnIncarnation(MemberMetadata metadata, RaftStatus raft, LocalMember self, Witnesses witnesses, long nowNs) {
+    OwnIncarnation(
+            MemberMetadata metadata, RaftStatus raft, LocalMember self, AcknowledgingPeers acknowledgers, long nowNs) {
         this.metadata = metadata;
         this.raft = raft;
         this.self = self;
-        this.witnesses = witnesses;
+        this.acknowledgers = acknowledgers;
         used = metadata.incarnation();
         nextRiseNs = nowNs + RISE_INTERVAL_NS;
     }
@@ -74,7 +75,7 @@ final class OwnIncarnation {
     void riseIfAnswered(long nowNs) {
         if (isRiseDue
                 && Incarnation.mayRise(
-                        witnesses.areQuorum(answeredBy), knowsLeader, metadata.hasUnboundedVoteFloor())) {
+                        acknowledgers.areQuorum(answeredBy), knowsLeader, metadata.hasUnboundedVoteFloor())) {
             staged = Math.max(current().next(), staged + 1);
             metadata.stageIncarnation(staged);
             isRiseDue = false;

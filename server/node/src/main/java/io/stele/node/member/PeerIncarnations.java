@@ -1,7 +1,7 @@
 package io.stele.node.member;
 
 import io.stele.node.identity.Incarnation;
-import io.stele.node.identity.PeerOrigin;
+import io.stele.node.identity.PeerTimeline;
 import io.stele.node.metadata.MemberMetadata;
 import org.agrona.collections.LongHashSet;
 import org.slf4j.Logger;
@@ -13,7 +13,7 @@ final class PeerIncarnations {
 
     private final MemberMetadata metadata;
     private final Peers peers;
-    private final OriginCheck origins;
+    private final PeerTimelines peerTimelines;
 
     /**
      * The peers whose current process may be judged by a number that they reported while they were provisional. That
@@ -23,10 +23,10 @@ final class PeerIncarnations {
 
     private long lastStaleBootId;
 
-    PeerIncarnations(MemberMetadata metadata, Peers peers, OriginCheck origins) {
+    PeerIncarnations(MemberMetadata metadata, Peers peers, PeerTimelines peerTimelines) {
         this.metadata = metadata;
         this.peers = peers;
-        this.origins = origins;
+        this.peerTimelines = peerTimelines;
     }
 
     /** The new process may have another disk. */
@@ -37,18 +37,18 @@ final class PeerIncarnations {
     /** Whether the peer's current process may be judged by the number that this member remembers. */
     boolean isComparable(long memberId) {
         return !metadata.wasPeerProvisional(memberId)
-                || (origins.isAdmitted(memberId) && comparable.contains(memberId));
+                || (peerTimelines.isAdmitted(memberId) && comparable.contains(memberId));
     }
 
     /** Takes what an admitted peer says of itself. For {@code lostTerm}, see {@link Incarnation#countsAnswer}. */
     void onReport(long memberId, long incarnation, long bootId, long lostTerm) {
-        PeerOrigin peer = origins.reportOf(memberId);
+        PeerTimeline peer = peerTimelines.reportOf(memberId);
         boolean isRecordedProcess = bootId == metadata.peerBootId(memberId);
         if (isRecordedProcess || Incarnation.isComparableWithProvisional(peer, lostTerm)) {
             comparable.add(memberId);
         }
         if (incarnation > (isComparable(memberId) ? metadata.peerIncarnation(memberId) : 0)) {
-            metadata.recordPeer(memberId, incarnation, bootId, peer.origin().isProvisional());
+            metadata.recordPeer(memberId, incarnation, bootId, peer.timelineId().isProvisional());
         } else if (incarnation != 0 && !isRecordedProcess && bootId != lastStaleBootId) {
             lastStaleBootId = bootId;
             LOG.warn(

@@ -362,7 +362,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return refused.contains(memberId);
     }
 
-    /** Maintained by the {@link OriginCheck}. */
+    /** Maintained by the {@link PeerTimelines}. */
     public LongHashSet refused() {
         return refused;
     }
@@ -418,7 +418,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return seedIds.clone();
     }
 
-    /** Maintained by the {@link Witnesses}. */
+    /** Maintained by the {@link AcknowledgingPeers}. */
     public LongHashSet acknowledgedBy() {
         return acknowledgedBy;
     }

@@ -38,13 +38,15 @@ public interface Peers {
     /** The member's name and ID, for log lines. */
     String describe(long memberId);
 
-    /** How many running peers this member refuses for their {@linkplain OriginCheck origin}. */
+    /** How many running peers this member refuses for their {@linkplain PeerTimelines timeline ID}. */
     int refusedCount();
 
     /** Whether the member is one of those. */
     boolean isRefused(long memberId);
 
-    /** Whether any peer has answered this process, and the member's origin allows it to be sent Raft's messages. */
+    /**
+     * Whether any peer has answered this process, and the member's timeline ID allows it to be sent Raft's messages.
+     */
     boolean maySend(long memberId);
 
     /** The member's last report; null if its current process has sent none, or is refused. */

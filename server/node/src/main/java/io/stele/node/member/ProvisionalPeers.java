@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * to accept their messages in order to catch up.
  *
  * <ol>
- *   <li>A member to which this one is silent sends a lineage query with its peer URL ({@link LineageCheck}).
+ *   <li>A member to which this one is silent sends a timeline query with its peer URL ({@link TimelineCheck}).
  *   <li>The handshake carries the applied index and a digest of the membership, and a
  *       peer that has applied more and has another membership sends its member list. That also reveals changed URLs.
  *   <li>This member connects to such peers. Its configuration and quorums still come from its log alone.

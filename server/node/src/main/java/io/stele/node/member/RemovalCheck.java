@@ -2,10 +2,10 @@ package io.stele.node.member;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.cluster.MemberTable;
-import io.stele.node.lineage.LineageReport;
-import io.stele.node.lineage.LineageRule;
 import io.stele.node.lineage.MemberFacts;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.TimelineQueryRule;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.node.state.StateView;
 import io.stele.node.survivor.DiskSpace;
@@ -70,11 +70,11 @@ public final class RemovalCheck {
 
     /** A learner tells of no removal, because it may have applied one that the last voter has not saved yet. */
     MemberFacts factsFor(long senderId) {
-        boolean isWitness = state.machine().members().membership().isVoter(raft.memberId())
+        boolean tellsOfRemovals = state.machine().members().membership().isVoter(raft.memberId())
                 && !state.isFenced()
                 && !metadata.hasUnboundedVoteFloor();
         return new MemberFacts(
-                isWitness && hasRemoved(senderId),
+                tellsOfRemovals && hasRemoved(senderId),
                 metadata.incarnation(),
                 peers.unlistedIds().sorted().boxed().toList(),
                 peers.linkedIds(),
@@ -82,18 +82,18 @@ public final class RemovalCheck {
     }
 
     /** The answer to a query of an address in this member's list. */
-    void onAnswer(MemberTimeline own, long queriedId, LineageReport answer, long nowNs) {
+    void onAnswer(MemberTimeline own, long queriedId, TimelineReport answer, long nowNs) {
         long peerId = answer.member().memberId();
         if (hasPeersProof) {
             return;
         }
-        if (LineageRule.provesRemoval(own, queriedId, answer, metadata.peerIncarnation(peerId))) {
+        if (TimelineQueryRule.provesRemoval(own, queriedId, answer, metadata.peerIncarnation(peerId))) {
             hasPeersProof = true;
             LOG.warn("member {} has applied the removal of this member", peers.describe(peerId));
-        } else if (state.lostReason() != null && LineageRule.isReplaced(own, answer)) {
+        } else if (state.lostReason() != null && TimelineQueryRule.isReplaced(own, answer)) {
             hasPeersProof = true;
             LOG.warn("the cluster that has declared this member lost has added another member at its address");
-        } else if (LineageRule.lacks(own, answer.member()) && !raft.isLed() && nowNs - nextWarningNs >= 0) {
+        } else if (TimelineQueryRule.lacks(own, answer.member()) && !raft.isLed() && nowNs - nextWarningNs >= 0) {
             nextWarningNs = nowNs + WARNING_INTERVAL_NS;
             LOG.warn(
                     "member {} does not list this member, but has no proof of its removal. That member may run on an"

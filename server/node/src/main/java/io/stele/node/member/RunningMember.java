@@ -4,7 +4,7 @@ import io.stele.consensus.RaftStatus;
 import io.stele.node.identity.LocalMember;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.metadata.MemberMetadata;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 
 /** The {@link LocalMember} of a running node, read from the owners of its state. */
 final class RunningMember implements LocalMember {
@@ -13,30 +13,30 @@ final class RunningMember implements LocalMember {
     private final RaftStatus raft;
     private final PeerRegistry peers;
     private final AddressChange address;
-    private final Witnesses witnesses;
+    private final AcknowledgingPeers acknowledgers;
 
     RunningMember(
             MemberMetadata metadata,
             ReplicatedLog log,
             PeerRegistry peers,
             AddressChange address,
-            Witnesses witnesses) {
+            AcknowledgingPeers acknowledgers) {
         this.metadata = metadata;
         this.log = log;
         raft = log.status();
         this.peers = peers;
         this.address = address;
-        this.witnesses = witnesses;
+        this.acknowledgers = acknowledgers;
     }
 
     @Override
-    public ClusterOrigin origin() {
-        return metadata.origin();
+    public TimelineId timelineId() {
+        return metadata.timelineId();
     }
 
     @Override
-    public ClusterOrigin nextOrigin() {
-        return metadata.stagedOrigin();
+    public TimelineId nextTimelineId() {
+        return metadata.stagedTimelineId();
     }
 
     @Override
@@ -82,7 +82,7 @@ final class RunningMember implements LocalMember {
 
     @Override
     public boolean isAcknowledged() {
-        return witnesses.isAcknowledged();
+        return acknowledgers.isAcknowledged();
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.stele.node.metadata;
 
 import io.stele.storage.file.FileStore;
-import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.SavedCommit;
 import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.TimelineId;
 import io.stele.storage.wal.WalSalvage;
 
 /**
@@ -38,38 +38,38 @@ public final class MemberMetadata implements AutoCloseable {
         return superblock.memberId();
     }
 
-    public ClusterOrigin origin() {
-        return superblock.origin();
+    public TimelineId timelineId() {
+        return superblock.timelineId();
     }
 
-    /** Does nothing if that is the origin already. */
-    public void saveOrigin(ClusterOrigin origin) {
-        if (!origin.equals(origin()) || !origin.equals(stagedOrigin())) {
-            superblock.saveOrigin(origin);
+    /** Does nothing if that is the timeline ID already. */
+    public void saveTimelineId(TimelineId timelineId) {
+        if (!timelineId.equals(timelineId()) || !timelineId.equals(stagedTimelineId())) {
+            superblock.saveTimelineId(timelineId);
         }
     }
 
     /** For a recovery. No peer has had a number in the new timeline, and no entry that is missing can be repaired. */
-    public void beginTimeline(ClusterOrigin origin) {
-        superblock.changeTimeline(origin, false);
+    public void beginTimeline(TimelineId timelineId) {
+        superblock.changeTimeline(timelineId, false);
     }
 
     /**
      * For a member that follows a recovery, once it has no log. It enters the timeline as an empty disk would. So if it
      * ever follows again, from an image of before the recovery, its peers remember a higher number.
      */
-    public void joinTimeline(ClusterOrigin origin) {
+    public void joinTimeline(TimelineId timelineId) {
         assert isFenced();
-        superblock.changeTimeline(origin, true);
+        superblock.changeTimeline(timelineId, true);
     }
 
-    public void stageOrigin(ClusterOrigin origin) {
-        superblock.noteOrigin(origin);
+    public void stageTimelineId(TimelineId timelineId) {
+        superblock.noteTimelineId(timelineId);
     }
 
-    /** The origin once the staged changes are saved. */
-    public ClusterOrigin stagedOrigin() {
-        return superblock.notedOrigin();
+    /** The timeline ID once the staged changes are saved. */
+    public TimelineId stagedTimelineId() {
+        return superblock.notedTimelineId();
     }
 
     // Term, vote, commit index and vote floor
@@ -218,7 +218,7 @@ public final class MemberMetadata implements AutoCloseable {
         return superblock.peerBootId(peerId);
     }
 
-    /** Whether the peer's origin was provisional when it told that incarnation. */
+    /** Whether the peer's timeline ID was provisional when it told that incarnation. */
     public boolean wasPeerProvisional(long peerId) {
         return superblock.wasPeerProvisional(peerId);
     }

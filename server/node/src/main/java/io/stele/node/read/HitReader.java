@@ -121,7 +121,7 @@ public final class HitReader implements IoReader {
                 .revision(view.revision())
                 .raftTerm(view.standing.term())
                 .memberId(context.memberId)
-                .origin(view.standing.origin())
+                .origin(view.standing.timelineId())
                 .commitIndex(view.commitIndex())
                 .confirms((short) (view.standing.confirms() && views.serves() ? 1 : 0))
                 .putVoters(view.encodedVoters, 0, view.encodedVoters.length);

@@ -18,12 +18,12 @@ final class PublishedView {
     /**
      * The member's place in the cluster.
      *
-     * @param origin the ID of its cluster origin; 0 for the legacy origin
+     * @param timelineId the ID of its timeline; 0 for the legacy timeline ID
      * @param confirms whether its term counts for a client's quorum
      * @param voters null unless it is a leader on whose commit index a client may rely
      * @param refusesReadIndex whether it is an ordinary learner, or a read replica that is behind
      */
-    record Standing(long term, long origin, boolean confirms, Membership voters, boolean refusesReadIndex) {
+    record Standing(long term, long timelineId, boolean confirms, Membership voters, boolean refusesReadIndex) {
         /** Whether this member's answer to a probe would alone confirm a read. */
         boolean isOwnQuorum(long memberId) {
             return confirms && voters != null && voters.isSoleVoter(memberId);

@@ -58,7 +58,7 @@ public final class ViewPublisher {
         PublishedView current = view;
         Standing was = current.standing;
         if (was.term() == raft.term()
-                && was.origin() == origin()
+                && was.timelineId() == timelineId()
                 && was.confirms() == confirms()
                 && was.voters() == raft.readVoters()
                 && was.refusesReadIndex() == refusesReadIndex()) {
@@ -89,7 +89,7 @@ public final class ViewPublisher {
 
     /** From now on the member confirms no term, and the I/O threads answer no read. */
     public void publishStop() {
-        replace(new Standing(raft.term(), origin(), false, null, false), view.appliedIndex(), view.revision());
+        replace(new Standing(raft.term(), timelineId(), false, null, false), view.appliedIndex(), view.revision());
     }
 
     /** Null if the caller has none in the current view. It may have expired. */
@@ -121,15 +121,15 @@ public final class ViewPublisher {
     }
 
     private Standing standing() {
-        return new Standing(raft.term(), origin(), confirms(), raft.readVoters(), refusesReadIndex());
+        return new Standing(raft.term(), timelineId(), confirms(), raft.readVoters(), refusesReadIndex());
     }
 
-    private long origin() {
-        return log.origin().isLegacy() ? 0 : log.origin().id();
+    private long timelineId() {
+        return log.timelineId().isLegacy() ? 0 : log.timelineId().id();
     }
 
     private boolean confirms() {
-        return raft.confirmsReads() && !log.awaitsOrigin();
+        return raft.confirmsReads() && !log.awaitsTimelineId();
     }
 
     private boolean refusesReadIndex() {

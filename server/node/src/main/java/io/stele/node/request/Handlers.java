@@ -48,7 +48,7 @@ final class Handlers {
             AccessControl access,
             UsageMeter usage,
             LongReplies longReplies,
-            LineageRequests lineage) {}
+            TimelineRequests timelineRequests) {}
 
     Handlers(PipelineContext context, Shared shared, Reports reports, NodeCounters counters) {
         StateView state = context.state();
@@ -88,7 +88,7 @@ final class Handlers {
             case AUTHENTICATE -> shared.access.login(request, nowNs);
             case LOGOUT -> shared.access.logout(request, nowNs);
             case DIAGNOSTICS -> reports.diagnostics(request, shared.usage.accounts(), nowNs);
-            case LINEAGE -> shared.lineage.answer(request, nowNs);
+            case LINEAGE -> shared.timelineRequests.answer(request, nowNs);
             case METRICS -> reports.metrics(request);
             case DEFRAGMENT -> reports.defragmented(request);
             case WATCH_CREATE -> stream(request, () -> shared.watches.create(request, nowNs));

@@ -16,8 +16,8 @@ import io.stele.node.lease.KeepAliveQueue;
 import io.stele.node.lease.LeaseKeeper;
 import io.stele.node.lease.LeaseRequests;
 import io.stele.node.log.ReplicatedLog;
-import io.stele.node.member.LineageCheck;
 import io.stele.node.member.Peers;
+import io.stele.node.member.TimelineCheck;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.InternalRequests;
 import io.stele.node.queue.Origin;
@@ -125,7 +125,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             ReplicatedLog log,
             Peers peers,
             Diagnostics diagnostics,
-            LineageCheck lineage) {
+            TimelineCheck timelineCheck) {
         this.clients = clients;
         flushClients = clients::flush;
         this.state = state;
@@ -171,11 +171,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         watches = new WatchRequests(context, replica);
 
         // 6. The handlers of all that does not go through the log. Only then may other threads see the pipeline.
-        handlers = handlers(context, new LineageRequests(lineage, responder));
+        handlers = handlers(context, new TimelineRequests(timelineCheck, responder));
         clients.readOnIoThreads(ioThreads);
     }
 
-    private Handlers handlers(PipelineContext context, LineageRequests lineage) {
+    private Handlers handlers(PipelineContext context, TimelineRequests timelineRequests) {
         var shared = new Handlers.Shared(
                 watches,
                 leases,
@@ -187,7 +187,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 access,
                 usage,
                 longReplies,
-                lineage);
+                timelineRequests);
         Reports reports = diagnostics.reports(responder, watches.hub(), writes::pendingCount, replica::isBehind);
         return new Handlers(context, shared, reports, counters);
     }

@@ -4,7 +4,7 @@ import io.stele.machine.MachineView;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.state.StateView;
 import io.stele.protocol.TimelineMark;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.util.function.Consumer;
 
 /** Tells the clients' link which timeline this member serves, so that clients notice a restore or a recovery. */
@@ -36,19 +36,19 @@ public final class ServedTimeline {
             }
             return;
         }
-        long originId = idOf(log.origin());
+        long timelineId = idOf(log.timelineId());
         if (reported.isPending()
-                || reported.originId() != originId
+                || reported.timelineId() != timelineId
                 || reported.startRevision() != machine.startRevision()) {
-            report(new TimelineMark(originId, machine.startRevision(), machine.etcdClusterId(), false));
+            report(new TimelineMark(timelineId, machine.startRevision(), machine.etcdClusterId(), false));
         }
     }
 
-    private static long idOf(ClusterOrigin origin) {
-        return switch (origin.status()) {
-            case LEGACY -> TimelineMark.LEGACY_ORIGIN_ID;
+    private static long idOf(TimelineId timelineId) {
+        return switch (timelineId.status()) {
+            case LEGACY -> TimelineMark.LEGACY_TIMELINE_ID;
             case PROVISIONAL -> 0;
-            case SETTLED -> origin.id();
+            case SETTLED -> timelineId.id();
         };
     }
 

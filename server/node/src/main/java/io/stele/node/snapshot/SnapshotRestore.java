@@ -6,10 +6,10 @@ import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.MemberRecord;
 import io.stele.machine.record.TreeIds;
-import io.stele.node.lineage.Lineage;
-import io.stele.node.lineage.LineageFile;
-import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.SupersededTimelines;
+import io.stele.node.lineage.TimelineFile;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.node.platform.LinuxPageCache;
 import io.stele.node.platform.NativeLibraries;
 import io.stele.node.state.NodeIdentity;
@@ -20,7 +20,7 @@ import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.BulkLoad;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,18 +114,18 @@ public final class SnapshotRestore {
         }
     }
 
-    /** A snapshot has no origin, so only its member IDs identify its timeline. */
+    /** A snapshot has no timeline ID, so only its member IDs identify its timeline. */
     private void supersedeSource(PageStore store, DiskFileStore files) {
         List<MemberRecord> members = MemberTable.in(store).members();
         List<String> urls =
                 cluster.advertisePeerUrls().stream().map(ListenUrl::toString).toList();
         int level = new MachineMetadata(store.userMetadata()).featureLevel();
         members.stream()
-                .map(member -> new MemberTimeline(0, ClusterOrigin.UNDRAWN, member.memberId(), urls, members, level))
+                .map(member -> new MemberTimeline(0, TimelineId.UNDRAWN, member.memberId(), urls, members, level))
                 .filter(former -> !former.isCopy())
                 .findFirst()
-                .ifPresent(
-                        former -> new LineageFile(files).save(new LineageReport(former, Lineage.NONE.after(former))));
+                .ifPresent(former -> new TimelineFile(files)
+                        .save(new TimelineReport(former, SupersededTimelines.NONE.after(former))));
     }
 
     /** Returns the directory to its previous state: missing or empty. */

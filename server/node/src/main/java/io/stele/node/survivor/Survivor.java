@@ -1,6 +1,6 @@
 package io.stele.node.survivor;
 
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 
 /**
  * What a recovery needs to know of one member's disk.
@@ -9,13 +9,13 @@ import io.stele.storage.wal.ClusterOrigin;
  *     another member would lose, but no cluster can continue from it.
  * @param space null if it is not known, as of a member of release 0.10.0
  */
-public record Survivor(ClusterOrigin origin, LogEnd log, boolean isFenced, DiskSpace space) {
-    public Survivor(ClusterOrigin origin, LogEnd log, boolean isFenced) {
-        this(origin, log, isFenced, null);
+public record Survivor(TimelineId timelineId, LogEnd log, boolean isFenced, DiskSpace space) {
+    public Survivor(TimelineId timelineId, LogEnd log, boolean isFenced) {
+        this(timelineId, log, isFenced, null);
     }
 
     public Survivor with(DiskSpace known) {
-        return new Survivor(origin, log, isFenced, known);
+        return new Survivor(timelineId, log, isFenced, known);
     }
 
     /** The same words in a running member's status and in {@code stele check}. */

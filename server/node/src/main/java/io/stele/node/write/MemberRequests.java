@@ -142,7 +142,7 @@ public final class MemberRequests {
 
     /** Proposes a change on the leader. False, with no effect, if it has to wait for this or another leader. */
     public boolean change(Envelope envelope, long nowNs) {
-        if (!raft.hasCommittedInTerm() || log.awaitsOrigin() || awaitsAuthState()) {
+        if (!raft.hasCommittedInTerm() || log.awaitsTimelineId() || awaitsAuthState()) {
             return false;
         }
         MemberChangeRequestDecoder request = new MemberChangeRequestDecoder();

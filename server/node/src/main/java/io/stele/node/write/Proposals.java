@@ -87,7 +87,7 @@ public final class Proposals {
 
     /** Proposes a request whose reply is awaited, or holds or fails it. */
     public void propose(Envelope request, long nowNs) {
-        if (log.awaitsOrigin() || (request.principal().isUser() && isLevelUncertain())) {
+        if (log.awaitsTimelineId() || (request.principal().isUser() && isLevelUncertain())) {
             held.hold(request, ApiError.NO_LEADER, nowNs);
             return;
         }
@@ -152,7 +152,7 @@ public final class Proposals {
 
     /** Proposes a request without waiting for its reply; the caller keeps the envelope. */
     public boolean tryPropose(Envelope request) {
-        return !log.awaitsOrigin() && refusal(request) == null && reserve(request) && append(request) > 0;
+        return !log.awaitsTimelineId() && refusal(request) == null && reserve(request) && append(request) > 0;
     }
 
     private boolean reserve(Envelope request) {

@@ -6,9 +6,9 @@ import io.stele.node.Node;
 import io.stele.node.NodeContext;
 import io.stele.node.agent.Wakeable;
 import io.stele.node.lineage.KeptMember;
-import io.stele.node.lineage.LineageReport;
-import io.stele.node.lineage.LineageRequestDescriptor;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.TimelineQueryDescriptor;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.node.state.NodeIdentity;
 import io.stele.node.survivor.LogEnd;
 import io.stele.protocol.TimelineMark;
@@ -18,8 +18,8 @@ import io.stele.settings.ListenUrl;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.PageStore;
-import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.TimelineId;
 import io.stele.transport.peer.PeerIdentity;
 import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.sim.SimPeerFaults;
@@ -147,17 +147,17 @@ public final class SimHost {
         return network == null ? PeerLink.NONE : network.open(identity);
     }
 
-    /** What the peer port answers to a lineage query, which passes through its wire form. */
-    public LineageReport answerQuery(MemberTimeline sender) {
+    /** What the peer port answers to a timeline query, which passes through its wire form. */
+    public TimelineReport answerQuery(MemberTimeline sender) {
         ExpandableArrayBuffer request = new ExpandableArrayBuffer();
-        LineageRequestDescriptor.encode(request, 0, 1, sender);
-        return node.answerQuery(LineageRequestDescriptor.decode(request, 0));
+        TimelineQueryDescriptor.encode(request, 0, 1, sender);
+        return node.answerQuery(TimelineQueryDescriptor.decode(request, 0));
     }
 
     /** What {@code stele recover} records of this running member, if it keeps it. */
     public KeptMember compare(boolean replacesVoter) {
         LogEnd log = new LogEnd(node.raft().durableTerm(), node.raft().durableIndex());
-        return new KeptMember(memberId, node.superblock().origin(), log, replacesVoter);
+        return new KeptMember(memberId, node.superblock().timelineId(), log, replacesVoter);
     }
 
     public SimClient connect() {
@@ -242,11 +242,11 @@ public final class SimHost {
         }
     }
 
-    /** Gives a stopped host's directory the origin with which older releases have left it. */
-    public void saveOrigin(ClusterOrigin origin) {
+    /** Gives a stopped host's directory the timeline ID with which older releases have left it. */
+    public void saveTimelineId(TimelineId timelineId) {
         try (FileStore files = disk.mount();
                 Superblock superblock = Superblock.open(files)) {
-            superblock.saveOrigin(origin);
+            superblock.saveTimelineId(timelineId);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.stele.node.sim;
 
 import io.stele.node.Joining;
-import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.sim.SimPeerFaults;
@@ -56,11 +56,12 @@ public final class Testbed {
         return host;
     }
 
-    /** The peer TCP ports, for {@code NodeContext.lineageQuery}. The process that advertises a URL answers at once. */
-    public CompletableFuture<LineageReport> query(List<String> peerUrls, MemberTimeline sender) {
+    /** The peer TCP ports, for {@code NodeContext.timelineQuery}. The process that advertises a URL answers at once. */
+    public CompletableFuture<TimelineReport> query(List<String> peerUrls, MemberTimeline sender) {
         return CompletableFuture.completedFuture(hosts.stream()
                 .filter(host -> host.node() != null
-                        && !Collections.disjoint(host.node().lineage().member().peerUrls(), peerUrls)
+                        && !Collections.disjoint(
+                                host.node().timelineReport().member().peerUrls(), peerUrls)
                         && faults.isConnected(sender.memberId(), host.memberId())
                         && faults.isConnected(host.memberId(), sender.memberId()))
                 .findFirst()

@@ -243,7 +243,7 @@ final class DiagnosticsTest {
 
     @Test
     @Tag("slow")
-    void shouldNotBlameTheNetworkForAnotherOrigin() {
+    void shouldNotBlameTheNetworkForAnotherTimelineId() {
         cluster.members.forEach(Member::kill);
         for (Member emptied : List.of(follower, third)) {
             emptied.host.emptyDisk();

@@ -90,7 +90,7 @@ final class ListedAddressesTest implements SimPeerFaults {
         original.host.restore(copy.host.image());
         original.start();
         production.untilReady(original);
-        cluster.lineageQuery = production.lineageQuery;
+        cluster.timelineQuery = production.timelineQuery;
         copy.restart();
         cluster.untilReady(copy);
         assertEquals(REFUSED, copy.change(MemberOperation.ADD, 0, url("new")));
@@ -105,7 +105,7 @@ final class ListedAddressesTest implements SimPeerFaults {
     @Test
     void shouldGrowAMemberWhoseListedUrlLeadsToItWhateverItAdvertises() {
         Member member = start(1);
-        cluster.lineageQuery = (urls, sender) ->
+        cluster.timelineQuery = (urls, sender) ->
                 CompletableFuture.completedFuture(urls.contains(url("name")) ? member.host.answerQuery(sender) : null);
         member.restart();
         cluster.untilReady(member);
@@ -117,7 +117,7 @@ final class ListedAddressesTest implements SimPeerFaults {
     void shouldQueryASilentListedUrlEverMoreRarely() {
         Member member = start(1);
         int[] queryCount = {0};
-        cluster.lineageQuery = (urls, sender) -> {
+        cluster.timelineQuery = (urls, sender) -> {
             queryCount[0]++;
             return CompletableFuture.completedFuture(null);
         };

@@ -17,7 +17,7 @@ final class Proofs {
     /** A read that may see no more than {@code readIndex} entries stands on the views with these numbers. */
     record Proof(int readIndex, List<Integer> views) {}
 
-    private record Answer(long id, long origin, long term, boolean confirms, UnsafeBuffer voters) {}
+    private record Answer(long id, long timelineId, long term, boolean confirms, UnsafeBuffer voters) {}
 
     private final Scenario scenario;
     private final Flaw flaw;
@@ -57,9 +57,9 @@ final class Proofs {
             if (i < 2) {
                 // The flaw lets a later answer stand for the one that the read has followed.
                 Answer taken = flaw == Flaw.LATER_ANSWER_SUFFICES ? answers.get(shown.get(1)) : answer;
-                confirmation.onLeader(i + 1L, id, taken.origin, taken.term, taken.confirms, taken.voters);
+                confirmation.onLeader(i + 1L, id, taken.timelineId, taken.term, taken.confirms, taken.voters);
             } else {
-                confirmation.onMember(2, id, answer.origin, answer.term, answer.confirms);
+                confirmation.onMember(2, id, answer.timelineId, answer.term, answer.confirms);
             }
         }
         ReadConfirmation.Verdict verdict = confirmation.verdict(1);
@@ -75,7 +75,7 @@ final class Proofs {
         }
     }
 
-    /** A follower's request reaches only a leader of its own term and origin. */
+    /** A follower's request reaches only a leader of its own term and timeline ID. */
     static List<Proof> ofFollowers(Scenario scenario, Flaw flaw, List<View> views) {
         List<Proof> proofs = new ArrayList<>();
         for (View leader : views) {
@@ -107,7 +107,7 @@ final class Proofs {
         boolean isRemoved = membership != null && !membership.isVoter(view.id());
         return new Answer(
                 flaw == Flaw.REMOVED_LEADER_COUNTS && isRemoved ? ids[0] : view.id(),
-                flaw == Flaw.ANY_ORIGIN_COUNTS ? 1 : view.origin(),
+                flaw == Flaw.ANY_TIMELINE_ID_COUNTS ? 1 : view.timelineId(),
                 flaw == Flaw.ANY_TERM_COUNTS ? 1 : view.term(),
                 confirms(view, raft),
                 voters);

@@ -10,7 +10,7 @@ import java.lang.reflect.Proxy;
  * @param configuration a leader's place in {@link Scenario#configurations}
  */
 record View(int id, Member.Status status, int term, int commit, boolean isCommitOfTerm, int configuration) {
-    long origin() {
+    long timelineId() {
         return status == Member.Status.FOREIGN ? 2 : 1;
     }
 

@@ -1,7 +1,7 @@
 package io.stele.server.lifecycle.rules;
 
 import io.stele.node.survivor.LogEnd;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,10 +31,10 @@ public record RecoveryAdvice(int pod, List<String> lost) {
         if (intact.isEmpty()) {
             return null;
         }
-        ClusterOrigin timeline = survey.pod(intact.get(0)).survivor().origin();
+        TimelineId timeline = survey.pod(intact.get(0)).survivor().timelineId();
         int newest = LogEnd.newest(
                 intact.stream()
-                        .filter(pod -> survey.pod(pod).survivor().origin().matches(timeline))
+                        .filter(pod -> survey.pod(pod).survivor().timelineId().matches(timeline))
                         .toList(),
                 pod -> survey.pod(pod).survivor().log());
         List<String> obstacles = compared.stream()
@@ -48,15 +48,15 @@ public record RecoveryAdvice(int pod, List<String> lost) {
     /** The log of a sole voter that was rolled back counts as empty, but it has data. */
     private static boolean isIntact(PodStatus pod) {
         return !pod.survivor().isFenced()
-                && !pod.survivor().origin().isProvisional()
+                && !pod.survivor().timelineId().isProvisional()
                 && (!pod.survivor().log().equals(LogEnd.EMPTY) || pod.voterCount() == 1);
     }
 
     /** Whether the member answers, but has another timeline, or a newer log beside a damaged state. */
     private static boolean isObstacle(PodStatus other, PodStatus chosen) {
-        ClusterOrigin own = chosen.survivor().origin();
-        return !RecoveryRule.addsNothing(own, other.survivor().origin())
-                && (RecoveryRule.isForeign(own, other.survivor().origin())
+        TimelineId own = chosen.survivor().timelineId();
+        return !RecoveryRule.addsNothing(own, other.survivor().timelineId())
+                && (RecoveryRule.isForeign(own, other.survivor().timelineId())
                         || other.survivor().log().isNewerThan(chosen.survivor().log()));
     }
 

@@ -30,7 +30,7 @@ public record RecoveryPlan(Survey survey, int self, List<String> lost) {
         for (int pod : keptPods()) {
             Survivor compared = survey.pod(pod).survivor();
             kept.add(new KeptMember(
-                    survey.pod(pod).memberId(), compared.origin(), compared.log(), promoted.contains(pod)));
+                    survey.pod(pod).memberId(), compared.timelineId(), compared.log(), promoted.contains(pod)));
         }
         return kept;
     }

@@ -73,7 +73,7 @@ public record RecoveryReport(Survey survey, int self, RecoveryRequest request, I
         }
         String process = pod.state() == PodStatus.State.QUORUM ? "serves" : pod.hasMember() ? "no quorum" : "stopped";
         return process + "; " + pod.survivor().describe() + "; timeline "
-                + pod.survivor().origin() + (pod.lostWrites().areAwaited() ? "; writes may be missing" : "");
+                + pod.survivor().timelineId() + (pod.lostWrites().areAwaited() ? "; writes may be missing" : "");
     }
 
     /** How many other members follow the recovery. */

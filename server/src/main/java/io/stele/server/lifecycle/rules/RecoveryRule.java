@@ -3,7 +3,7 @@ package io.stele.server.lifecycle.rules;
 import io.stele.node.survivor.LogEnd;
 import io.stele.node.survivor.Survivor;
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -130,10 +130,10 @@ public final class RecoveryRule {
         for (PodStatus pod : survey.pods()) {
             if (!movesWith(pod, own)
                     || lost.contains(pod.name())
-                    || addsNothing(own.origin(), pod.volume().origin())) {
+                    || addsNothing(own.timelineId(), pod.volume().timelineId())) {
                 continue;
             }
-            if (isForeign(own.origin(), pod.volume().origin())) {
+            if (isForeign(own.timelineId(), pod.volume().timelineId())) {
                 return foreignData(pod);
             }
             if (pod.volume().log().isNewerThan((newest == null ? own : newest.volume()).log())) {
@@ -144,19 +144,20 @@ public final class RecoveryRule {
     }
 
     /** A provisional member has taken no write, and its terms may be those of a forgotten bootstrap. */
-    static boolean addsNothing(ClusterOrigin own, ClusterOrigin other) {
-        return !own.isProvisional() && other.isProvisional() && !other.equals(ClusterOrigin.UNDRAWN);
+    static boolean addsNothing(TimelineId own, TimelineId other) {
+        return !own.isProvisional() && other.isProvisional() && !other.equals(TimelineId.UNDRAWN);
     }
 
     /** Terms and indexes order only the logs of one timeline. */
-    static boolean isForeign(ClusterOrigin own, ClusterOrigin other) {
+    static boolean isForeign(TimelineId own, TimelineId other) {
         return !other.isProvisional() && !other.matches(own);
     }
 
     private static String foreignData(PodStatus pod) {
-        return "the data of " + pod.name() + " has another origin (a bootstrap, restore or recovery of its own), so the"
+        return "the data of " + pod.name()
+                + " has another timeline ID (a bootstrap, restore or recovery of its own), so the"
                 + " logs do not show which is newer; run the command where the data that you want is, and name the"
-                + " members of the other origin in --lost";
+                + " members of the other timeline in --lost";
     }
 
     private static String newerSurvivor(PodStatus own, RecoveryRequest request, Survey survey) {
@@ -178,10 +179,10 @@ public final class RecoveryRule {
 
         List<PodStatus> all = new ArrayList<>(others);
         all.add(0, own);
-        ClusterOrigin origin = own.survivor().origin();
-        all.removeIf(pod -> addsNothing(origin, pod.survivor().origin()));
+        TimelineId timelineId = own.survivor().timelineId();
+        all.removeIf(pod -> addsNothing(timelineId, pod.survivor().timelineId()));
         for (PodStatus pod : all) {
-            if (isForeign(origin, pod.survivor().origin())) {
+            if (isForeign(timelineId, pod.survivor().timelineId())) {
                 return foreignData(pod);
             }
         }

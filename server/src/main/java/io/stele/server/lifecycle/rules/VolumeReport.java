@@ -1,7 +1,7 @@
 package io.stele.server.lifecycle.rules;
 
 import io.stele.node.survivor.LogEnd;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.util.List;
 
 /**
@@ -10,7 +10,7 @@ import java.util.List;
  * @param peerUrl where the volume's own member list has the member
  * @param lastTerm of the last intact entry in its log, as is the index
  * @param voters of the volume's own member list
- * @param origin {@link ClusterOrigin#UNDRAWN} if the volume stores none
+ * @param timelineId {@link TimelineId#UNDRAWN} if the volume stores none
  */
 public record VolumeReport(
         long clusterId,
@@ -19,8 +19,8 @@ public record VolumeReport(
         long lastTerm,
         long lastIndex,
         List<ListedMember> voters,
-        ClusterOrigin origin) {
-    public static final VolumeReport EMPTY = new VolumeReport(0, 0, "", 0, 0, List.of(), ClusterOrigin.UNDRAWN);
+        TimelineId timelineId) {
+    public static final VolumeReport EMPTY = new VolumeReport(0, 0, "", 0, 0, List.of(), TimelineId.UNDRAWN);
 
     public VolumeReport {
         voters = List.copyOf(voters);

@@ -8,7 +8,7 @@ import io.stele.node.survivor.DiskSpace;
 import io.stele.node.survivor.LogEnd;
 import io.stele.node.survivor.Survivor;
 import io.stele.server.lifecycle.rules.PodStatus.State;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * s a standby, r a plain replica and l a learner. A capital letter is a member that does not answer.
  */
 final class RecoveryPlanTest {
-    private static final ClusterOrigin TIMELINE = new ClusterOrigin(7, ClusterOrigin.Status.SETTLED);
+    private static final TimelineId TIMELINE = new TimelineId(7, TimelineId.Status.SETTLED);
     private static final DiskSpace ROOMY = new DiskSpace(5_000_000, 9_000_000);
 
     private final List<PodStatus> pods = new ArrayList<>();
@@ -81,7 +81,7 @@ final class RecoveryPlanTest {
     void shouldNameTheSilentMembersAndThoseThatCannotBeCompared() {
         describe("vvvVV");
         set(1, new Survivor(TIMELINE, new LogEnd(3, 51), true, ROOMY), true);
-        set(2, new Survivor(new ClusterOrigin(8, ClusterOrigin.Status.SETTLED), new LogEnd(1, 1), false, ROOMY), false);
+        set(2, new Survivor(new TimelineId(8, TimelineId.Status.SETTLED), new LogEnd(1, 1), false, ROOMY), false);
 
         List<String> lines = dryRun(0);
 

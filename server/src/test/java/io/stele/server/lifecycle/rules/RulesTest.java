@@ -10,7 +10,7 @@ import io.stele.node.survivor.LogEnd;
 import io.stele.node.survivor.Survivor;
 import io.stele.server.lifecycle.rules.PodStatus.State;
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the model check does not ask: that the rules also allow what is safe, and cases beyond its depth. */
 class RulesTest {
-    private static final ClusterOrigin ORIGIN = new ClusterOrigin(7, ClusterOrigin.Status.SETTLED);
+    private static final TimelineId TIMELINE_ID = new TimelineId(7, TimelineId.Status.SETTLED);
 
     @Test
     void shouldNotTakeVolumesThatWereEmptyInTurnForAnEmptyCluster() {
@@ -274,7 +274,7 @@ class RulesTest {
             assertNull(recoveryWithLogs(pods, log(3, 50), log(3, 50)));
             assertTrue(recoveryWithLogs(pods, log(2, 90), log(3, 50)).startsWith("p4 has newer data"));
 
-            Survivor fenced = new Survivor(ORIGIN, new LogEnd(3, 51), true);
+            Survivor fenced = new Survivor(TIMELINE_ID, new LogEnd(3, 51), true);
             assertNull(recoveryWithLogs(pods, log(3, 51), fenced));
             assertTrue(recoveryWithLogs(pods, log(3, 50), fenced).contains("to give up those writes"));
             assertTrue(recoveryWithLogs(pods, fenced, log(3, 50)).startsWith("the state of p3 is damaged"));
@@ -282,25 +282,25 @@ class RulesTest {
     }
 
     @Test
-    void shouldCompareOnlyTheLogsOfOneOrigin() {
-        ClusterOrigin recovered = new ClusterOrigin(8, ClusterOrigin.Status.SETTLED);
-        for (ClusterOrigin other : List.of(recovered, ClusterOrigin.LEGACY)) {
+    void shouldCompareOnlyTheLogsOfOneTimelineId() {
+        TimelineId recovered = new TimelineId(8, TimelineId.Status.SETTLED);
+        for (TimelineId other : List.of(recovered, TimelineId.LEGACY)) {
             for (long term = 2; term <= 4; term++) {
                 Survivor foreign = new Survivor(other, new LogEnd(term, 50), false);
-                assertTrue(recoveryWithLogs("eeemm", log(3, 50), foreign).contains("p4 has another origin"));
+                assertTrue(recoveryWithLogs("eeemm", log(3, 50), foreign).contains("p4 has another timeline ID"));
 
                 Survey volumes = new Survey(List.of(copy(0, 3, 50), copy(1, 3, 50), copy(2, term, 50, other)), 3);
-                assertTrue(refusal(Kind.MOVE, 0, volumes).contains("p2 has another origin"));
+                assertTrue(refusal(Kind.MOVE, 0, volumes).contains("p2 has another timeline ID"));
                 assertNull(refusal(Kind.MOVE, 0, volumes, "p2"));
             }
         }
 
-        Survivor provisional = new Survivor(recovered.with(ClusterOrigin.Status.PROVISIONAL), new LogEnd(9, 1), false);
+        Survivor provisional = new Survivor(recovered.with(TimelineId.Status.PROVISIONAL), new LogEnd(9, 1), false);
         assertNull(recoveryWithLogs("eeemm", log(3, 50), provisional));
         assertNotNull(recoveryWithLogs("eeemm", provisional, log(3, 50)));
 
-        PodStatus withoutOrigin = copy(2, 3, 51, ClusterOrigin.UNDRAWN);
-        Survey mixed = new Survey(List.of(copy(0, 3, 50), copy(1, 3, 50), withoutOrigin), 3);
+        PodStatus withoutTimelineId = copy(2, 3, 51, TimelineId.UNDRAWN);
+        Survey mixed = new Survey(List.of(copy(0, 3, 50), copy(1, 3, 50), withoutTimelineId), 3);
         assertTrue(refusal(Kind.MOVE, 0, mixed).startsWith("p2 has newer data"));
     }
 
@@ -365,7 +365,7 @@ class RulesTest {
     }
 
     private static Survivor log(long term, long index) {
-        return new Survivor(ORIGIN, new LogEnd(term, index), false);
+        return new Survivor(TIMELINE_ID, new LogEnd(term, index), false);
     }
 
     /** From p3, beside p4. */
@@ -377,15 +377,15 @@ class RulesTest {
     }
 
     private static PodStatus copy(int pod, long term, long index) {
-        return copy(pod, term, index, ORIGIN);
+        return copy(pod, term, index, TIMELINE_ID);
     }
 
-    private static PodStatus copy(int pod, long term, long index, ClusterOrigin origin) {
+    private static PodStatus copy(int pod, long term, long index, TimelineId timelineId) {
         List<ListedMember> voters = IntStream.range(0, 3)
                 .mapToObj(i -> new ListedMember(i + 1, ListedMember.NO_POD, true, true, "old" + i))
                 .toList();
         return PodStatus.waiting(
-                "p" + pod, new VolumeReport(9, pod + 1, "http://old:2380", term, index, voters, origin));
+                "p" + pod, new VolumeReport(9, pod + 1, "http://old:2380", term, index, voters, timelineId));
     }
 
     private static String refusal(Kind kind, int self, Survey survey, String... lost) {

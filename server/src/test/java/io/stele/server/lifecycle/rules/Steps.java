@@ -10,7 +10,7 @@ import io.stele.server.lifecycle.rules.World.Job;
 import io.stele.server.lifecycle.rules.World.Pod;
 import io.stele.server.lifecycle.rules.World.Revision;
 import io.stele.server.lifecycle.rules.World.Stop;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -145,7 +145,7 @@ final class Steps {
 
     /** After a reboot, every member knows only that its checkpoint is committed. */
     private static PodStatus atCheckpoint(PodStatus pod) {
-        Survivor checkpoint = new Survivor(ClusterOrigin.LEGACY, new LogEnd(0, 1), false);
+        Survivor checkpoint = new Survivor(TimelineId.LEGACY, new LogEnd(0, 1), false);
         return new PodStatus(
                 pod.name(),
                 pod.state(),

@@ -4,7 +4,7 @@ import io.stele.node.survivor.LogEnd;
 import io.stele.node.survivor.Survivor;
 import io.stele.server.lifecycle.rules.PodStatus.State;
 import io.stele.server.lifecycle.rules.VolumeState.Data;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -309,7 +309,7 @@ final class World {
     }
 
     private Survivor survivor(int pod) {
-        return new Survivor(ClusterOrigin.LEGACY, pods[pod].hasState ? LOGS.get(pod) : LogEnd.EMPTY, false);
+        return new Survivor(TimelineId.LEGACY, pods[pod].hasState ? LOGS.get(pod) : LogEnd.EMPTY, false);
     }
 
     private Data data(Pod pod) {
@@ -325,7 +325,7 @@ final class World {
                         pod.cluster,
                         0,
                         members(cluster).stream().filter(ListedMember::isVoter).toList(),
-                        ClusterOrigin.LEGACY)
+                        TimelineId.LEGACY)
                 : null;
         return new Data(true, cluster.id, pod.memberId, pod.hasState, misplaced);
     }

@@ -14,8 +14,8 @@ import io.stele.simulator.Violation;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.page.layout.Slice;
-import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.TimelineId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -51,7 +51,7 @@ final class QuorumLoss {
     private final List<String> newKeys = new ArrayList<>();
     private List<SimMember> voters;
     private List<SimMember> replicas;
-    private ClusterOrigin oldTimeline;
+    private TimelineId oldTimeline;
     private SimMember recovered;
 
     QuorumLoss(ClusterWorld world) {
@@ -75,7 +75,7 @@ final class QuorumLoss {
         replicas = members.stream()
                 .filter(member -> table.isReplica(member.memberId()))
                 .toList();
-        oldTimeline = leader.node().superblock().origin();
+        oldTimeline = leader.node().superblock().timelineId();
         for (SimMember member : members) { // a member that advertises another URL than its listed one may be a copy
             member.host.advertise(table.member(member.memberId()).peerUrls().get(0));
         }
@@ -181,7 +181,7 @@ final class QuorumLoss {
     }
 
     private boolean hasFollowed(SimMember member) {
-        return !member.host.readDurable(Superblock::origin).matches(oldTimeline);
+        return !member.host.readDurable(Superblock::timelineId).matches(oldTimeline);
     }
 
     /** Each member has its role and the leader's state in the new timeline, or has stopped for a reason. */

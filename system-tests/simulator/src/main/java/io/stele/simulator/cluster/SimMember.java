@@ -256,7 +256,7 @@ final class SimMember {
                 .config(world.config(this, false))
                 .featureLevel(build().supportedLevel())
                 .cycleQuotaNs(world.options.cycleQuotaNs(bootNumber()))
-                .lineageQuery(world.testbed::query)
+                .timelineQuery(world.testbed::query)
                 .clock(world.ports.clock(clock))
                 .backup(backsUp() ? backup.context() : null)
                 .recovers(recovery != null)

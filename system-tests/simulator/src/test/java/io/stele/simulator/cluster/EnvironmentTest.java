@@ -43,7 +43,7 @@ class EnvironmentTest {
         });
     }
 
-    /** A member that saved the origin or the feature level on its node thread would miss heartbeats. */
+    /** A member that saved the timeline ID or the feature level on its node thread would miss heartbeats. */
     @ParameterizedTest
     @ValueSource(longs = {600, 3000})
     @Tag("slow")
@@ -65,9 +65,11 @@ class EnvironmentTest {
         });
     }
 
-    /** If the leader crashed after such an entry and before it saved the origin, no follower would accept its log. */
+    /**
+     * If the leader crashed after such an entry and before it saved the timeline ID, no follower would accept its log.
+     */
     @Test
-    void shouldHoldAMembershipChangeWhileTheLeaderSavesTheOrigin() {
+    void shouldHoldAMembershipChangeWhileTheLeaderSavesTheTimelineId() {
         Seeds.onQuietClusters(1, world -> {
             slowFromTheStart(world, new Environment(200 * MS_NS, Environment.ALL, 0, 0));
             world.members.forEach(SimMember::boot);
@@ -77,7 +79,7 @@ class EnvironmentTest {
                     .memberChange(MemberOperation.ADD_LEARNER, 0, List.of("http://learner:2380"), List.of());
             leader.send(leader.connect(), add.take(world.nextCorrelationId()));
 
-            // The log asserts that it gets no such entry while the origin is provisional.
+            // The log asserts that it gets no such entry while the timeline ID is provisional.
             world.runUntil(
                     "the learner",
                     30 * SECOND_NS,

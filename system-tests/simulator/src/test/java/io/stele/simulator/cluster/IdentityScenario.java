@@ -5,7 +5,7 @@ import io.stele.simulator.Prng;
 import io.stele.simulator.Violation;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.storage.file.sim.SimDisk;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
  * mounts leave one timeline, so every check of a seeded run applies to them. After other mistakes there may be several,
  * and the rule is that no member erases the last copy of an acknowledged write.
  *
- * <p>Mistakes happen when the members of each origin have met, and a clone is older than its original's last start.
+ * <p>Mistakes happen when the members of each timeline have met, and a clone is older than its original's last start.
  * Otherwise no member can know of the loss: see "What Stele assumes" in {@code docs/design/safety.md}.
  */
 final class IdentityScenario {
@@ -68,7 +68,7 @@ final class IdentityScenario {
     /**
      * Throws a {@link Violation}, or returns whether members refuse each other at the end.
      *
-     * @param isLegacy whether the first cluster's data is left as by a release without origins
+     * @param isLegacy whether the first cluster's data is left as by a release without timeline IDs
      */
     static boolean run(long seed, boolean isLegacy) {
         NodeLogs.silence();
@@ -79,14 +79,14 @@ final class IdentityScenario {
         scenario.bootstrap();
         world.members.forEach(scenario::stop);
         if (isLegacy) {
-            world.members.forEach(member -> member.host.saveOrigin(ClusterOrigin.LEGACY));
+            world.members.forEach(member -> member.host.saveTimelineId(TimelineId.LEGACY));
         }
         world.allowSeveralTimelines();
         scenario.meet();
         for (int i = 0; i < MISTAKES; i++) {
             scenario.mistake();
         }
-        return scenario.hasSeveralOrigins();
+        return scenario.hasSeveralTimelines();
     }
 
     /**
@@ -149,7 +149,7 @@ final class IdentityScenario {
         await(what, () -> expected.stream().anyMatch(key -> key > before));
     }
 
-    /** Leaders lose their power while they spread their origins, and the members must still agree on one. */
+    /** Leaders lose their power while they spread their timeline IDs, and the members must still agree on one. */
     private void bootstrap() {
         world.networkFaults.resume(random.nextInt(300_000));
         for (int cuts = random.nextInt(5); cuts > 0; cuts--) {
@@ -168,8 +168,8 @@ final class IdentityScenario {
         await(
                 "one cluster",
                 () -> members.stream().allMatch(member -> member.node().status().ready()) && !expected.isEmpty());
-        if (hasSeveralOrigins()) {
-            throw new Violation("agreement", "one bootstrap has several origins: " + events);
+        if (hasSeveralTimelines()) {
+            throw new Violation("agreement", "one bootstrap has several timeline IDs: " + events);
         }
     }
 
@@ -288,11 +288,11 @@ final class IdentityScenario {
         return keys;
     }
 
-    private boolean hasSeveralOrigins() {
-        List<ClusterOrigin> origins = members.stream()
-                .map(member -> member.node().superblock().origin())
-                .filter(origin -> !origin.isProvisional())
+    private boolean hasSeveralTimelines() {
+        List<TimelineId> timelineIds = members.stream()
+                .map(member -> member.node().superblock().timelineId())
+                .filter(timelineId -> !timelineId.isProvisional())
                 .toList();
-        return origins.stream().anyMatch(origin -> !origin.matches(origins.get(0)));
+        return timelineIds.stream().anyMatch(timelineId -> !timelineId.matches(timelineIds.get(0)));
     }
 }

@@ -223,8 +223,8 @@ final class SimProcess implements Scheduler {
     }
 
     @Override
-    public long random(long origin, long bound) {
-        return events.random.nextLong(origin, bound);
+    public long random(long timelineId, long bound) {
+        return events.random.nextLong(timelineId, bound);
     }
 
     /** A background thread may start late enough for several round trips to pass. */

@@ -11,55 +11,56 @@ import java.util.stream.Stream;
  * @param lostTo the one that has given up this member; null if there is none
  * @param kept by the recovery that began this member's timeline
  */
-public record Lineage(List<MemberTimeline> superseded, MemberTimeline lostTo, List<KeptMember> kept) {
-    public static final Lineage NONE = new Lineage(List.of(), null, List.of());
+public record SupersededTimelines(List<MemberTimeline> superseded, MemberTimeline lostTo, List<KeptMember> kept) {
+    public static final SupersededTimelines NONE = new SupersededTimelines(List.of(), null, List.of());
 
     static final int SUPERSEDED_MAX = 32;
 
-    public Lineage {
+    public SupersededTimelines {
         List<MemberTimeline> distinct = superseded.stream().distinct().toList();
         superseded = List.copyOf(distinct.subList(Math.max(0, distinct.size() - SUPERSEDED_MAX), distinct.size()));
         kept = List.copyOf(kept);
     }
 
-    /** The lineage of a cluster that begins on this member's host. A copy and a sole member give up no member. */
-    public Lineage after(MemberTimeline former) {
+    /** Those of a cluster that begins on this member's host. A copy and a sole member give up no member. */
+    public SupersededTimelines after(MemberTimeline former) {
         return after(former, false, List.of());
     }
 
     /** {@code isRolledBack}: whether the member knows its disk to be old, so that its list may lack members. */
-    public Lineage after(MemberTimeline former, boolean isRolledBack, List<KeptMember> keeps) {
+    public SupersededTimelines after(MemberTimeline former, boolean isRolledBack, List<KeptMember> keeps) {
         boolean supersedes = !former.isCopy() && (former.members().size() != 1 || isRolledBack);
         return supersedes
-                ? new Lineage(concat(superseded, List.of(former)), null, keeps)
-                : new Lineage(superseded, null, List.of());
+                ? new SupersededTimelines(concat(superseded, List.of(former)), null, keeps)
+                : new SupersededTimelines(superseded, null, List.of());
     }
 
     /** With the records of another member of the same timeline. */
-    public Lineage with(Lineage other) {
+    public SupersededTimelines with(SupersededTimelines other) {
         List<MemberTimeline> news = other.superseded.stream()
                 .filter(timeline -> !superseded.contains(timeline))
                 .toList();
-        return new Lineage(concat(news, superseded), lostTo, kept.isEmpty() ? other.kept : kept);
+        return new SupersededTimelines(concat(news, superseded), lostTo, kept.isEmpty() ? other.kept : kept);
     }
 
-    public Lineage withLostTo(MemberTimeline recovery) {
-        return new Lineage(superseded, recovery, kept);
+    public SupersededTimelines withLostTo(MemberTimeline recovery) {
+        return new SupersededTimelines(superseded, recovery, kept);
     }
 
     /**
-     * What a starting member takes from its file. A recovery that crashed before it changed the origin has superseded
-     * nothing, and a file that has outlived its member's data does not stop the next member.
+     * What a starting member takes from its file. A recovery that crashed before it changed the timeline ID has
+     * superseded nothing, and a file that has outlived its member's data does not stop the next member.
      */
-    public Lineage validFor(MemberTimeline own) {
-        return new Lineage(
+    public SupersededTimelines validFor(MemberTimeline own) {
+        return new SupersededTimelines(
                 superseded.stream()
                         .filter(timeline -> timeline.clusterId() != own.clusterId()
-                                || timeline.origin().id() != own.origin().id())
+                                || timeline.timelineId().id()
+                                        != own.timelineId().id())
                         .toList(),
                 lostTo != null && lostTo.hasPeer(own) ? lostTo : null,
                 kept.stream()
-                        .filter(member -> !member.timeline().matches(own.origin()))
+                        .filter(member -> !member.timeline().matches(own.timelineId()))
                         .toList());
     }
 

@@ -1,8 +1,8 @@
 package io.stele.server.join;
 
-import io.stele.node.lineage.LineageQuery;
-import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.TimelineQuery;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.settings.ConfigException;
 import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.PeerDialer;
@@ -16,13 +16,13 @@ import org.slf4j.LoggerFactory;
  * Sends each query to a peer TCP port, on a connection and a thread of its own. The connection ties the answer to the
  * query. With an https URL, TLS also shows that the answer comes from a host of that name under the peers' CA.
  */
-public record LineageInquiry(PeerDialer dialer) implements LineageQuery {
-    private static final Logger LOG = LoggerFactory.getLogger(LineageInquiry.class);
+public record TimelineInquiry(PeerDialer dialer) implements TimelineQuery {
+    private static final Logger LOG = LoggerFactory.getLogger(TimelineInquiry.class);
     private static final int TIMEOUT_MS = 5_000;
 
     @Override
-    public CompletableFuture<LineageReport> send(List<String> peerUrls, MemberTimeline sender) {
-        CompletableFuture<LineageReport> answer = new CompletableFuture<>();
+    public CompletableFuture<TimelineReport> send(List<String> peerUrls, MemberTimeline sender) {
+        CompletableFuture<TimelineReport> answer = new CompletableFuture<>();
         Thread.UncaughtExceptionHandler onFailure = (failed, cause) -> {
             answer.complete(null);
             LOG.warn("cannot query {}, and will try again: {}", peerUrls, cause.toString());
@@ -38,10 +38,10 @@ public record LineageInquiry(PeerDialer dialer) implements LineageQuery {
         return answer;
     }
 
-    private LineageReport ask(List<String> peerUrls, MemberTimeline sender) {
+    private TimelineReport ask(List<String> peerUrls, MemberTimeline sender) {
         try {
             List<ListenUrl> urls = ListenUrl.parseList("member", String.join(",", peerUrls));
-            return MemberInquiry.ask(dialer, urls, TIMEOUT_MS, connection -> connection.lineage(sender));
+            return MemberInquiry.ask(dialer, urls, TIMEOUT_MS, connection -> connection.timelineReport(sender));
         } catch (IOException | ConfigException e) { // the peer link reports an unreachable peer or a bad URL
             LOG.debug("no answer to the query of {}: {}", peerUrls, e.getMessage());
             return null;

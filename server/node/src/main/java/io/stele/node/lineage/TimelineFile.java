@@ -8,44 +8,46 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A data directory's {@link Lineage}. The file exists only after a recovery, and older releases ignore it. */
-public final class LineageFile {
+/**
+ * A data directory's {@link SupersededTimelines}. The file exists only after a recovery, and older releases ignore it.
+ */
+public final class TimelineFile {
     public static final String NAME = "lineage";
 
-    /** While a recovery changes the origin and the state: the former timeline, and the members that it keeps. */
+    /** While a recovery changes the timeline ID and the state: the former timeline, and the members that it keeps. */
     public static final String RECOVERY = NAME + ".recovery";
 
     /** Until a kept member has set its data aside: the report of a member of the new timeline. */
     public static final String SUCCESSOR = NAME + ".successor";
 
-    private static final Logger LOG = LoggerFactory.getLogger(LineageFile.class);
+    private static final Logger LOG = LoggerFactory.getLogger(TimelineFile.class);
     private static final String NEW_NAME = NAME + ".new";
 
     private final FileStore files;
-    private final AtomicReference<LineageReport> staged = new AtomicReference<>();
+    private final AtomicReference<TimelineReport> staged = new AtomicReference<>();
     private boolean isWaitingForSpace;
 
-    public LineageFile(FileStore files) {
+    public TimelineFile(FileStore files) {
         this.files = files;
     }
 
-    /** Damage does not keep a member from starting: its queries bring the lineage back. */
-    public Lineage read() {
-        LineageReport report = read(files, NAME);
-        return report == null ? Lineage.NONE : report.lineage();
+    /** Damage does not keep a member from starting: its queries bring the records back. */
+    public SupersededTimelines read() {
+        TimelineReport report = read(files, NAME);
+        return report == null ? SupersededTimelines.NONE : report.timelines();
     }
 
     /** Null if the file is missing or damaged. */
-    public static LineageReport read(FileStore files, String name) {
+    public static TimelineReport read(FileStore files, String name) {
         if (!files.exists(name)) {
             return null;
         }
         try (StoredFile file = files.open(name)) {
-            byte[] bytes = new byte[(int) Math.min(file.length(), LineageDescriptor.LENGTH_MAX)];
+            byte[] bytes = new byte[(int) Math.min(file.length(), TimelineReportDescriptor.LENGTH_MAX)];
             if (!file.readFully(0, ByteBuffer.wrap(bytes))) {
                 throw new IllegalArgumentException("the disk cannot read it");
             }
-            return LineageDescriptor.decode(bytes);
+            return TimelineReportDescriptor.decode(bytes);
         } catch (IllegalArgumentException e) {
             LOG.error(
                     "ignoring the damaged file '{}': {}; only its peers can now tell this member of earlier recoveries",
@@ -56,18 +58,18 @@ public final class LineageFile {
     }
 
     /** Atomic, and durable when it returns. */
-    public void save(LineageReport report) {
-        if (!report.lineage().equals(Lineage.NONE) || files.exists(NAME)) {
+    public void save(TimelineReport report) {
+        if (!report.timelines().equals(SupersededTimelines.NONE) || files.exists(NAME)) {
             save(files, NAME, report);
         }
     }
 
     /** Likewise, under any name. */
-    public static void save(FileStore files, String name, LineageReport report) {
+    public static void save(FileStore files, String name, TimelineReport report) {
         if (files.exists(NEW_NAME)) {
             files.delete(NEW_NAME);
         }
-        byte[] bytes = LineageDescriptor.encode(report);
+        byte[] bytes = TimelineReportDescriptor.encode(report);
         try (StoredFile file = files.create(NEW_NAME, bytes.length)) {
             file.write(0, ByteBuffer.wrap(bytes));
             file.sync();
@@ -76,13 +78,13 @@ public final class LineageFile {
     }
 
     /** For the node thread, which must not wait for the disk. */
-    public void stage(LineageReport report) {
+    public void stage(TimelineReport report) {
         staged.set(report);
     }
 
     /** For one other thread. False if nothing is staged, or if it stays staged because the disk is full. */
     public boolean saveStaged() {
-        LineageReport report = staged.get();
+        TimelineReport report = staged.get();
         if (report == null) {
             return false;
         }

@@ -13,7 +13,7 @@ import io.stele.protocol.snapshot.SnapshotReader;
 import io.stele.server.directory.SnapshotSalvage;
 import io.stele.settings.ClusterConfig;
 import io.stele.storage.file.sim.SimDisk;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members with the same names, addresses and cluster ID, whose histories may differ. */
-final class ClusterOriginTest {
+/** Members with the same names, addresses and cluster ID, whose timelines may differ. */
+final class TimelineIdTest {
 
     @AutoClose
     private SimCluster cluster;
@@ -77,7 +77,7 @@ final class ClusterOriginTest {
         remounted.host.restore(real);
         remounted.start();
         cluster.rounds(5000);
-        assertFalse(origin(empty).matches(origin(remounted)));
+        assertFalse(timelineId(empty).matches(timelineId(remounted)));
         assertEquals(0, remounted.node.raft().leaderId());
     }
 
@@ -106,19 +106,19 @@ final class ClusterOriginTest {
     }
 
     @Test
-    void shouldDrawANewOriginForAForcedCluster() {
+    void shouldDrawANewTimelineIdForAForcedCluster() {
         start(false);
         Member forced = cluster.leader();
-        ClusterOrigin before = origin(forced);
-        cluster.members.forEach(member -> assertEquals(before, origin(member)));
+        TimelineId before = timelineId(forced);
+        cluster.members.forEach(member -> assertEquals(before, timelineId(member)));
         cluster.forcesNew = true;
         forced.restart();
-        assertEquals(ClusterOrigin.Status.SETTLED, origin(forced).status());
-        assertFalse(origin(forced).matches(before));
+        assertEquals(TimelineId.Status.SETTLED, timelineId(forced).status());
+        assertFalse(timelineId(forced).matches(before));
     }
 
     @Test
-    void shouldGiveAnEmptiedMemberTheLegacyOrigin() {
+    void shouldGiveAnEmptiedMemberTheLegacyTimelineId() {
         start(true);
         Member emptied = cluster.follower();
         emptied.kill();
@@ -126,18 +126,18 @@ final class ClusterOriginTest {
         emptied.start();
         cluster.untilReady(emptied);
 
-        assertEquals(ClusterOrigin.LEGACY, origin(emptied));
+        assertEquals(TimelineId.LEGACY, timelineId(emptied));
         assertEquals("v", emptied.getNow("old", false));
     }
 
-    /** One member ran a release without origins, one has met it, and one was down. */
+    /** One member ran a release without timeline IDs, one has met it, and one was down. */
     @Test
-    void shouldUniteTheFormsOfALegacyOrigin() {
+    void shouldUniteTheFormsOfALegacyTimelineId() {
         start(false);
-        ClusterOrigin drawn = origin(cluster.leader());
+        TimelineId drawn = timelineId(cluster.leader());
         cluster.members.forEach(Member::kill);
-        cluster.members.get(0).host.saveOrigin(ClusterOrigin.LEGACY);
-        cluster.members.get(1).host.saveOrigin(drawn.with(ClusterOrigin.Status.LEGACY));
+        cluster.members.get(0).host.saveTimelineId(TimelineId.LEGACY);
+        cluster.members.get(1).host.saveTimelineId(drawn.with(TimelineId.Status.LEGACY));
         cluster.members.forEach(Member::start);
         cluster.rounds(3000);
 
@@ -162,7 +162,7 @@ final class ClusterOriginTest {
         survivor.start();
         cluster.rounds(5000);
 
-        assertTrue(origin(survivor).isLegacy());
+        assertTrue(timelineId(survivor).isLegacy());
         assertEquals(0, survivor.node.raft().leaderId());
     }
 
@@ -176,7 +176,7 @@ final class ClusterOriginTest {
         }
     }
 
-    /** Two disks go back to old images, which have the cluster's origin, and outvote the third. */
+    /** Two disks go back to old images, which have the cluster's timeline ID, and outvote the third. */
     @Test
     void shouldRefuseAMajorityThatHasLostItsWrites() {
         start(false);
@@ -224,14 +224,14 @@ final class ClusterOriginTest {
         survivor.start();
     }
 
-    /** With {@code isLegacy}, the data is left as by a release without origins. */
+    /** With {@code isLegacy}, the data is left as by a release without timeline IDs. */
     private void start(boolean isLegacy) {
         cluster = new SimCluster(3);
         assertEquals("ok", cluster.leader().putNow("old", "v"));
         cluster.rounds(500);
         if (isLegacy) {
             cluster.members.forEach(Member::kill);
-            cluster.members.forEach(member -> member.host.saveOrigin(ClusterOrigin.LEGACY));
+            cluster.members.forEach(member -> member.host.saveTimelineId(TimelineId.LEGACY));
             cluster.members.forEach(Member::start);
             cluster.members.forEach(cluster::untilReady);
             cluster.rounds(500);
@@ -245,7 +245,7 @@ final class ClusterOriginTest {
         }
     }
 
-    private static ClusterOrigin origin(Member member) {
-        return member.node.superblock().origin();
+    private static TimelineId timelineId(Member member) {
+        return member.node.superblock().timelineId();
     }
 }

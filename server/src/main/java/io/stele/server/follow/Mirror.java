@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * Copies etcd's changes into the cluster that follows it: revisions from a watch, and everything else in rounds. Any
  * number may run at once.
  */
-public final class Follower implements AutoCloseable {
+public final class Mirror implements AutoCloseable {
     static final String BEGIN_AGAIN = "; to begin again, restore a new snapshot of etcd with --follow-etcd";
 
     private static final String SERVES = "this cluster serves clients, and does not follow etcd";
@@ -59,7 +59,7 @@ public final class Follower implements AutoCloseable {
     private PartSender open;
 
     /** {@code out} gets lines for the operator. */
-    public Follower(Clusters clusters, boolean allowsBacklog, Consumer<String> out) {
+    public Mirror(Clusters clusters, boolean allowsBacklog, Consumer<String> out) {
         etcd = clusters.etcdMember();
         stele = clusters.steleMember();
         this.clusters = clusters;
@@ -157,7 +157,7 @@ public final class Follower implements AutoCloseable {
 
     /** Copies users, leases and the compaction, and revisions for a second. True if it has reached etcd's revision. */
     boolean round() throws IOException {
-        SteleMember.State before = stele.get().awaitReplies(); // first, or another follower could take it past etcd's
+        SteleMember.State before = stele.get().awaitReplies(); // first, or another mirror could take it past etcd's
         long revision = etcd.get().revision();
         long accessNumber = accessNumber(etcd.get());
         if (before.revision() > revision || before.accessNumber() > accessNumber) {
@@ -234,7 +234,7 @@ public final class Follower implements AutoCloseable {
     /** Stele's list is read first, so a lease that is missing from etcd's has ended. */
     private void copyLeases() throws IOException {
         Set<Long> inStele = stele.get().leaseIds();
-        etcd.get().revision(); // the list is the member's own, and another follower may have read a newer one
+        etcd.get().revision(); // the list is the member's own, and another mirror may have read a newer one
         Set<Long> inEtcd = new HashSet<>(etcd.get().leaseIds());
         copiedLeases.removeIf(leaseId -> !inStele.contains(leaseId) || !inEtcd.contains(leaseId));
         Map<Long, Long> ttls = new HashMap<>(etcd.get()

@@ -5,7 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.stele.machine.record.MemberRecord;
 import io.stele.node.survivor.DiskSpace;
 import io.stele.node.survivor.LogEnd;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -17,21 +17,21 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The bytes of a {@link LineageReport}, in a query's reply and in files. Little endian. The report is followed by
+ * The bytes of a {@link TimelineReport}, in a query's reply and in files. Little endian. The report is followed by
  * the facts and the kept members; a file without kept members has neither. Readers ignore what follows the last part
  * that they know. Release 0.10.0 ends after the linked members.
  *
  * <pre>
  *  report   | CRC32C of the rest, 4 | count, 4 | is lost, 4 | own timeline | count superseded ones | lost to, if lost |
- *  timeline  | cluster ID, 8 | origin ID, 8 | origin status, 4 | feature level, 4 | count, 4 | itself | count members |
+ *  timeline  | cluster ID, 8 | timeline ID, 8 | its status, 4 | feature level, 4 | count, 4 | itself | count members |
  *  facts    | has removed the sender, 4 | incarnation, 8 | unlisted members' IDs | linked members' IDs | space |
  *  space    | bytes that a copy of the state needs, 8 | free bytes, 8 |
- *  kept     | count, 4 | count times: member ID, 8 | origin ID, 8 | status, 4 | term, 8 | index, 8 | replaces, 4 |
+ *  kept     | count, 4 | count times: member ID, 8 | timeline ID, 8 | status, 4 | term, 8 | index, 8 | replaces, 4 |
  *  IDs      | count, 4 | count member IDs, 8 each |
  *  member   | length, 4 | a MemberRecord |
  * </pre>
  */
-public final class LineageDescriptor {
+public final class TimelineReportDescriptor {
     public static final int LENGTH_MAX = 16 * 1024 * 1024;
 
     private static final int MEMBERS_MAX = 1024;
@@ -39,22 +39,22 @@ public final class LineageDescriptor {
     private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
     private int limit = Integer.BYTES;
 
-    private LineageDescriptor() {}
+    private TimelineReportDescriptor() {}
 
-    public static byte[] encode(LineageReport report) {
-        LineageDescriptor writer = new LineageDescriptor();
-        Lineage lineage = report.lineage();
-        writer.putInt(lineage.superseded().size());
-        writer.putInt(lineage.lostTo() == null ? 0 : 1);
+    public static byte[] encode(TimelineReport report) {
+        TimelineReportDescriptor writer = new TimelineReportDescriptor();
+        SupersededTimelines timelines = report.timelines();
+        writer.putInt(timelines.superseded().size());
+        writer.putInt(timelines.lostTo() == null ? 0 : 1);
         writer.putTimeline(report.member());
-        lineage.superseded().forEach(writer::putTimeline);
-        if (lineage.lostTo() != null) {
-            writer.putTimeline(lineage.lostTo());
+        timelines.superseded().forEach(writer::putTimeline);
+        if (timelines.lostTo() != null) {
+            writer.putTimeline(timelines.lostTo());
         }
-        if (report.facts() != null || !lineage.kept().isEmpty()) {
+        if (report.facts() != null || !timelines.kept().isEmpty()) {
             writer.putFacts(Objects.requireNonNullElse(report.facts(), MemberFacts.NONE));
-            writer.putInt(lineage.kept().size());
-            lineage.kept().forEach(writer::putKept);
+            writer.putInt(timelines.kept().size());
+            timelines.kept().forEach(writer::putKept);
         }
         byte[] bytes = Arrays.copyOf(writer.out.byteArray(), writer.limit);
         ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN).putInt(checksum(bytes));
@@ -62,13 +62,13 @@ public final class LineageDescriptor {
     }
 
     /** Throws an {@link IllegalArgumentException} for anything but a report. */
-    public static LineageReport decode(byte[] bytes) {
+    public static TimelineReport decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN);
         try {
             if (in.getInt() != checksum(bytes)) {
-                throw new IllegalArgumentException("the lineage has a wrong checksum");
+                throw new IllegalArgumentException("the timeline report has a wrong checksum");
             }
-            int count = count(in, Lineage.SUPERSEDED_MAX);
+            int count = count(in, SupersededTimelines.SUPERSEDED_MAX);
             boolean isLost = count(in, 1) == 1;
             MemberTimeline own = timeline(in);
             List<MemberTimeline> superseded = new ArrayList<>();
@@ -77,16 +77,16 @@ public final class LineageDescriptor {
             }
             MemberTimeline lostTo = isLost ? timeline(in) : null;
             MemberFacts facts = in.hasRemaining() ? facts(in) : null;
-            return new LineageReport(own, new Lineage(superseded, lostTo, kept(in)), facts);
+            return new TimelineReport(own, new SupersededTimelines(superseded, lostTo, kept(in)), facts);
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("the lineage is cut off", e);
+            throw new IllegalArgumentException("the timeline report is cut off", e);
         }
     }
 
     private void putTimeline(MemberTimeline timeline) {
         putLong(timeline.clusterId());
-        putLong(timeline.origin().id());
-        putInt(timeline.origin().status().code());
+        putLong(timeline.timelineId().id());
+        putInt(timeline.timelineId().status().code());
         putInt(timeline.featureLevel());
         putInt(timeline.members().size());
         putMember(new MemberRecord(timeline.memberId(), "", timeline.peerUrls(), List.of()));
@@ -134,7 +134,7 @@ public final class LineageDescriptor {
 
     private static MemberTimeline timeline(ByteBuffer in) {
         long clusterId = in.getLong();
-        ClusterOrigin origin = origin(in);
+        TimelineId timelineId = timelineId(in);
         int featureLevel = in.getInt();
         int count = count(in, MEMBERS_MAX);
         MemberRecord self = member(in);
@@ -142,7 +142,7 @@ public final class LineageDescriptor {
         while (members.size() < count) {
             members.add(member(in));
         }
-        return new MemberTimeline(clusterId, origin, self.memberId(), self.peerUrls(), members, featureLevel);
+        return new MemberTimeline(clusterId, timelineId, self.memberId(), self.peerUrls(), members, featureLevel);
     }
 
     private static MemberFacts facts(ByteBuffer in) {
@@ -159,13 +159,13 @@ public final class LineageDescriptor {
         List<KeptMember> kept = new ArrayList<>();
         while (kept.size() < count) {
             kept.add(new KeptMember(
-                    in.getLong(), origin(in), new LogEnd(in.getLong(), in.getLong()), count(in, 1) == 1));
+                    in.getLong(), timelineId(in), new LogEnd(in.getLong(), in.getLong()), count(in, 1) == 1));
         }
         return kept;
     }
 
-    private static ClusterOrigin origin(ByteBuffer in) {
-        return new ClusterOrigin(in.getLong(), ClusterOrigin.Status.of(in.getInt()));
+    private static TimelineId timelineId(ByteBuffer in) {
+        return new TimelineId(in.getLong(), TimelineId.Status.of(in.getInt()));
     }
 
     private static List<Long> ids(ByteBuffer in) {
@@ -182,7 +182,7 @@ public final class LineageDescriptor {
         in.get(bytes);
         MemberRecord member = MemberRecord.decode(new UnsafeBuffer(bytes), 0, bytes.length);
         if (member.peerUrls() == null) {
-            throw new IllegalArgumentException("the lineage has a member without peer URLs");
+            throw new IllegalArgumentException("the timeline report has a member without peer URLs");
         }
         return member;
     }
@@ -190,7 +190,7 @@ public final class LineageDescriptor {
     private static int count(ByteBuffer in, int max) {
         int count = in.getInt();
         if (count < 0 || count > max) {
-            throw new IllegalArgumentException("the lineage has a count of " + count + ", not 0 to " + max);
+            throw new IllegalArgumentException("the timeline report has a count of " + count + ", not 0 to " + max);
         }
         return count;
     }

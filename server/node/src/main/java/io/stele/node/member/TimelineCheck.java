@@ -1,11 +1,11 @@
 package io.stele.node.member;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.node.lineage.Lineage;
-import io.stele.node.lineage.LineageQuery;
-import io.stele.node.lineage.LineageReport;
-import io.stele.node.lineage.LineageRule;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.SupersededTimelines;
+import io.stele.node.lineage.TimelineQuery;
+import io.stele.node.lineage.TimelineQueryRule;
+import io.stele.node.lineage.TimelineReport;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.state.StateIntegrity;
 import io.stele.node.survivor.LogEnd;
@@ -21,13 +21,13 @@ import java.util.function.Supplier;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Sends this member's queries, and acts on what the {@link LineageRule} makes of the answers.
+ * Sends this member's queries, and acts on what the {@link TimelineQueryRule} makes of the answers.
  *
- * <p>A member queries each peer once, for its lineage, and then whenever that peer is silent or refused. A peer that
- * is silent because its member list is old learns of the member from that query. A member that may be a copy also
- * queries its own listed URL.
+ * <p>A member queries each peer once, for its superseded timelines, and then whenever that peer is silent or refused. A
+ * peer that is silent because its member list is old learns of the member from that query. A member that may be a copy
+ * also queries its own listed URL.
  */
-public final class LineageCheck {
+public final class TimelineCheck {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** The parts that an answer can make this member stop as lost, stop as removed, or give up. */
@@ -35,20 +35,20 @@ public final class LineageCheck {
 
     private record Target(long memberId, List<String> peerUrls) {}
 
-    private final LineageQuery query;
+    private final TimelineQuery query;
     private final Supplier<MemberTimeline> timeline;
-    private final Consumer<LineageReport> store;
+    private final Consumer<TimelineReport> store;
     private final PeerRegistry peers;
     private final LongPredicate isActive;
     private final StateIntegrity integrity;
     private final RemovalCheck removal;
     private final ReplicatedLog log;
-    private final Map<Target, CompletableFuture<LineageReport>> pending = new LinkedHashMap<>();
+    private final Map<Target, CompletableFuture<TimelineReport>> pending = new LinkedHashMap<>();
     private final LongHashSet answered = new LongHashSet();
-    private Lineage lineage;
+    private SupersededTimelines timelines;
     private long nextRoundNs;
-    private volatile LineageReport published;
-    private volatile LineageReport successor;
+    private volatile TimelineReport published;
+    private volatile TimelineReport successor;
 
     /**
      * Stops the member at once if it was lost before this start.
@@ -57,11 +57,11 @@ public final class LineageCheck {
      * @param timeline this member as it is at the time of the call
      * @param store has another thread save a report
      */
-    public LineageCheck(
-            LineageQuery query,
+    public TimelineCheck(
+            TimelineQuery query,
             Supplier<MemberTimeline> timeline,
-            Lineage stored,
-            Consumer<LineageReport> store,
+            SupersededTimelines stored,
+            Consumer<TimelineReport> store,
             PeerRegistry peers,
             LongPredicate isActive,
             Consequences consequences,
@@ -74,31 +74,31 @@ public final class LineageCheck {
         integrity = consequences.integrity();
         removal = consequences.removal();
         log = consequences.log();
-        lineage = stored.validFor(timeline.get());
+        timelines = stored.validFor(timeline.get());
         published = report();
         nextRoundNs = nowNs;
-        if (lineage.lostTo() != null) {
+        if (timelines.lostTo() != null) {
             stopServing();
         }
     }
 
     /** This member's report as of the last round of queries; any thread. */
-    public LineageReport published() {
+    public TimelineReport published() {
         return published;
     }
 
     /** Any process may have sent the query, so nothing durable follows from it. The handshake checks its sender. */
-    public LineageReport answer(MemberTimeline sender, long nowNs) {
-        LineageReport report = report();
+    public TimelineReport answer(MemberTimeline sender, long nowNs) {
+        TimelineReport report = report();
         if (sender.memberId() == report.member().memberId()) {
             peers.listedAddresses().onOwnQuery(sender.peerUrls());
         }
-        if (lineage.hasGivenUp(sender) && !peers.knows(sender.memberId())) {
+        if (timelines.hasGivenUp(sender) && !peers.knows(sender.memberId())) {
             peers.foreign().onLostMember(sender, nowNs);
-        } else if (LineageRule.isSameTimeline(report.member(), sender) && peers.isUnknown(sender.memberId())) {
-            peers.unlisted().onHeard(sender.memberId(), LineageRule.linkUrl(report.member(), sender));
+        } else if (TimelineQueryRule.isSameTimeline(report.member(), sender) && peers.isUnknown(sender.memberId())) {
+            peers.unlisted().onHeard(sender.memberId(), TimelineQueryRule.linkUrl(report.member(), sender));
         }
-        return new LineageReport(report.member(), report.lineage(), removal.factsFor(sender.memberId()));
+        return new TimelineReport(report.member(), report.timelines(), removal.factsFor(sender.memberId()));
     }
 
     /** See {@link RemovalCheck#shouldStop}. A member that has a {@link #successor} leaves its timeline too. */
@@ -107,7 +107,7 @@ public final class LineageCheck {
     }
 
     /** The report by which this member follows a recovery that has kept it; null if there is none. Any thread. */
-    public LineageReport successor() {
+    public TimelineReport successor() {
         return successor;
     }
 
@@ -149,7 +149,7 @@ public final class LineageCheck {
 
     private void takeAnswers(long nowNs) {
         for (Target target : List.copyOf(pending.keySet())) {
-            LineageReport answer =
+            TimelineReport answer =
                     pending.get(target).isDone() ? pending.remove(target).join() : null;
             if (answer != null) {
                 onAnswer(target, answer, nowNs);
@@ -157,7 +157,7 @@ public final class LineageCheck {
         }
     }
 
-    private void onAnswer(Target target, LineageReport answer, long nowNs) {
+    private void onAnswer(Target target, TimelineReport answer, long nowNs) {
         MemberTimeline own = ownTimeline();
         MemberTimeline other = answer.member();
         if (target.memberId() == own.memberId()) {
@@ -167,34 +167,34 @@ public final class LineageCheck {
             return;
         }
         boolean isListed = own.listsAt(target.memberId(), target.peerUrls());
-        MemberTimeline lostTo = isListed ? LineageRule.lostTo(own, target.memberId(), answer) : null;
+        MemberTimeline lostTo = isListed ? TimelineQueryRule.lostTo(own, target.memberId(), answer) : null;
         if (isListed) {
             removal.onAnswer(own, target.memberId(), answer, nowNs);
             LogEnd end = new LogEnd(log.lastTerm(), log.status().lastIndex());
-            if (LineageRule.isKept(own, end, target.memberId(), answer)) {
-                successor = new LineageReport(other, answer.lineage());
+            if (TimelineQueryRule.isKept(own, end, target.memberId(), answer)) {
+                successor = new TimelineReport(other, answer.timelines());
                 peers.isolate();
             }
         }
-        if (lineage.lostTo() != null || successor != null) {
+        if (timelines.lostTo() != null || successor != null) {
             return; // a lost member still sends queries, so that the new cluster keeps its alert raised
         }
         if (lostTo != null) {
-            change(lineage.withLostTo(lostTo));
+            change(timelines.withLostTo(lostTo));
             stopServing();
-        } else if (isListed && LineageRule.sharesTimeline(own, target.memberId(), other)) {
+        } else if (isListed && TimelineQueryRule.sharesTimeline(own, target.memberId(), other)) {
             answered.add(target.memberId());
-            change(lineage.with(answer.lineage()));
-        } else if (lineage.hasGivenUp(other) && !peers.knows(other.memberId())) {
+            change(timelines.with(answer.timelines()));
+        } else if (timelines.hasGivenUp(other) && !peers.knows(other.memberId())) {
             peers.foreign().onLostMember(other, nowNs);
-        } else if (isListed && LineageRule.isForeign(own, other)) {
+        } else if (isListed && TimelineQueryRule.isForeign(own, other)) {
             peers.foreign().onOtherCluster(own, other, target.peerUrls(), nowNs);
         }
     }
 
-    private void change(Lineage next) {
-        if (!next.equals(lineage)) {
-            lineage = next;
+    private void change(SupersededTimelines next) {
+        if (!next.equals(timelines)) {
+            timelines = next;
             store.accept(report());
         }
     }
@@ -203,13 +203,13 @@ public final class LineageCheck {
         peers.isolate();
         integrity.onLost("cluster origin mismatch: this member was declared lost when the cluster was recovered or"
                 + " restored at "
-                + PrintableText.of(String.join(",", lineage.lostTo().peerUrls()))
+                + PrintableText.of(String.join(",", timelines.lostTo().peerUrls()))
                 + "; it keeps its data and serves no requests; follow 'A member was declared lost' in"
                 + " docs/recovery.md");
     }
 
-    private LineageReport report() {
-        return new LineageReport(ownTimeline(), lineage);
+    private TimelineReport report() {
+        return new TimelineReport(ownTimeline(), timelines);
     }
 
     private MemberTimeline ownTimeline() {

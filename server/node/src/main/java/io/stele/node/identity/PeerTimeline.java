@@ -1,6 +1,6 @@
 package io.stele.node.identity;
 
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 
 /**
  * What a peer's handshake says about its timeline.
@@ -8,4 +8,4 @@ import io.stele.storage.wal.ClusterOrigin;
  * @param leaderTerm the term in which the peer leads; 0 if it does not
  * @param isBlank whether it is known to have no timeline
  */
-public record PeerOrigin(ClusterOrigin origin, long leaderTerm, boolean isBlank) {}
+public record PeerTimeline(TimelineId timelineId, long leaderTerm, boolean isBlank) {}

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Knows which peers have saved this process's incarnation number, and whether they are enough for it to vote. */
-final class Witnesses {
-    private static final Logger LOG = LoggerFactory.getLogger(Witnesses.class);
+final class AcknowledgingPeers {
+    private static final Logger LOG = LoggerFactory.getLogger(AcknowledgingPeers.class);
     private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(8);
     private static final long NEVER = Long.MIN_VALUE;
 
@@ -24,7 +24,7 @@ final class Witnesses {
     private long unacknowledgedSinceNs = NEVER;
     private boolean isAcknowledged;
 
-    Witnesses(RaftStatus raft, StateView state, PeerRegistry peers, AddressChange address) {
+    AcknowledgingPeers(RaftStatus raft, StateView state, PeerRegistry peers, AddressChange address) {
         this.raft = raft;
         this.state = state;
         this.peers = peers;
@@ -75,7 +75,7 @@ final class Witnesses {
                 : membership.isVoter(memberId);
     }
 
-    /** Whether these peers and this member are a quorum. A member is never its own only witness. */
+    /** Whether these peers and this member are a quorum. A member is never a quorum by itself. */
     boolean areQuorum(LongHashSet peerIds) {
         if (peerIds.isEmpty()) {
             return false;

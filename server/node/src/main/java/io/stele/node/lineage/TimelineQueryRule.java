@@ -4,11 +4,11 @@ import io.stele.node.survivor.LogEnd;
 import java.util.stream.Stream;
 
 /**
- * Decides what follows from a lineage query, and from its answer. Only the answer to a member's own query of an address
- * in its own member list can declare it lost or removed, so a process that merely reaches a cluster cannot.
+ * Decides what follows from a timeline query, and from its answer. Only the answer to a member's own query of an
+ * address in its own member list can declare it lost or removed, so a process that merely reaches a cluster cannot.
  */
-public final class LineageRule {
-    private LineageRule() {}
+public final class TimelineQueryRule {
+    private TimelineQueryRule() {}
 
     /**
      * The recovery that has given up this member, or null if the answer shows none. All three must hold:
@@ -21,12 +21,12 @@ public final class LineageRule {
      *
      * @param queriedId the member of {@code own}'s list whose address was queried
      */
-    public static MemberTimeline lostTo(MemberTimeline own, long queriedId, LineageReport answer) {
+    public static MemberTimeline lostTo(MemberTimeline own, long queriedId, TimelineReport answer) {
         if (!own.listsAt(queriedId, answer.member().peerUrls())) {
             return null;
         }
-        Lineage lineage = answer.lineage();
-        return Stream.concat(lineage.superseded().stream(), Stream.ofNullable(lineage.lostTo()))
+        SupersededTimelines timelines = answer.timelines();
+        return Stream.concat(timelines.superseded().stream(), Stream.ofNullable(timelines.lostTo()))
                 .filter(recovery -> recovery.hasPeer(own) && own.listsAt(recovery.memberId(), recovery.peerUrls()))
                 .findFirst()
                 .orElse(null);
@@ -45,13 +45,13 @@ public final class LineageRule {
      *
      * @param log the last entry of this member, durable or not
      */
-    public static boolean isKept(MemberTimeline own, LogEnd log, long queriedId, LineageReport answer) {
+    public static boolean isKept(MemberTimeline own, LogEnd log, long queriedId, TimelineReport answer) {
         MemberTimeline other = answer.member();
         return lostTo(own, queriedId, answer) != null
-                && answer.lineage().lostTo() == null
+                && answer.timelines().lostTo() == null
                 && other.clusterId() == own.clusterId()
-                && originsDiffer(own, other)
-                && answer.lineage().kept().stream().anyMatch(member -> member.is(own, log))
+                && timelineIdsDiffer(own, other)
+                && answer.timelines().kept().stream().anyMatch(member -> member.is(own, log))
                 && other.listsAt(own.memberId(), own.peerUrls());
     }
 
@@ -67,12 +67,12 @@ public final class LineageRule {
      *
      * @param remembered the highest incarnation number that this member has seen of the answering one
      */
-    public static boolean provesRemoval(MemberTimeline own, long queriedId, LineageReport answer, long remembered) {
+    public static boolean provesRemoval(MemberTimeline own, long queriedId, TimelineReport answer, long remembered) {
         return own.listsAt(queriedId, answer.member().peerUrls()) && hasRemoved(own, answer, remembered);
     }
 
     /** The last two conditions of {@link #provesRemoval}. A provisional member has no timeline and no write yet. */
-    public static boolean hasRemoved(MemberTimeline own, LineageReport answer, long remembered) {
+    public static boolean hasRemoved(MemberTimeline own, TimelineReport answer, long remembered) {
         MemberFacts facts = answer.facts();
         return facts != null
                 && facts.hasRemovedSender()
@@ -86,34 +86,36 @@ public final class LineageRule {
     }
 
     /** Whether the cluster that has declared this member lost has added another member at its address. */
-    public static boolean isReplaced(MemberTimeline own, LineageReport answer) {
+    public static boolean isReplaced(MemberTimeline own, TimelineReport answer) {
         MemberTimeline other = answer.member();
-        return answer.lineage().hasGivenUp(own)
+        return answer.timelines().hasGivenUp(own)
                 && !other.lists(own.memberId())
                 && other.members().stream().anyMatch(member -> other.listsAt(member.memberId(), own.peerUrls()));
     }
 
     /**
      * Whether a process at a listed address has another timeline, which calls for the alert. Members that list each
-     * other compare their origins in the handshake instead, where an origin may still change.
+     * other compare their timeline IDs in the handshake instead, where a timeline ID may still change.
      */
     public static boolean isForeign(MemberTimeline own, MemberTimeline other) {
-        return other.clusterId() != own.clusterId() || (originsDiffer(own, other) && !other.lists(own.memberId()));
+        return other.clusterId() != own.clusterId() || (timelineIdsDiffer(own, other) && !other.lists(own.memberId()));
     }
 
-    /** Whether the queried member itself has answered from the same timeline, so that its lineage is this member's. */
+    /**
+     * Whether the queried member itself has answered from the same timeline, so that its records are this member's too.
+     */
     public static boolean sharesTimeline(MemberTimeline own, long queriedId, MemberTimeline other) {
         return other.memberId() == queriedId && mayShareTimeline(own, other);
     }
 
-    /** Whether both have one cluster ID, and have not settled on different origins. */
+    /** Whether both have one cluster ID, and have not settled on different timeline IDs. */
     public static boolean mayShareTimeline(MemberTimeline own, MemberTimeline other) {
-        return other.clusterId() == own.clusterId() && !originsDiffer(own, other);
+        return other.clusterId() == own.clusterId() && !timelineIdsDiffer(own, other);
     }
 
     /** Whether the sender of a query belongs to this member's timeline, listed or not. */
     public static boolean isSameTimeline(MemberTimeline own, MemberTimeline sender) {
-        return sender.clusterId() == own.clusterId() && sender.origin().matches(own.origin());
+        return sender.clusterId() == own.clusterId() && sender.timelineId().matches(own.timelineId());
     }
 
     /**
@@ -126,9 +128,9 @@ public final class LineageRule {
         return url == null || (needsTls && !MemberTimeline.isSecure(url)) ? null : url;
     }
 
-    private static boolean originsDiffer(MemberTimeline own, MemberTimeline other) {
-        return !own.origin().isProvisional()
-                && !other.origin().isProvisional()
-                && !own.origin().matches(other.origin());
+    private static boolean timelineIdsDiffer(MemberTimeline own, MemberTimeline other) {
+        return !own.timelineId().isProvisional()
+                && !other.timelineId().isProvisional()
+                && !own.timelineId().matches(other.timelineId());
     }
 }

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Repairs a fenced member: aborts everything that reads the state, and requests a snapshot from the leader until one
  * arrives. Meanwhile the member votes and acknowledges entries, since its log is intact, but applies none.
  */
-public final class StateRecovery {
-    private static final Logger LOG = LoggerFactory.getLogger(StateRecovery.class);
+public final class StateRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(StateRepair.class);
     private static final long REQUEST_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ReplicatedLog log;
@@ -40,7 +40,7 @@ public final class StateRecovery {
     private long nextRequestNs;
     private boolean hasLetGo;
 
-    public StateRecovery(
+    public StateRepair(
             ReplicatedLog log, StateView state, Peers peers, SnapshotSenders snapshots, Runnable abortReads) {
         this.log = log;
         this.state = state;

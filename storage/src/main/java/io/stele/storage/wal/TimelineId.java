@@ -3,26 +3,28 @@ package io.stele.storage.wal;
 import java.util.SplittableRandom;
 
 /**
- * The bootstrap, restore or forced recovery from which a data directory's timeline descends. The cluster ID cannot tell
- * that, because it follows from names and addresses.
+ * Names the bootstrap, restore or forced recovery with which a data directory's timeline began. The cluster ID cannot
+ * tell that, because it follows from names and addresses.
  *
  * @param id a random number of {@link #ID_BITS} bits; 0 if none was drawn
- * @param status whether the origin can still change
+ * @param status whether the timeline ID can still change
  */
-public record ClusterOrigin(long id, Status status) {
+public record TimelineId(long id, Status status) {
     public static final int ID_BITS = 56;
 
-    /** The origin of a directory on which no member has run yet. */
-    public static final ClusterOrigin UNDRAWN = new ClusterOrigin(0, Status.PROVISIONAL);
+    /** The timeline ID of a directory on which no member has run yet. */
+    public static final TimelineId UNDRAWN = new TimelineId(0, Status.PROVISIONAL);
 
-    /** The origin of every cluster that a release without origins has created. */
-    public static final ClusterOrigin LEGACY = new ClusterOrigin(0, Status.LEGACY);
+    /** The timeline ID of every cluster that a release without timeline IDs has created. */
+    public static final TimelineId LEGACY = new TimelineId(0, Status.LEGACY);
 
     /** The codes are stored and sent to peers. */
     public enum Status {
-        /** A release without origins has taken part in the timeline, so other members may have no ID or another. */
+        /**
+         * A release without timeline IDs has taken part in the timeline, so other members may have no ID or another.
+         */
         LEGACY(0),
-        /** The member has accepted no write yet, and takes the origin of its leader. */
+        /** The member has accepted no write yet, and takes the timeline ID of its leader. */
         PROVISIONAL(1),
         /** The members have agreed on the ID. */
         SETTLED(2);
@@ -48,19 +50,19 @@ public record ClusterOrigin(long id, Status status) {
         }
     }
 
-    public ClusterOrigin {
+    public TimelineId {
         if (id >>> ID_BITS != 0 || status == null) {
-            throw new IllegalArgumentException("invalid cluster origin: ID " + id + ", status " + status);
+            throw new IllegalArgumentException("invalid timeline ID " + id + ", status " + status);
         }
     }
 
-    /** A new origin. {@code seed} must differ for each. */
-    public static ClusterOrigin draw(long seed, Status status) {
-        return new ClusterOrigin(new SplittableRandom(seed).nextLong(1, 1L << ID_BITS), status);
+    /** A new timeline ID. {@code seed} must differ for each. */
+    public static TimelineId draw(long seed, Status status) {
+        return new TimelineId(new SplittableRandom(seed).nextLong(1, 1L << ID_BITS), status);
     }
 
-    public ClusterOrigin with(Status newStatus) {
-        return new ClusterOrigin(id, newStatus);
+    public TimelineId with(Status newStatus) {
+        return new TimelineId(id, newStatus);
     }
 
     public boolean isProvisional() {
@@ -72,7 +74,7 @@ public record ClusterOrigin(long id, Status status) {
     }
 
     /** Whether both name the same timeline. */
-    public boolean matches(ClusterOrigin other) {
+    public boolean matches(TimelineId other) {
         return (id != 0 && id == other.id) || (isLegacy() && other.isLegacy());
     }
 

@@ -14,14 +14,14 @@ import java.util.concurrent.Executor;
 import org.agrona.CloseHelper;
 
 /**
- * Sees whether a fenced etcd stays as Stele has copied it, until its last member has stopped. The fence stops neither
- * its own removal nor changes of users, roles and members.
+ * Sees whether a read-only etcd stays as Stele has copied it, until its last member has stopped. The alarm stops
+ * neither its own removal nor changes of users, roles and members.
  *
  * <p>Each member is asked again and again, on a thread of its own. Those calls need a quorum, and hang for seconds
  * when the leader is killed. So each member is also watched: it sends a write's event by itself, and the event can be
  * read after the member has ended.
  */
-final class FenceGuard implements AutoCloseable {
+final class ReadOnlyGuard implements AutoCloseable {
     /**
      * What is left of etcd.
      *
@@ -39,7 +39,7 @@ final class FenceGuard implements AutoCloseable {
     /** A change that any thread has seen, or null. */
     private volatile String breach;
 
-    FenceGuard(Roster roster, EtcdNetwork network, Executor executor, long revision, long accessNumber) {
+    ReadOnlyGuard(Roster roster, EtcdNetwork network, Executor executor, long revision, long accessNumber) {
         this.roster = roster;
         this.network = network;
         this.executor = executor;
@@ -52,13 +52,13 @@ final class FenceGuard implements AutoCloseable {
         return revision;
     }
 
-    /** Returns once each member that answers is watched. Throws unless etcd is fenced in Stele's state. */
+    /** Returns once each member that answers is watched. Throws unless etcd is read-only in Stele's state. */
     void begin() throws IOException {
         posts.forEach(Post::poll);
         posts.forEach(post -> post.call.join());
         requireIntact();
         if (posts.stream().noneMatch(post -> post.isWatching)) {
-            throw new IOException("no member of etcd confirms the fence: " + posts.get(0).failure);
+            throw new IOException("no member of etcd confirms that it is read-only: " + posts.get(0).failure);
         }
     }
 
@@ -128,7 +128,7 @@ final class FenceGuard implements AutoCloseable {
         void poll() {
             try {
                 if (isWatching && hasEvents()) {
-                    breach = "etcd has taken a write, so its fence was lifted during the take-over";
+                    breach = "etcd has taken a write, so its alarm was disarmed during the take-over";
                 }
             } catch (IOException ended) {
                 isWatching = false;
@@ -178,9 +178,9 @@ final class FenceGuard implements AutoCloseable {
         }
 
         private void compare() throws IOException {
-            if (!member.isFenced() || member.revision() != revision) {
-                breach = "etcd's fence was lifted during the take-over";
-            } else if (Follower.accessNumber(member) != accessNumber) {
+            if (!member.isReadOnly() || member.revision() != revision) {
+                breach = "etcd's alarm was disarmed during the take-over";
+            } else if (Mirror.accessNumber(member) != accessNumber) {
                 breach = "etcd's users or roles were changed during the take-over";
             } else if (!roster.covers(member.members())) {
                 breach = "etcd's members were changed during the take-over";

@@ -2,13 +2,13 @@ package io.stele.node.member;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.node.identity.LocalMember;
-import io.stele.node.identity.OriginRules;
-import io.stele.node.identity.PeerOrigin;
+import io.stele.node.identity.PeerTimeline;
 import io.stele.node.identity.Relation;
-import io.stele.node.legacy.LegacyOrigin;
+import io.stele.node.identity.TimelineIdRules;
+import io.stele.node.legacy.LegacyTimelineId;
 import io.stele.node.log.ReplicatedLog;
 import io.stele.node.metadata.MemberMetadata;
-import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.TimelineId;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows the {@linkplain ClusterOrigin origin} that each peer has reported, saves this member's as {@link OriginRules}
- * decide, and reports the peers that it refuses.
+ * Knows the {@linkplain TimelineId timeline ID} that each peer has reported, saves this member's as
+ * {@link TimelineIdRules} decide, and reports the peers that it refuses.
  */
-public final class OriginCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(OriginCheck.class);
+public final class PeerTimelines {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerTimelines.class);
 
     private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -36,28 +36,28 @@ public final class OriginCheck {
     private final ReplicatedLog log;
     private final RaftStatus raft;
     private final PeerRegistry peers;
-    private final Long2ObjectHashMap<PeerOrigin> reports = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<PeerTimeline> reports = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<Refusal> refusals = new Long2ObjectHashMap<>();
     private final LocalMember self;
 
-    /** Peers of this origin whose log contradicts this member's committed entries, with the term they led. */
+    /** Peers of this timeline whose log contradicts this member's committed entries, with the term they led. */
     private final Long2LongHashMap contradicting = new Long2LongHashMap(-1);
 
-    private ClusterOrigin saved;
-    private ClusterOrigin announced;
+    private TimelineId saved;
+    private TimelineId announced;
     private long announcedLeaderTerm;
 
-    OriginCheck(MemberMetadata metadata, ReplicatedLog log, PeerRegistry peers, LocalMember self) {
+    PeerTimelines(MemberMetadata metadata, ReplicatedLog log, PeerRegistry peers, LocalMember self) {
         this.self = self;
         this.metadata = metadata;
         this.log = log;
         raft = log.status();
         this.peers = peers;
-        saved = metadata.origin();
+        saved = metadata.timelineId();
         announced = saved;
     }
 
-    /** Whether the peer's current process has shown an origin with which this member may work. */
+    /** Whether the peer's current process has shown a timeline ID with which this member may work. */
     public boolean isAdmitted(long memberId) {
         return peers.version(memberId) != null;
     }
@@ -67,27 +67,27 @@ public final class OriginCheck {
     }
 
     /** What the peer has reported; null unless it is admitted. */
-    public PeerOrigin reportOf(long memberId) {
+    public PeerTimeline reportOf(long memberId) {
         return isAdmitted(memberId) ? reports.get(memberId) : null;
     }
 
-    boolean sharesOrigin(long memberId) {
-        return Relation.of(metadata.origin(), reportOf(memberId)) == Relation.SAME;
+    boolean sharesTimeline(long memberId) {
+        return Relation.of(metadata.timelineId(), reportOf(memberId)) == Relation.SAME;
     }
 
-    /** Begins to save a leader's origin. */
+    /** Begins to save a leader's timeline ID. */
     public void adoptFrom(long leaderId) {
-        ClusterOrigin origin = reports.get(leaderId).origin();
-        leaveFor(origin);
-        metadata.stageOrigin(origin);
+        TimelineId timelineId = reports.get(leaderId).timelineId();
+        leaveFor(timelineId);
+        metadata.stageTimelineId(timelineId);
     }
 
     /**
      * A provisional member's entries may be from a bootstrap that the others have forgotten, whose terms they use
      * again: such an entry could pass for a write, or win an election.
      */
-    private void leaveFor(ClusterOrigin other) {
-        if (!metadata.origin().matches(other)) {
+    private void leaveFor(TimelineId other) {
+        if (!metadata.timelineId().matches(other)) {
             log.discardUncommitted();
         }
     }
@@ -104,39 +104,39 @@ public final class OriginCheck {
         contradicting.remove(memberId);
     }
 
-    /** Settles the origin when it can. Returns whether the peers need a new handshake at once. */
+    /** Settles the timeline ID when it can. Returns whether the peers need a new handshake at once. */
     boolean advance() {
         observeSaved();
-        if (self.nextOrigin().isProvisional() && self.hasCommitted()) {
-            metadata.stageOrigin(OriginRules.afterCommit(self.nextOrigin()));
+        if (self.nextTimelineId().isProvisional() && self.hasCommitted()) {
+            metadata.stageTimelineId(TimelineIdRules.afterCommit(self.nextTimelineId()));
         }
-        ClusterOrigin origin = metadata.origin();
-        long leaderTerm = origin.isProvisional() && raft.isLeader() ? raft.term() : 0;
-        boolean isNews = !origin.equals(announced) || leaderTerm != announcedLeaderTerm;
-        announced = origin;
+        TimelineId timelineId = metadata.timelineId();
+        long leaderTerm = timelineId.isProvisional() && raft.isLeader() ? raft.term() : 0;
+        boolean isNews = !timelineId.equals(announced) || leaderTerm != announcedLeaderTerm;
+        announced = timelineId;
         announcedLeaderTerm = leaderTerm;
         return isNews;
     }
 
-    /** Whether the admitted peer's origin can still change, so that handshakes should go on. */
+    /** Whether the admitted peer's timeline ID can still change, so that handshakes should go on. */
     boolean isProvisional(long memberId) {
-        return reports.get(memberId).origin().isProvisional();
+        return reports.get(memberId).timelineId().isProvisional();
     }
 
     /** Returns false if the rest of the handshake must be ignored. */
-    boolean onReport(long memberId, PeerOrigin report, long term, long nowNs) {
+    boolean onReport(long memberId, PeerTimeline report, long term, long nowNs) {
         if (term > contradicting.get(memberId)) {
             contradicting.remove(memberId);
         }
-        PeerOrigin before = reports.get(memberId);
+        PeerTimeline before = reports.get(memberId);
         if (before != null
-                && report.origin().isProvisional()
-                && !before.origin().isProvisional()) {
+                && report.timelineId().isProvisional()
+                && !before.timelineId().isProvisional()) {
             return false; // a later handshake has overtaken this one
         }
         reports.put(memberId, report);
-        if (LegacyOrigin.supersedes(report.origin(), self.nextOrigin())) {
-            change(report.origin());
+        if (LegacyTimelineId.supersedes(report.timelineId(), self.nextTimelineId())) {
+            change(report.timelineId());
         }
         Relation relation = relationTo(memberId);
         if (!relation.isAdmitted()) {
@@ -151,7 +151,7 @@ public final class OriginCheck {
     private Relation relationTo(long memberId) {
         return contradicting.containsKey(memberId)
                 ? Relation.FOREIGN
-                : Relation.of(metadata.origin(), reports.get(memberId));
+                : Relation.of(metadata.timelineId(), reports.get(memberId));
     }
 
     /**
@@ -159,29 +159,29 @@ public final class OriginCheck {
      * help other empty members to start a new one. Call once it has a vote floor.
      */
     void onRecognizedBy(long memberId) {
-        ClusterOrigin origin = reports.get(memberId).origin();
-        if (!origin.isProvisional() && OriginRules.mayAdopt(self, origin)) {
-            leaveFor(origin);
-            change(origin);
+        TimelineId timelineId = reports.get(memberId).timelineId();
+        if (!timelineId.isProvisional() && TimelineIdRules.mayAdopt(self, timelineId)) {
+            leaveFor(timelineId);
+            change(timelineId);
         }
     }
 
-    private void change(ClusterOrigin origin) {
-        if (!origin.equals(self.nextOrigin())) {
-            metadata.saveOrigin(origin);
+    private void change(TimelineId timelineId) {
+        if (!timelineId.equals(self.nextTimelineId())) {
+            metadata.saveTimelineId(timelineId);
             observeSaved();
         }
     }
 
-    /** Call before asking about a peer: a staged origin may have become durable, which makes others foreign. */
+    /** Call before asking about a peer: a staged timeline ID may have become durable, which makes others foreign. */
     public void observeSaved() {
-        ClusterOrigin origin = metadata.origin();
-        if (origin.equals(saved)) {
+        TimelineId timelineId = metadata.timelineId();
+        if (timelineId.equals(saved)) {
             return;
         }
-        saved = origin;
-        if (!origin.isProvisional()) {
-            LOG.info("the cluster's origin is {}", origin);
+        saved = timelineId;
+        if (!timelineId.isProvisional()) {
+            LOG.info("the cluster's timeline ID is {}", timelineId);
         }
         reports.forEachLong((memberId, report) -> peers.onRelation(memberId, relationTo(memberId)));
     }
@@ -202,12 +202,12 @@ public final class OriginCheck {
                     raft.commitIndex());
         } else if (logs) {
             LOG.error(
-                    "cluster origin mismatch: refusing member {}, whose data has origin {}; this member's has origin"
+                    "cluster origin mismatch: refusing member {}, whose data has timeline {}; this member's has timeline"
                             + " {}. One side was recovered, restored or bootstrapped anew, for example on empty disks."
                             + " Both keep their data. Follow 'Members refuse each other' in docs/recovery.md",
                     peers.describe(memberId),
-                    reports.get(memberId).origin(),
-                    metadata.origin());
+                    reports.get(memberId).timelineId(),
+                    metadata.timelineId());
         }
     }
 

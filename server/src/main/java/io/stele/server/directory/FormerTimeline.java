@@ -2,11 +2,11 @@ package io.stele.server.directory;
 
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MachineMetadata;
-import io.stele.node.lineage.Lineage;
-import io.stele.node.lineage.LineageDescriptor;
-import io.stele.node.lineage.LineageFile;
-import io.stele.node.lineage.LineageReport;
 import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.lineage.SupersededTimelines;
+import io.stele.node.lineage.TimelineFile;
+import io.stele.node.lineage.TimelineReport;
+import io.stele.node.lineage.TimelineReportDescriptor;
 import io.stele.node.metadata.MemberMetadata;
 import io.stele.node.state.SetAsideStates;
 import io.stele.storage.file.DiskFileStore;
@@ -28,59 +28,59 @@ import org.slf4j.LoggerFactory;
  * Finds the timeline that a restore supersedes, in what its host has left of the former member. Damage there is a
  * reason to restore, so it only causes a warning. {@code peerUrls} are those of the restored member.
  */
-public final class FormerLineage {
-    private static final Logger LOG = LoggerFactory.getLogger(FormerLineage.class);
+public final class FormerTimeline {
+    private static final Logger LOG = LoggerFactory.getLogger(FormerTimeline.class);
 
-    private FormerLineage() {}
+    private FormerTimeline() {}
 
     /** From the data directory of a stopped member, if there is one. */
-    public static Lineage ofDirectory(Path directory, List<String> peerUrls) {
+    public static SupersededTimelines ofDirectory(Path directory, List<String> peerUrls) {
         if (!Files.exists(directory.resolve(Superblock.NAME))) {
-            return Lineage.NONE;
+            return SupersededTimelines.NONE;
         }
         try (FileStore files = DiskFileStore.openExisting(directory)) {
             MemberTimeline former = withMembers(identity(files), files, directory);
-            return new LineageFile(files).read().after(former.at(peerUrls));
+            return new TimelineFile(files).read().after(former.at(peerUrls));
         } catch (StorageException | UnsupportedVersionException e) {
             warn(directory, e);
-            return Lineage.NONE;
+            return SupersededTimelines.NONE;
         }
     }
 
     /** From a file with a {@link #text}, if there is one. */
-    public static Lineage ofRecord(Path file, List<String> peerUrls) {
+    public static SupersededTimelines ofRecord(Path file, List<String> peerUrls) {
         if (!Files.exists(file)) {
-            return Lineage.NONE;
+            return SupersededTimelines.NONE;
         }
         try {
-            LineageReport former = LineageDescriptor.decode(
+            TimelineReport former = TimelineReportDescriptor.decode(
                     Base64.getDecoder().decode(Files.readString(file).strip()));
-            return former.lineage().after(former.member().at(peerUrls));
+            return former.timelines().after(former.member().at(peerUrls));
         } catch (IOException | IllegalArgumentException e) {
             warn(file, e);
-            return Lineage.NONE;
+            return SupersededTimelines.NONE;
         }
     }
 
     /** A running member's report, to be kept apart from its data disk. */
-    public static String text(LineageReport report) {
-        return Base64.getEncoder().encodeToString(LineageDescriptor.encode(report));
+    public static String text(TimelineReport report) {
+        return Base64.getEncoder().encodeToString(TimelineReportDescriptor.encode(report));
     }
 
-    /** Adds to the lineage of a restored directory that has not started yet. */
-    public static void addTo(Path restored, Lineage former) {
-        if (former.equals(Lineage.NONE)) {
+    /** Adds to the superseded timelines of a restored directory that has not started yet. */
+    public static void addTo(Path restored, SupersededTimelines former) {
+        if (former.equals(SupersededTimelines.NONE)) {
             return;
         }
         try (FileStore files = DiskFileStore.openExisting(restored)) {
-            LineageFile file = new LineageFile(files);
-            file.save(new LineageReport(identity(files), file.read().with(former)));
+            TimelineFile file = new TimelineFile(files);
+            file.save(new TimelineReport(identity(files), file.read().with(former)));
         }
     }
 
     private static MemberTimeline identity(FileStore files) {
         try (MemberMetadata metadata = MemberMetadata.open(files)) {
-            return MemberTimeline.of(metadata.clusterId(), metadata.origin(), metadata.memberId());
+            return MemberTimeline.of(metadata.clusterId(), metadata.timelineId(), metadata.memberId());
         }
     }
 
@@ -92,7 +92,7 @@ public final class FormerLineage {
         try (PageStore store = PageStore.open(files, context)) {
             return new MemberTimeline(
                     member.clusterId(),
-                    member.origin(),
+                    member.timelineId(),
                     member.memberId(),
                     List.of(),
                     MemberTable.in(store).members(),

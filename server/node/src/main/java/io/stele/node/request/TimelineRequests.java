@@ -1,9 +1,9 @@
 package io.stele.node.request;
 
-import io.stele.node.lineage.LineageDescriptor;
-import io.stele.node.lineage.LineageRequestDescriptor;
 import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.member.LineageCheck;
+import io.stele.node.lineage.TimelineQueryDescriptor;
+import io.stele.node.lineage.TimelineReportDescriptor;
+import io.stele.node.member.TimelineCheck;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Responder;
 import io.stele.protocol.codec.LineageReplyEncoder;
@@ -11,11 +11,11 @@ import io.stele.protocol.codec.MessageHeaderEncoder;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Answers the queries that arrive on the peer port. */
-public record LineageRequests(LineageCheck check, Responder responder) {
+public record TimelineRequests(TimelineCheck check, Responder responder) {
 
     public void answer(Envelope request, long nowNs) {
-        MemberTimeline sender = LineageRequestDescriptor.decode(request.buffer(), request.offset());
-        byte[] report = LineageDescriptor.encode(check.answer(sender, nowNs));
+        MemberTimeline sender = TimelineQueryDescriptor.decode(request.buffer(), request.offset());
+        byte[] report = TimelineReportDescriptor.encode(check.answer(sender, nowNs));
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         LineageReplyEncoder reply = new LineageReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
